@@ -110,7 +110,8 @@ public final class CommandWarmUp {
                 SAMPLE_COMPOSE_FILE);
     }
 
-    private static void run(List<Subcommand> extraCommands, List<List<String>> commands, String input) throws IOException {
+    private static void run(List<Subcommand> extraCommands, List<List<String>> commands, String input)
+            throws IOException {
         Path directory = Files.createTempDirectory("panal-rehearsal");
         Path socket = directory.resolve("docker.sock");
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -121,7 +121,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         long unread = exchange == null
                 ? 0
                 : OutboundBytes.BUFFER_BYTES + exchange.inboundBytes().heldBytes();
-        entry.chargeMemory(ConnectionLimits.MemoryUse.BUFFERS, unread + context.channel().bytesBeforeWritable());
+        entry.chargeMemory(
+                ConnectionLimits.MemoryUse.BUFFERS, unread + context.channel().bytesBeforeWritable());
     }
 
     /// Charges the listener's memory budget for a body or a message that the handler collects in memory.
@@ -324,7 +325,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void closeAfter(ChannelHandlerContext context, Duration delay) {
         cancelDeadline();
-        timeoutTask = context.executor().schedule(() -> close(context.channel()), delay.toMillis(), TimeUnit.MILLISECONDS);
+        timeoutTask =
+                context.executor().schedule(() -> close(context.channel()), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void cancelDeadline() {
@@ -396,7 +398,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
             // response.
             cancelDeadline();
             timeoutTask = context.executor()
-                    .schedule(() -> onGraceExpired(context, exchange), HALF_CLOSE_GRACE.toMillis(), TimeUnit.MILLISECONDS);
+                    .schedule(
+                            () -> onGraceExpired(context, exchange),
+                            HALF_CLOSE_GRACE.toMillis(),
+                            TimeUnit.MILLISECONDS);
         }
     }
 

@@ -261,7 +261,8 @@ public final class Exchange {
         // HEAD.
         var content = new DefaultFileRegion(file.toFile(), from, length);
         beginResponse();
-        var head = prepareResponseHead(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
+        var head =
+                prepareResponseHead(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
         head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/octet-stream");
         HttpUtil.setContentLength(head, length);
         setConnectionHeader(head);
@@ -295,7 +296,8 @@ public final class Exchange {
     public OutputStream stream(int status, String contentType) throws IOException {
         beginResponse();
         streaming = true;
-        var head = prepareResponseHead(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
+        var head =
+                prepareResponseHead(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
         head.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
         if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
             reusable = false;

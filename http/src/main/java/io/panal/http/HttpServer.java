@@ -96,7 +96,10 @@ public final class HttpServer implements Closeable {
             Files.createDirectories(folder);
         }
         var address = new DomainSocketAddress(path.toString());
-        bind(EpollServerDomainSocketChannel.class, address, new Listener(limits.withinOpenFileLimit(), Optional.empty()));
+        bind(
+                EpollServerDomainSocketChannel.class,
+                address,
+                new Listener(limits.withinOpenFileLimit(), Optional.empty()));
         socketFiles.add(path);
         Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(group);
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
@@ -233,7 +236,10 @@ public final class HttpServer implements Closeable {
         openChannels.add(channel);
         if (channel instanceof EpollSocketChannel tcp) {
             // Only TCP keepalive probes detect a client that has disconnected from an idle stream.
-            tcp.config().setKeepAlive(true).setTcpKeepIdle(TCP_KEEPALIVE_SECONDS).setTcpKeepIntvl(TCP_KEEPALIVE_SECONDS);
+            tcp.config()
+                    .setKeepAlive(true)
+                    .setTcpKeepIdle(TCP_KEEPALIVE_SECONDS)
+                    .setTcpKeepIntvl(TCP_KEEPALIVE_SECONDS);
         }
         listener.tls().ifPresent(context -> channel.pipeline().addLast(new PlainHttpDetector(context.get())));
         ConnectionLimits.Entry entry =

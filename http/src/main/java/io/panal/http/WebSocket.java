@@ -70,7 +70,8 @@ public final class WebSocket implements Closeable {
         boolean isWebSocketUpgrade = exchange.header("Upgrade")
                 .map(protocol -> protocol.toLowerCase(Locale.ROOT).equals("websocket"))
                 .orElse(false);
-        if (!isWebSocketUpgrade || !exchange.header("Sec-WebSocket-Version").orElse("").equals("13")) {
+        if (!isWebSocketUpgrade
+                || !exchange.header("Sec-WebSocket-Version").orElse("").equals("13")) {
             exchange.responseHeader("Sec-WebSocket-Version", "13");
             throw new HttpRefusal(426, "this address needs a websocket: connect to it with version 13 of the protocol");
         }

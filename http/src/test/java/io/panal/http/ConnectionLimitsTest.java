@@ -60,7 +60,12 @@ class ConnectionLimitsTest {
         var timeouts = new ClientLimits.Timeouts(firstByteTimeout, LONG_TIMEOUT, LONG_TIMEOUT, LONG_TIMEOUT);
         server = new HttpServer(
                 router,
-                new ClientLimits(1024, 2048, 1000, new ClientLimits.Connections(UNUSED_CONNECTIONS_MAX, USED_CONNECTIONS_MAX, true), timeouts),
+                new ClientLimits(
+                        1024,
+                        2048,
+                        1000,
+                        new ClientLimits.Connections(UNUSED_CONNECTIONS_MAX, USED_CONNECTIONS_MAX, true),
+                        timeouts),
                 Map.of());
         server.listenUnix(
                 folder.resolve("api.sock"),
@@ -130,7 +135,9 @@ class ConnectionLimitsTest {
 
         assertThat(sendRequest(newcomer, HELLO)).isEqualTo("HTTP/1.1 200 OK");
         assertThat(isClosed(first)).isTrue();
-        assertThat(sendRequest(connect(1), HELLO)).as("from the crowded address").isEqualTo("HTTP/1.1 200 OK");
+        assertThat(sendRequest(connect(1), HELLO))
+                .as("from the crowded address")
+                .isEqualTo("HTTP/1.1 200 OK");
         assertThat(requestOverUnixSocket()).isEqualTo("HTTP/1.1 200 OK");
     }
 

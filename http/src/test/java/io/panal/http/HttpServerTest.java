@@ -273,7 +273,9 @@ class HttpServerTest {
     void servesSeveralRequestsOnOneConnection() throws IOException {
         String two = "GET /hello HTTP/1.1\r\nHost: x\r\n\r\n" + formatPost("/echo", "one");
         assertThat(sendRequest(two)).contains("hello").endsWith("one");
-        assertThat(sendRequest(two.replace("/echo", "/nothing"))).contains("hello").contains("page not found");
+        assertThat(sendRequest(two.replace("/echo", "/nothing")))
+                .contains("hello")
+                .contains("page not found");
     }
 
     @Test

@@ -50,7 +50,8 @@ class MemoryBudgetTest {
                     var engine = new HttpServer(handler, ClientLimits.ofRoot(), Map.of())) {
                 IO.println(http.listenTcp(any).getPort());
                 for (HttpServer tlsServer : List.of(http, engine)) {
-                    IO.println(tlsServer.listenTls(any, serverKey.keys().getPrivate(), serverKey.certificate())
+                    IO.println(tlsServer
+                            .listenTls(any, serverKey.keys().getPrivate(), serverKey.certificate())
                             .getPort());
                 }
                 int _ = System.in.read();

@@ -144,8 +144,10 @@ class TlsTest {
 
     @Test
     void aClientWithoutATrustedCertificateIsRefused() throws Exception {
-        CertificateWithKeys untrustedClient = issueCertificate("stranger", Optional.of(issueCertificate("other authority", Optional.empty())));
-        for (Optional<CertificateWithKeys> clientKey : List.of(Optional.<CertificateWithKeys>empty(), Optional.of(untrustedClient))) {
+        CertificateWithKeys untrustedClient =
+                issueCertificate("stranger", Optional.of(issueCertificate("other authority", Optional.empty())));
+        for (Optional<CertificateWithKeys> clientKey :
+                List.of(Optional.<CertificateWithKeys>empty(), Optional.of(untrustedClient))) {
             try (SSLSocket socket = connect(clientKey)) {
                 assertThatThrownBy(() -> {
                             socket.getOutputStream().write("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(UTF_8));

@@ -61,6 +61,12 @@ public final class SampleImage {
     }
 
     public static Map<String, Object> json(Descriptor descriptor) {
-        return Map.of("mediaType", descriptor.mediaType(), "digest", descriptor.digest().toString(), "size", descriptor.size());
+        return Map.of(
+                "mediaType",
+                descriptor.mediaType(),
+                "digest",
+                descriptor.digest().toString(),
+                "size",
+                descriptor.size());
     }
 }

@@ -6,8 +6,8 @@ import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.StepProgress;
-import io.panal.machines.ssh.Server;
 import io.panal.machines.ssh.DebianPackageFinder;
+import io.panal.machines.ssh.Server;
 import io.panal.machines.ssh.Ssh;
 import io.panal.machines.store.MachineFolder;
 import java.io.IOException;
@@ -18,7 +18,8 @@ import java.util.List;
 /// Manages an existing server as a machine, over SSH.
 ///
 /// As with docker-machine's driver `generic`, the server can be restarted, but not started or stopped.
-record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, MachineFolder folder) implements MachineHost {
+record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, MachineFolder folder)
+        implements MachineHost {
     private static final int SSH_PROBE_TIMEOUT_MILLIS = 1_000;
 
     private Server server() {

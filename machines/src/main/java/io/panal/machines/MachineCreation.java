@@ -115,7 +115,8 @@ final class MachineCreation {
     }
 
     /// Creates a machine's certificates and starts the host. Removes the machine again after a failure.
-    private MachineHost.Readiness setUp(Machine machine, ExclusiveFileLock lock, StepProgress progress) throws IOException {
+    private MachineHost.Readiness setUp(Machine machine, ExclusiveFileLock lock, StepProgress progress)
+            throws IOException {
         var name = machine.name();
         try {
             certify(machine);
@@ -178,7 +179,8 @@ final class MachineCreation {
         };
     }
 
-    private static Address requireFreeAddress(MachineSubnet subnet, Map<Address, MachineName> taken) throws MachineFailure {
+    private static Address requireFreeAddress(MachineSubnet subnet, Map<Address, MachineName> taken)
+            throws MachineFailure {
         return subnet.firstFreeAddress(taken.keySet())
                 .orElseThrow(() -> new MachineFailure("no free address in %s".formatted(subnet.cidr())));
     }

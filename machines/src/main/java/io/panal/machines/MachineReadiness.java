@@ -35,7 +35,8 @@ final class MachineReadiness {
     private final DaemonProbe client;
     private final long logStartOffset;
 
-    private MachineReadiness(Machine machine, MachineFolder folder, LocalHost host, long logStartOffset) throws IOException {
+    private MachineReadiness(Machine machine, MachineFolder folder, LocalHost host, long logStartOffset)
+            throws IOException {
         this.machine = machine;
         this.folder = folder;
         this.host = host;
@@ -61,7 +62,8 @@ final class MachineReadiness {
             try {
                 // A machine that starts slowly is also slow in the TLS handshake, so the timeout grows with the
                 // wait.
-                client.fetch(engine, "/_ping", PING_TIMEOUT.plus(timeout.elapsed().dividedBy(10)));
+                client.fetch(
+                        engine, "/_ping", PING_TIMEOUT.plus(timeout.elapsed().dividedBy(10)));
                 return;
             } catch (IOException notYet) {
                 var log = readLogOfThisStart();

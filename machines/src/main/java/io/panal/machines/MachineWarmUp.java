@@ -20,7 +20,8 @@ public final class MachineWarmUp {
     ///
     /// @param directory an empty directory, in which certificates are left behind
     public static void run(Path directory) throws IOException {
-        MachineCa.openOrCreate(directory).issueServerCertificate(directory, "rehearsal", List.of("127.0.0.1", "localhost"));
+        MachineCa.openOrCreate(directory)
+                .issueServerCertificate(directory, "rehearsal", List.of("127.0.0.1", "localhost"));
         ExclusiveFileLock.runLocked(directory.resolve("lock"), ExclusiveFileLock::deleteOnClose);
         LocalHost.warmUp();
         try (var server = RehearsalServer.start(directory)) {

@@ -18,9 +18,9 @@ import io.panal.machines.model.MachineUsage;
 import io.panal.machines.model.ReportedEngine;
 import io.panal.machines.model.StepProgress;
 import io.panal.machines.store.ExclusiveFileLock;
+import io.panal.machines.store.MachineConfigJson;
 import io.panal.machines.store.MachineFolder;
 import io.panal.machines.store.MachineStorage;
-import io.panal.machines.store.MachineConfigJson;
 import io.panal.machines.store.StoreJson;
 import io.panal.machines.tls.DaemonProbe;
 import java.io.IOException;
@@ -248,7 +248,8 @@ public final class Machines {
         }
         var warnings = new ArrayList<String>();
         if (info.get("Warnings") instanceof List<?> reportedWarnings) {
-            reportedWarnings.forEach(warning -> warnings.add(String.valueOf(warning).replaceFirst("^WARNING: ", "")));
+            reportedWarnings.forEach(
+                    warning -> warnings.add(String.valueOf(warning).replaceFirst("^WARNING: ", "")));
         }
         return new ReportedEngine(version, role, String.join("; ", warnings));
     }

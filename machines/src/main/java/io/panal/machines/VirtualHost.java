@@ -6,8 +6,8 @@ import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.StepProgress;
-import io.panal.machines.ssh.Server;
 import io.panal.machines.ssh.DebianPackageFinder;
+import io.panal.machines.ssh.Server;
 import io.panal.machines.ssh.Ssh;
 import io.panal.machines.store.MachineFolder;
 import io.panal.machines.virtual.MachineIdentity;
@@ -19,7 +19,8 @@ import java.time.Duration;
 import java.util.List;
 
 /// Controls a machine that is a QEMU or VirtualBox virtual machine with Debian, reached by SSH.
-record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, MachineFolder folder) implements MachineHost {
+record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, MachineFolder folder)
+        implements MachineHost {
     /// The longest wait for a virtual machine to accept SSH. With an emulated CPU, Debian takes minutes to start
     /// and to stop.
     private static final Duration BOOT_TIMEOUT = Duration.ofMinutes(10);

@@ -45,14 +45,16 @@ class MachineHostTest {
             lab.machines.restart(name, StepProgress.silent());
             assertThat(readCgroupSetting(lab, "memory", "memory.max", "memory.limit_in_bytes"))
                     .isEqualTo("734003200");
-            assertThat(readCgroupSetting(lab, "cpu", "cpu.max", "cpu.cfs_quota_us")).startsWith("100000");
+            assertThat(readCgroupSetting(lab, "cpu", "cpu.max", "cpu.cfs_quota_us"))
+                    .startsWith("100000");
             assertThat(readCgroupSetting(lab, "pids", "pids.max", "pids.max")).isEqualTo("200");
             assertThat(lab.shell(name, "for i in $(seq 120); do sleep 9 >/dev/null 2>&1 & done"))
                     .contains("Cannot fork");
         }
     }
 
-    private static String readCgroupSetting(Lab lab, String controller, String v2File, String v1File) throws IOException {
+    private static String readCgroupSetting(Lab lab, String controller, String v2File, String v1File)
+            throws IOException {
         var file = Path.of("/sys/fs/cgroup", lab.site.key(), v2File);
         return Files.readString(
                         Files.exists(file) ? file : Path.of("/sys/fs/cgroup", controller, lab.site.key(), v1File))
@@ -74,7 +76,9 @@ class MachineHostTest {
                     .isEqualTo("open");
             assertThat(lab.shell(first, connectCommand(outside.address(), ExternalHost.PORT)))
                     .isEqualTo("open");
-            assertThat(outside.awaitClientAddress()).as("source address beyond the host").isEqualTo("10.231.17.1");
+            assertThat(outside.awaitClientAddress())
+                    .as("source address beyond the host")
+                    .isEqualTo("10.231.17.1");
         }
         LeakChecks.assertNoLeftovers("10.231.16.0");
     }

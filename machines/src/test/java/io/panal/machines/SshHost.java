@@ -96,7 +96,9 @@ final class SshHost implements AutoCloseable {
                 .redirectErrorStream(true)
                 .start();
         var output = server.inputReader();
-        for (var line = output.readLine(); !String.valueOf(line).contains("Not backgrounding"); line = output.readLine()) {
+        for (var line = output.readLine();
+                !String.valueOf(line).contains("Not backgrounding");
+                line = output.readLine()) {
             if (line == null) {
                 throw new IOException("no SSH server");
             }

@@ -44,10 +44,10 @@ import io.panal.node.engine.system.BuildFacts;
 import io.panal.node.engine.system.EngineFacts;
 import io.panal.node.health.NodeHealth;
 import io.panal.node.health.WatchedHost;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerShutdown;
-import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.EventFeed;
 import io.panal.node.images.TaskImages;
 import io.panal.node.registry.ImageCollector;
@@ -61,14 +61,14 @@ import io.panal.node.swarm.SwarmNode;
 import io.panal.node.swarm.SwarmProxies;
 import io.panal.node.swarm.SwarmUsages;
 import io.panal.node.usage.UsageRecorder;
-import io.panal.node.work.VolumeKeeperHost;
-import io.panal.node.work.TaskTrials;
 import io.panal.node.work.TaskExecutor;
+import io.panal.node.work.TaskTrials;
+import io.panal.node.work.VolumeKeeperHost;
 import io.panal.proxy.haproxy.HttpsProxy;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.backup.VolumeBackups;
-import io.panal.volumes.docker.VolumeCarrier;
 import io.panal.volumes.docker.DockerHost;
+import io.panal.volumes.docker.VolumeCarrier;
 import io.panal.volumes.keeper.VolumeCopies;
 import io.panal.volumes.keeper.VolumeInquiries;
 import io.panal.volumes.keeper.VolumeKeeper;
@@ -170,7 +170,8 @@ public final class Daemon {
         Stopwatch begin = Stopwatch.start();
         DaemonDirectories.createDataRoot(options.directories().data());
         DaemonDirectories.createExecRoot(
-                options.directories().run(), SocketGroup.lookUp(options.sockets().group()));
+                options.directories().run(),
+                SocketGroup.lookUp(options.sockets().group()));
         writeResolvers();
         try (FileChannel channel = FileChannel.open(
                         options.directories().data().resolve("lock"),

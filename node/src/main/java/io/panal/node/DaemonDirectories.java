@@ -18,7 +18,8 @@ final class DaemonDirectories {
     private static final int STICKY_BIT = 01000;
     /// The directories that must never be a daemon root, because restricting access would lock all users out of
     /// the host.
-    private static final Set<String> SYSTEM_DIRECTORIES = Set.of("/", "/run", "/var", "/var/lib", "/home", "/etc", "/usr");
+    private static final Set<String> SYSTEM_DIRECTORIES =
+            Set.of("/", "/run", "/var", "/var/lib", "/home", "/etc", "/usr");
 
     private DaemonDirectories() {}
 

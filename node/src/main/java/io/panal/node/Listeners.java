@@ -71,7 +71,8 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
     /// @param selector a file descriptor number; empty or `*` for all sockets
     private void listenOnInheritedSockets(String selector) throws IOException {
         List<SystemdSockets.InheritedSocket> sockets = SystemdSockets.of(System.getenv()).stream()
-                .filter(socket -> selector.isEmpty() || selector.equals("*") || selector.equals("" + socket.descriptor()))
+                .filter(socket ->
+                        selector.isEmpty() || selector.equals("*") || selector.equals("" + socket.descriptor()))
                 .toList();
         if (sockets.isEmpty()) {
             throw new IOException(

@@ -43,7 +43,8 @@ public final class DaemonRehearsal {
             daemon.runCommand("swarm", "init", "--advertise-addr", "127.0.0.1");
             daemon.runCommand("info");
             daemon.runCommand("node", "ls");
-            daemon.runCommand("service", "create", "--detach", "--name", "one", "--publish", "8000:80", UNREACHABLE_IMAGE);
+            daemon.runCommand(
+                    "service", "create", "--detach", "--name", "one", "--publish", "8000:80", UNREACHABLE_IMAGE);
             daemon.runCommand("service", "ls");
             daemon.runCommand("service", "ps", "one");
             daemon.runCommand("service", "scale", "--detach", "one=2");
@@ -66,7 +67,8 @@ public final class DaemonRehearsal {
             worker.awaitStart();
             connect(Long.toString(manager.pid()));
             manager.runCommand("swarm", "init", "--advertise-addr", MANAGER_ADDRESS);
-            String token = manager.runCommand("swarm", "join-token", "-q", "worker").strip();
+            String token =
+                    manager.runCommand("swarm", "join-token", "-q", "worker").strip();
             worker.runCommand("version");
             worker.runCommand("swarm", "join", "--token", token, "--advertise-addr", WORKER_ADDRESS, MANAGER_ADDRESS);
             worker.runCommand("info");

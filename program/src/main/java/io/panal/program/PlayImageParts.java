@@ -31,7 +31,8 @@ public final class PlayImageParts {
                         .orElseThrow()
                         .directory());
             }
-            Files.write(Path.of(args[0]), directories.stream().map(Path::toString).toList());
+            Files.write(
+                    Path.of(args[0]), directories.stream().map(Path::toString).toList());
         } catch (IOException failed) {
             progress.accept(String.valueOf(failed.getMessage()));
             System.exit(1);

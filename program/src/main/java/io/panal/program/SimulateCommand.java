@@ -52,7 +52,8 @@ final class SimulateCommand implements Subcommand.Action {
         return new Simulation(session, steps, arguments.isOn("roles")).run(first, last);
     }
 
-    private static long parsePositiveFlag(Arguments arguments, String flag, String defaultValue, long max) throws CommandFailure {
+    private static long parsePositiveFlag(Arguments arguments, String flag, String defaultValue, long max)
+            throws CommandFailure {
         String text = arguments.text(flag, defaultValue);
         long number = Long.parseLong(text);
         if (number < 1 || number > max) {

@@ -46,7 +46,9 @@ final class Simulation {
         session.out()
                 .printf(
                         "%d swarms in %d s: %s%n",
-                        finishedCount.sum(), session.monotonicTime().minus(begin).toSeconds(), verdict);
+                        finishedCount.sum(),
+                        session.monotonicTime().minus(begin).toSeconds(),
+                        verdict);
         session.out().flush();
     }
 

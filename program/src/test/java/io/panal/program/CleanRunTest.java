@@ -45,7 +45,8 @@ class CleanRunTest {
     /// @param files the resources of the run that are visible as paths
     private record Run(Process process, String hex, String keeper, List<Path> files) {
         static Run start(String hex) throws IOException {
-            Process process = new ProcessBuilder("setsid", "../setup/clean-run", "sh", "-c", FAKE_TESTS_SCRIPT, "sh", hex)
+            Process process = new ProcessBuilder(
+                            "setsid", "../setup/clean-run", "sh", "-c", FAKE_TESTS_SCRIPT, "sh", hex)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             Path storage = Path.of(process.inputReader().readLine());

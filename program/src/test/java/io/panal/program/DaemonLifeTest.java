@@ -83,12 +83,13 @@ class DaemonLifeTest {
     @Test
     void systemdIsNotifiedOfEachStepAndSighupReloadsTheConfiguration() throws Exception {
         String socket = testDirectory.resolve("notify").toString();
-        Path file =
-                Files.writeString(testDirectory.resolve("daemon.json"), "{\"labels\": [\"zone=a\"], \"live-restore\": true}");
+        Path file = Files.writeString(
+                testDirectory.resolve("daemon.json"), "{\"labels\": [\"zone=a\"], \"live-restore\": true}");
         Process systemd = new ProcessBuilder("python3", "-c", FAKE_SYSTEMD, socket)
                 .redirectOutput(testDirectory.resolve("told").toFile())
                 .start();
-        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(Path.of(socket)))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(Path.of(socket))))
+                .isTrue();
         try (var daemon = new DaemonProcess(
                 testDirectory,
                 Map.of("NOTIFY_SOCKET", socket, "WATCHDOG_USEC", "3000000"),
@@ -145,7 +146,8 @@ class DaemonLifeTest {
         Process systemd = new ProcessBuilder("python3", "-c", FAKE_SYSTEMD, socket)
                 .redirectOutput(testDirectory.resolve("told").toFile())
                 .start();
-        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(Path.of(socket)))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(Path.of(socket))))
+                .isTrue();
         Map<String, String> environment =
                 Map.of("NOTIFY_SOCKET", socket, "PATH", programs + ":" + System.getenv("PATH"));
         try (var daemon = new DaemonProcess(testDirectory, environment, List.of(), List.of())) {
@@ -164,8 +166,9 @@ class DaemonLifeTest {
                 Map.of(),
                 List.of("python3", "-c", SOCKET_UNIT, activatedSocket.toString()),
                 List.of("-H", "fd://", "--log-format", "json"))) {
-            assertThat(DaemonProcess.awaitCondition(() -> daemon.runCli(activatedSocket, "version", "--format", "{{.Server.Os}}")
-                            .equals("linux\n")))
+            assertThat(DaemonProcess.awaitCondition(
+                            () -> daemon.runCli(activatedSocket, "version", "--format", "{{.Server.Os}}")
+                                    .equals("linux\n")))
                     .isTrue();
             assertThat(daemon.socket()).doesNotExist();
             assertThat(daemon.readLog()).contains("{\"level\":\"info\",\"msg\":\"daemon ready");
@@ -180,8 +183,10 @@ class DaemonLifeTest {
     /// match dockerd 28.5 on a swarm manager.
     @Test
     void aManagersMetricsMatchTheReferencePage() throws Exception {
-        try (var daemon = new DaemonProcess(testDirectory, Map.of(), List.of(), List.of("--metrics-addr", "127.0.0.1:9323"))) {
-            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+        try (var daemon =
+                new DaemonProcess(testDirectory, Map.of(), List.of(), List.of("--metrics-addr", "127.0.0.1:9323"))) {
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                    .isTrue();
             assertThat(daemon.runCli(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1"))
                     .contains("is now a manager");
 
@@ -226,7 +231,8 @@ class DaemonLifeTest {
                 testDirectory.resolve("resolv.conf"), "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n");
         List<String> before = List.of("unshare", "--uts", "python3", "-c", SILENT_NAME_SERVER, settings.toString());
         try (var daemon = new DaemonProcess(testDirectory, Map.of(), before, List.of())) {
-            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                    .isTrue();
 
             assertThat(daemon.runCli(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1"))
                     .contains("is now a manager");
@@ -268,9 +274,12 @@ class DaemonLifeTest {
                   "log-opts": {"max-size": "10m"}
                 }
                 """);
-        try (var daemon = new DaemonProcess(testDirectory, Map.of(), List.of(), List.of("--config-file", file.toString()))) {
-            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
-            ProcessBuilder client = new ProcessBuilder("sh", "-ec", PRINT_CONTAINER_SETTINGS, "sh", "", testDirectory.toString());
+        try (var daemon =
+                new DaemonProcess(testDirectory, Map.of(), List.of(), List.of("--config-file", file.toString()))) {
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                    .isTrue();
+            ProcessBuilder client =
+                    new ProcessBuilder("sh", "-ec", PRINT_CONTAINER_SETTINGS, "sh", "", testDirectory.toString());
             client.environment().put("DOCKER_HOST", "unix://" + daemon.socket());
             Process seen = client.redirectErrorStream(true).start();
 
@@ -295,7 +304,8 @@ class DaemonLifeTest {
         Path second = Files.createDirectory(testDirectory.resolve("second"));
         Path content = Files.writeString(testDirectory.resolve("content"), "kept");
         try (var daemon = new DaemonProcess(first, Map.of(), List.of(), List.of())) {
-            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                    .isTrue();
             daemon.runCli(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1");
             daemon.runCli(daemon.socket(), "config", "create", "site", content.toString());
             daemon.signal("TERM");
@@ -314,7 +324,8 @@ class DaemonLifeTest {
 
         assertThat(copied).isZero();
         try (var daemon = new DaemonProcess(second, Map.of(), List.of(), List.of())) {
-            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                    .isTrue();
             daemon.runCli(daemon.socket(), "swarm", "init", "--force-new-cluster", "--advertise-addr", "127.0.0.1");
             assertThat(daemon.runCli(daemon.socket(), "config", "ls", "--format", "{{.Name}}"))
                     .isEqualTo("site\n");

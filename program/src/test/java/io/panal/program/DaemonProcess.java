@@ -55,10 +55,12 @@ public final class DaemonProcess implements AutoCloseable {
     ///
     /// @param commandPrefix the wrapper command that precedes the daemon's command
     /// @param options the daemon's additional flags
-    public DaemonProcess(Path directory, Map<String, String> environment, List<String> commandPrefix, List<String> options)
+    public DaemonProcess(
+            Path directory, Map<String, String> environment, List<String> commandPrefix, List<String> options)
             throws IOException {
         this.directory = directory;
-        List<String> line = new ArrayList<>(List.of("unshare", "--net", "--mount", "--", "sh", "-c", LAUNCH_SCRIPT, "sh"));
+        List<String> line =
+                new ArrayList<>(List.of("unshare", "--net", "--mount", "--", "sh", "-c", LAUNCH_SCRIPT, "sh"));
         line.addAll(commandPrefix);
         line.addAll(List.of(
                 Distribution.launcher().toString(),

@@ -32,7 +32,9 @@ class DamagedSwarmTest {
         assertThat(isUp).as(daemon.readLog()).isTrue();
         for (String command :
                 List.of("info", "doctor", "service ls", "swarm leave", "swarm init --force-new-cluster")) {
-            assertThat(runCli(daemon, command.split(" "))).as(command).contains(named + " ", "docker swarm leave --force");
+            assertThat(runCli(daemon, command.split(" ")))
+                    .as(command)
+                    .contains(named + " ", "docker swarm leave --force");
         }
         assertThat(daemon.docker("ps")).startsWith("CONTAINER ID");
 
@@ -75,7 +77,8 @@ class DamagedSwarmTest {
         }
 
         for (String name : files) {
-            assertThat(testDirectory.resolve("data/swarm-of-docker").resolve(name)).hasContent(name);
+            assertThat(testDirectory.resolve("data/swarm-of-docker").resolve(name))
+                    .hasContent(name);
         }
     }
 }

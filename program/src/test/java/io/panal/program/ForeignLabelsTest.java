@@ -44,7 +44,8 @@ class ForeignLabelsTest {
     @Test
     void aRestartedDaemonDoesNotTrustLabelsAsOwnershipRecords() throws Exception {
         try (var first = new DaemonProcess(testDirectory, Map.of(), List.of(), List.of())) {
-            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(first.socket()))).isTrue();
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(first.socket())))
+                    .isTrue();
             run(first, CREATE);
             assertThat(DaemonProcess.awaitCondition(() -> !runningTasks(first).isEmpty()))
                     .isTrue();

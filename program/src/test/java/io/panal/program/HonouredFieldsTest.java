@@ -108,8 +108,13 @@ class HonouredFieldsTest {
                 Map.of(),
                 // As on a host with systemd.
                 List.of("sh", "-c", "mount --make-rshared / && exec \"$@\"", "sh"),
-                List.of("--cdi-spec-dir", testDirectory + "/cdi", "--add-runtime", "other=" + testDirectory + "/other-runtime"));
-        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+                List.of(
+                        "--cdi-spec-dir",
+                        testDirectory + "/cdi",
+                        "--add-runtime",
+                        "other=" + testDirectory + "/other-runtime"));
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                .isTrue();
         String disk = runOnHost("", "set -e\n" + resource("honoured-host.sh")).strip();
         assertThat(disk).matches("/dev/\\S+");
         createAndStart("plain", "{\"Image\":\"usual\",\"HostConfig\":{\"CgroupnsMode\":\"host\"}}");
@@ -128,7 +133,8 @@ class HonouredFieldsTest {
             request.put("Image", "usual");
         }
         rows.forEach(row -> mergeJson(request, row.json()));
-        String body = request.toString().replace("$PLACE", testDirectory.toString()).replace("$DISK", disk);
+        String body =
+                request.toString().replace("$PLACE", testDirectory.toString()).replace("$DISK", disk);
         String responses = first.isUpdate()
                 ? daemon.send("POST", "/containers/%s/update".formatted(first.container()), body)
                 : createAndStart(first.container(), body);
@@ -163,7 +169,8 @@ class HonouredFieldsTest {
         List<Row> rows = all.stream().filter(Row::isInside).toList();
         Map<Row, String> outputByRow = new HashMap<>();
         if (!rows.isEmpty()) {
-            String commands = rows.stream().map(Row::command).collect(Collectors.joining("\necho " + OUTPUT_SEPARATOR + "\n"));
+            String commands =
+                    rows.stream().map(Row::command).collect(Collectors.joining("\necho " + OUTPUT_SEPARATOR + "\n"));
             Files.writeString(testDirectory.resolve("commands"), "exec 2>&1\n" + IN_CONTAINER + commands);
             String[] outputs = runOnHost(container, "docker exec $C sh -c \"$(cat commands)\"")
                     .split(OUTPUT_SEPARATOR + "\n", -1);
@@ -249,8 +256,8 @@ class HonouredFieldsTest {
         return node.isArray()
                 ? node.valueStream().flatMap(element -> childFieldPaths(path, element))
                 : node.propertyStream()
-                        .flatMap(
-                                field -> fieldPaths((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue()));
+                        .flatMap(field ->
+                                fieldPaths((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue()));
     }
 
     @Test

@@ -43,7 +43,8 @@ class LabelTableTest {
     private record LabelTemplate(LabelPlace place, String text) {}
 
     private static final List<LabelTemplate> TEMPLATES = List.of(
-            new LabelTemplate(LabelPlace.SERVICE, "services: {a: {image: busybox, deploy: {replicas: 0, labels: [LABEL]}}}"),
+            new LabelTemplate(
+                    LabelPlace.SERVICE, "services: {a: {image: busybox, deploy: {replicas: 0, labels: [LABEL]}}}"),
             new LabelTemplate(LabelPlace.SERVICE, "service update -d --no-resolve-image --label-add LABEL kept"),
             new LabelTemplate(LabelPlace.OTHER, "services: {a: {%s, labels: [LABEL]}}".formatted(SERVICE)),
             new LabelTemplate(
@@ -144,7 +145,8 @@ class LabelTableTest {
     @ParameterizedTest
     @FieldSource("CLIENTS")
     void theTypoBackupsIsRefused(String client) throws Exception {
-        setLabel(client, TEMPLATES.get(3), "io.panal.backups.to", "offsite").assertRefused("did you mean io.panal.backup.to?");
+        setLabel(client, TEMPLATES.get(3), "io.panal.backups.to", "offsite")
+                .assertRefused("did you mean io.panal.backup.to?");
     }
 
     @ParameterizedTest

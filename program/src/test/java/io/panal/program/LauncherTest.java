@@ -56,8 +56,10 @@ class LauncherTest {
             Files.copy(Path.of("..", script), sourceTree().resolve(script));
         }
         Path maven = Files.createDirectory(testDirectory.resolve("bin")).resolve("mvn");
-        assertThat(Files.writeString(maven, FAKE_MAVEN).toFile().setExecutable(true)).isTrue();
-        Path java = Files.createDirectories(testDirectory.resolve("jdk").resolve("bin")).resolve("java");
+        assertThat(Files.writeString(maven, FAKE_MAVEN).toFile().setExecutable(true))
+                .isTrue();
+        Path java = Files.createDirectories(testDirectory.resolve("jdk").resolve("bin"))
+                .resolve("java");
         Files.writeString(java, FAKE_JAVA);
         assertThat(java.toFile().setExecutable(true)).isTrue();
         Files.writeString(testDirectory.resolve("jdk").resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
@@ -129,8 +131,8 @@ class LauncherTest {
         compileTests();
         assertThat(buildAndReadStderr()).isEmpty();
         compileTests();
-        Files.createFile(
-                Files.createDirectories(sourceTree().resolve("program/src/test")).resolve("source"));
+        Files.createFile(Files.createDirectories(sourceTree().resolve("program/src/test"))
+                .resolve("source"));
         assertThat(buildAndReadStderr()).isEmpty();
 
         assertThat(Files.readAllLines(calls))
@@ -155,7 +157,8 @@ class LauncherTest {
 
     private void compileTests() throws IOException, InterruptedException {
         String script = "cd \"$0\" && . setup/host.sh && . setup/compile.sh && panal_compile tests";
-        assertThat(start("/bin/sh", "-c", script, sourceTree().toString()).waitFor()).isZero();
+        assertThat(start("/bin/sh", "-c", script, sourceTree().toString()).waitFor())
+                .isZero();
     }
 
     private String buildAndReadStderr() throws IOException {
@@ -177,7 +180,9 @@ class LauncherTest {
     void aDaemonStartsFromBothOfItsCaches() throws IOException, InterruptedException {
         Path program = build("one");
         Files.createFile(program.resolve("daemon.aot"));
-        assertThat(readJavaArguments(launch("daemon"))).contains("-XX:AOTCache=").contains("/daemon.aot ");
+        assertThat(readJavaArguments(launch("daemon")))
+                .contains("-XX:AOTCache=")
+                .contains("/daemon.aot ");
         Files.createFile(program.resolve("manager.jsa"));
         assertThat(readJavaArguments(launch("daemon"))).contains("/daemon.aot:").contains("/manager.jsa ");
     }

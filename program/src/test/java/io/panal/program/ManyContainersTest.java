@@ -81,7 +81,8 @@ class ManyContainersTest {
         Path containers = place.resolve("data/containers");
         String stopped = Files.readString(place.resolve("stopped.id")).strip();
         try (var all = Files.list(containers)) {
-            for (Path state : all.map(container -> container.resolve("state.json")).toList()) {
+            for (Path state :
+                    all.map(container -> container.resolve("state.json")).toList()) {
                 if (!Files.exists(state)) {
                     Files.copy(containers.resolve(stopped).resolve("state.json"), state);
                 }

@@ -20,7 +20,8 @@ class OtherUsersTest {
         Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path elsewhere = place.resolve("api.sock");
         try (var daemon = new DaemonProcess(place, Map.of(), List.of(), List.of("-H", "unix://" + elsewhere))) {
-            assertThat(DaemonProcess.awaitCondition(() -> daemon.runCli(elsewhere, "info").contains("Swarm: inactive")))
+            assertThat(DaemonProcess.awaitCondition(
+                            () -> daemon.runCli(elsewhere, "info").contains("Swarm: inactive")))
                     .isTrue();
             daemon.runCli(elsewhere, "swarm", "init", "--advertise-addr", "127.0.0.1", "--availability", "drain");
             Path marker = Files.writeString(place.resolve("marker"), "everybody may read this");

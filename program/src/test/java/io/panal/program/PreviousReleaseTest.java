@@ -25,8 +25,9 @@ class PreviousReleaseTest {
 
     /// Shell commands that create a veth pair in the manager's network namespace. The worker later takes over the
     /// peer end.
-    private static final String MANAGER_NETWORK_SETUP = "ip link add cable type veth peer name end && ip link set cable up"
-            + " && ip address add 10.254.254.1/24 dev cable";
+    private static final String MANAGER_NETWORK_SETUP =
+            "ip link add cable type veth peer name end && ip link set cable up"
+                    + " && ip address add 10.254.254.1/24 dev cable";
 
     private static final String WORKER_NETWORK_SETUP =
             "%s ip link set end netns $$ && ip link set end up && ip address add 10.254.254.2/24 dev end";
@@ -65,7 +66,10 @@ class PreviousReleaseTest {
     void aSwarmOfAPreviousReleaseIsRestoredUnchanged(String release) throws Exception {
         try (var manager = start(release, "manager", MANAGER_NETWORK_SETUP)) {
             await(manager, () -> runCli(manager, "service ls"), "web");
-            try (var worker = start(release, "worker", WORKER_NETWORK_SETUP.formatted(String.join(" ", manager.networkNamespacePrefix())))) {
+            try (var worker = start(
+                    release,
+                    "worker",
+                    WORKER_NETWORK_SETUP.formatted(String.join(" ", manager.networkNamespacePrefix())))) {
                 try {
                     assertObjects(manager);
                     assertContainers(worker);

@@ -48,7 +48,8 @@ class RecordedResponsesTest {
                 List.of(),
                 List.of("--default-runtime", runtime));
         run(List.of("../setup/docker-buildx.sh", CLIENT.toString()));
-        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                .isTrue();
     }
 
     @AfterParameterizedClassInvocation

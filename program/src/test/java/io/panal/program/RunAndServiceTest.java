@@ -105,7 +105,8 @@ class RunAndServiceTest {
     @BeforeAll
     static void start() throws Exception {
         daemon = new DaemonProcess(place, Map.of(), List.of(), List.of());
-        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                .isTrue();
         Files.writeString(place.resolve("probe"), PROBE);
         run(IMAGES);
     }
@@ -203,7 +204,8 @@ class RunAndServiceTest {
                 ? OWN_CLIENT + asService(row).substring("docker".length())
                 : asService(row);
 
-        String byRun = observeLifecycle("by-run", "docker run --detach --name @ " + row.get(0) + image, "docker rm -f -v @");
+        String byRun =
+                observeLifecycle("by-run", "docker run --detach --name @ " + row.get(0) + image, "docker rm -f -v @");
         String byService = observeLifecycle("by-service", create + image, "docker service rm @");
 
         assertThat(byRun).contains(row.get(3), "container create", "container destroy");

@@ -89,7 +89,8 @@ class SuitesTest {
             true  | -Dsample=flaky  | 0 | FLAKE, passed only at its second try: QuickTest#works.*1 passed, 0 failed
             true  | -Dsample=broken | 1 | a second time.*FAILED: QuickTest#works.*0 passed, 1 failed
             """)
-    void theExitStatusAndTheSummaryReportTheOutcome(String ci, String argument, int status, String expectedOutput) throws Exception {
+    void theExitStatusAndTheSummaryReportTheOutcome(String ci, String argument, int status, String expectedOutput)
+            throws Exception {
         Files.deleteIfExists(tree.resolve("sample/tried"));
 
         assertThat(shell("PANAL_TEST_PACE=1 CI=%s python3 setup/suites.py '%s'".formatted(ci, argument), status))
@@ -112,7 +113,8 @@ class SuitesTest {
             1  | --plan slow         | about 1. minutes on this host.*root absent-command:slow-package$
             10 | --plan slow         | about 1.. minutes on this host
             """)
-    void theHostsSpeedDeterminesTheEstimateAndWhichSuitesFit(int pace, String words, String expectedOutput) throws Exception {
+    void theHostsSpeedDeterminesTheEstimateAndWhichSuitesFit(int pace, String words, String expectedOutput)
+            throws Exception {
         assertThat(shell("PANAL_TEST_PACE=%d python3 setup/suites.py %s".formatted(pace, words), 0))
                 .containsPattern("(?s)" + expectedOutput);
     }

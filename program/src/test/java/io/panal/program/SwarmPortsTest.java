@@ -40,7 +40,8 @@ class SwarmPortsTest {
     void portsInUseAreNamedBeforeAnythingChangesAndOthersCanBeChosen() throws Exception {
         var daemon = new DaemonProcess(place, Map.of(), List.of(), List.of("--swarm-transfer-port", "7947"));
         try {
-            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                    .isTrue();
             long managers = listen(daemon, 2377);
             long transfers = listen(daemon, 7947);
             start(daemon, "ip link add other up type vxlan id 7 dstport 4789").waitFor();

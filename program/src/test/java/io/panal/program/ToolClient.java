@@ -129,7 +129,8 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
     /// @return the ID of the task's container
     String awaitContainer(String service) throws InterruptedException {
         String path = "/tasks"
-                + query(jsonObject("{'filters': {'service': ['%s'], 'desired-state': ['running']}}".formatted(service)));
+                + query(jsonObject(
+                        "{'filters': {'service': ['%s'], 'desired-state': ['running']}}".formatted(service)));
         await(
                 () -> {
                     JsonNode tasks = get(path).json();

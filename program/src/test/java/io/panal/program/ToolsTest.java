@@ -1,9 +1,9 @@
 package io.panal.program;
 
 import static io.panal.program.ToolClient.await;
-import static io.panal.program.ToolClient.registryAuthHeader;
 import static io.panal.program.ToolClient.jsonObject;
 import static io.panal.program.ToolClient.query;
+import static io.panal.program.ToolClient.registryAuthHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -44,7 +44,8 @@ class ToolsTest {
     @BeforeAll
     static void start() throws Exception {
         daemon = new DaemonProcess(place, Map.of(), List.of(), List.of());
-        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket())))
+                .isTrue();
         host = new ToolClient(daemon, place, "");
         host.shell(IMAGE);
         var serve = new ProcessBuilder("docker-registry", "serve", "registry.yml");
@@ -88,7 +89,8 @@ class ToolsTest {
     }
 
     private static void pull(ToolClient tool) {
-        assertThat(tool.postAsQueryAndBody("/images/create", jsonObject("{'fromImage': '127.0.0.1:5077/stand-in', 'tag': '1'}"))
+        assertThat(tool.postAsQueryAndBody(
+                                "/images/create", jsonObject("{'fromImage': '127.0.0.1:5077/stand-in', 'tag': '1'}"))
                         .text())
                 .contains("Digest: sha256:")
                 .doesNotContain("errorDetail");
@@ -104,7 +106,9 @@ class ToolsTest {
 
     /// Creates a service like dockerode, which also sends the service's options as the registry credentials.
     private static void createService(ToolClient tool, ObjectNode service) {
-        assertThat(tool.post("/services/create", service, registryAuthHeader(service)).json().has("ID"))
+        assertThat(tool.post("/services/create", service, registryAuthHeader(service))
+                        .json()
+                        .has("ID"))
                 .isTrue();
     }
 
@@ -128,12 +132,15 @@ class ToolsTest {
         spec.set("version", service.at("/Version/Index"));
         spec.withObject("/TaskTemplate/ContainerSpec/Labels").set("randomLabelForceUpdate", service.path("UpdatedAt"));
         change.accept(spec);
-        String nobody = registryAuthHeader(jsonObject("{'username': '', 'password': '', 'serveraddress': 'docker.io/v1'}"));
-        tool.postAsQueryAndBody("/services/%s/update".formatted(name), spec, nobody).json();
+        String nobody =
+                registryAuthHeader(jsonObject("{'username': '', 'password': '', 'serveraddress': 'docker.io/v1'}"));
+        tool.postAsQueryAndBody("/services/%s/update".formatted(name), spec, nobody)
+                .json();
     }
 
     /// Waits until a new task has replaced the container `previous`, and returns the new container's ID.
-    private static String awaitReplacementContainer(ToolClient tool, String service, String previous) throws InterruptedException {
+    private static String awaitReplacementContainer(ToolClient tool, String service, String previous)
+            throws InterruptedException {
         await(() -> host.get("/containers/%s/json".formatted(previous)).body(), "\"Status\":\"exited\"");
         return tool.awaitContainer(service);
     }
@@ -167,9 +174,12 @@ class ToolsTest {
         assertThat(tool.get("/networks/captain-overlay-network").status()).isEqualTo(404);
         ObjectNode overlay = jsonObject(
                 "{'Name': 'captain-overlay-network', 'CheckDuplicate': true, 'Driver': 'overlay', 'Attachable': true}");
-        String network =
-                tool.postAsQueryAndBody("/networks/create", overlay).json().path("Id").asString();
-        tool.postAsQueryAndBody("/secrets/create", jsonObject("{'Name': 'captain-salt', 'Labels': {}, 'Data': 'c2FsdHk='}"))
+        String network = tool.postAsQueryAndBody("/networks/create", overlay)
+                .json()
+                .path("Id")
+                .asString();
+        tool.postAsQueryAndBody(
+                        "/secrets/create", jsonObject("{'Name': 'captain-salt', 'Labels': {}, 'Data': 'c2FsdHk='}"))
                 .json();
         String salt = tool.get("/secrets?name=captain-salt").json().at("/0/ID").asString();
         capRoverUpdate(tool, "captain-captain", spec -> {
@@ -188,8 +198,8 @@ class ToolsTest {
         createService(tool, app);
         String placeholder = tool.awaitContainer("shop");
         writeBuildContext();
-        String build =
-                "/build" + query(jsonObject("{'t': 'img-captain-shop', 'buildargs': {'WORD': 'built'}, 'version': '2'}"));
+        String build = "/build"
+                + query(jsonObject("{'t': 'img-captain-shop', 'buildargs': {'WORD': 'built'}, 'version': '2'}"));
         assertThat(tool.postArchive(build, place.resolve("app.tar")).text()).doesNotContain("errorDetail");
         tool.postAsQueryAndBody("/images/img-captain-shop/tag", jsonObject("{'tag': '1', 'repo': 'img-captain-shop'}"))
                 .json();

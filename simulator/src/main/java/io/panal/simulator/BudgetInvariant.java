@@ -26,7 +26,8 @@ final class BudgetInvariant {
                 continue;
             }
             for (Task task : after.tasksOf(service.id())) {
-                if (isDisrupted(task, before, after) && countOtherUnavailable(task, service, batch, after) >= limit.get()) {
+                if (isDisrupted(task, before, after)
+                        && countOtherUnavailable(task, service, batch, after) >= limit.get()) {
                     throw new InvariantViolation("the budget holds: %s.%s was taken away at %s"
                             .formatted(service.spec().name(), task.slotName(), batch.at()));
                 }
@@ -46,8 +47,9 @@ final class BudgetInvariant {
         }
         return task.desiredState() == TaskState.SHUTDOWN
                 && after.tasksOf(task.serviceId()).stream()
-                        .noneMatch(
-                                other -> other.slotName().equals(task.slotName()) && other.isDesired() && isReadyOnLiveNode(other, after));
+                        .noneMatch(other -> other.slotName().equals(task.slotName())
+                                && other.isDesired()
+                                && isReadyOnLiveNode(other, after));
     }
 
     /// Counts the service's other slots that lack a task that has been ready for the update monitor period.

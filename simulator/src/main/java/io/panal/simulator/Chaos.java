@@ -5,7 +5,6 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Guest;
-import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
@@ -13,6 +12,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceExtensions.Condition;
 import io.panal.core.model.ServiceExtensions.Dependency;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import java.nio.charset.StandardCharsets;
@@ -148,15 +148,18 @@ public final class Chaos {
         }
         // Remove the random dependencies first, which would form cycles with the new dependencies.
         for (Service service : List.copyOf(swarm.view().services().all())) {
-            retryUntilDone(() -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.STABLE, "")));
+            retryUntilDone(
+                    () -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.STABLE, "")));
         }
         for (Service service : List.copyOf(swarm.view().services().all())) {
-            retryUntilDone(() -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.STABLE, chainDependencyLabels(service))));
+            retryUntilDone(() -> buildServiceUpdate(
+                    service.id(), spec(service.spec().name(), SpecChoices.STABLE, chainDependencyLabels(service))));
         }
         List<String> differences = List.of("nothing was looked at");
         for (int poll = 0; poll < CONVERGENCE_TIMEOUT.toSeconds() / 10 && !differences.isEmpty(); poll++) {
             world.advance(Duration.ofSeconds(10));
-            differences = Stream.concat(ConvergenceChecks.findDifferences(swarm).stream(), swarm.log().findDifferences().stream())
+            differences = Stream.concat(
+                            ConvergenceChecks.findDifferences(swarm).stream(), swarm.log().findDifferences().stream())
                     .toList();
         }
         swarm.checkAcknowledged();
@@ -194,7 +197,10 @@ public final class Chaos {
             case 6 -> changeRandomGuest();
             case 0, 1 -> createRandomService(services);
             case 2, 3 ->
-                randomService.flatMap(service -> buildServiceUpdate(service.id(), spec(service.spec().name(), randomChoices(), randomDependencyLabels(services))))
+                randomService
+                        .flatMap(service -> buildServiceUpdate(
+                                service.id(),
+                                spec(service.spec().name(), randomChoices(), randomDependencyLabels(services))))
                         .ifPresent(this::submitToRandomManager);
             case 4 -> {
                 if (services.size() > 2) {
@@ -206,7 +212,8 @@ public final class Chaos {
             }
             default -> {
                 Node.Availability[] all = Node.Availability.values();
-                buildNodeUpdate(randomMachine().id(), all[random.nextInt(all.length)]).ifPresent(this::submitToRandomManager);
+                buildNodeUpdate(randomMachine().id(), all[random.nextInt(all.length)])
+                        .ifPresent(this::submitToRandomManager);
             }
         }
     }
@@ -257,7 +264,8 @@ public final class Chaos {
             String kind = List.of("global", "some", "some", "some", "job").get(random.nextInt(5));
             String name = (random.nextBoolean() ? "first" : "stop") + "-" + kind + serviceCounter;
             recordEvent("create " + name);
-            submitToRandomManager(new Command.CreateService(new Id<>(world.freshName()), spec(name, randomChoices(), randomDependencyLabels(present)), ""));
+            submitToRandomManager(new Command.CreateService(
+                    new Id<>(world.freshName()), spec(name, randomChoices(), randomDependencyLabels(present)), ""));
         }
     }
 
@@ -316,14 +324,16 @@ public final class Chaos {
     /// @param publishes whether the service publishes a port
     /// @param hasConstraint whether the service requires a node with the label `disk=ssd`
     /// @param failureAction the action after a failed update: `continue`, `pause` or `rollback`
-    private record SpecChoices(String image, int replicas, boolean publishes, boolean hasConstraint, String failureAction) {
+    private record SpecChoices(
+            String image, int replicas, boolean publishes, boolean hasConstraint, String failureAction) {
         /// The settings with which every service can converge.
         static final SpecChoices STABLE = new SpecChoices("web:9", 2, false, false, "continue");
     }
 
     private SpecChoices randomChoices() {
         String afterFailure = List.of("continue", "pause", "rollback").get(random.nextInt(3));
-        return new SpecChoices(randomImage(), random.nextInt(6), random.nextBoolean(), random.nextInt(4) == 0, afterFailure);
+        return new SpecChoices(
+                randomImage(), random.nextInt(6), random.nextBoolean(), random.nextInt(4) == 0, afterFailure);
     }
 
     /// Returns, in one of three calls, the JSON labels for a dependency on a random service, and otherwise an
@@ -331,7 +341,8 @@ public final class Chaos {
     private String randomDependencyLabels(List<Service> others) {
         return others.isEmpty() || random.nextInt(3) > 0
                 ? ""
-                : dependencyLabels(others.get(random.nextInt(others.size())).spec().name(), random.nextBoolean());
+                : dependencyLabels(
+                        others.get(random.nextInt(others.size())).spec().name(), random.nextBoolean());
     }
 
     /// Returns the JSON labels that make a service depend on the previously created service that is no job, or an
@@ -339,7 +350,8 @@ public final class Chaos {
     private String chainDependencyLabels(Service service) {
         return swarm.view().services().all().stream()
                 .map(other -> other.spec().name())
-                .filter(name -> serviceNumber(name) < serviceNumber(service.spec().name()) && !name.contains("job"))
+                .filter(name ->
+                        serviceNumber(name) < serviceNumber(service.spec().name()) && !name.contains("job"))
                 .max(Comparator.comparingInt(Chaos::serviceNumber))
                 .map(name -> dependencyLabels(name, true))
                 .orElse("");
@@ -386,7 +398,8 @@ public final class Chaos {
                 : "{\"Replicated\": {\"Replicas\": %d}}".formatted(choices.replicas());
         String constraints = choices.hasConstraint() ? "\"node.labels.disk==ssd\"" : "";
         String ports = choices.publishes() ? "{\"TargetPort\": 80}" : "";
-        String json = """
+        String json =
+                """
                 {"Name": "%s", "Labels": {%s}, "Mode": %s,
                  "TaskTemplate": {"ContainerSpec": {"Image": "%s"}, "Placement": {"Constraints": [%s]}},
                  "UpdateConfig": {"Parallelism": 2, "Order": "%s", "FailureAction": "%s", "Monitor": 1000000000},
@@ -488,12 +501,15 @@ public final class Chaos {
     /// Makes some images exit, fail to pull or become unhealthy, and kills a random running task.
     private void injectContainerFaults() {
         swarm.images()
-                .configure("bad", new ImageBehaviour.Script.Exits(random.nextInt(3), Duration.ofMillis(random.nextInt(4_000))));
+                .configure(
+                        "bad",
+                        new ImageBehaviour.Script.Exits(random.nextInt(3), Duration.ofMillis(random.nextInt(4_000))));
         swarm.images().configure("gone", new ImageBehaviour.Script.PullFails("No such image"));
         Duration healthyAfter = Duration.ofMillis(random.nextInt(6_000));
         Optional<Duration> unhealthyAfter =
                 random.nextBoolean() ? Optional.of(Duration.ofMillis(random.nextInt(20_000))) : Optional.empty();
-        swarm.images().configure("api", new ImageBehaviour.Script.HealthCheck(Optional.of(healthyAfter), unhealthyAfter));
+        swarm.images()
+                .configure("api", new ImageBehaviour.Script.HealthCheck(Optional.of(healthyAfter), unhealthyAfter));
         List<Task> running = swarm.view().tasks().all().stream()
                 .filter(task -> swarm.runningTasks().contains(task.id()))
                 .toList();

@@ -64,7 +64,9 @@ final class EndpointInvariants {
 
     /// Returns the overlay networks that a machine's kernel has configured; empty for a machine that is down.
     private static List<NetworkOrders.Overlay> overlays(SimulatedSwarm swarm, SimulatedMachine machine) {
-        return machine.isUp() ? swarm.agentOn(machine).containers().appliedNetwork().overlays() : List.of();
+        return machine.isUp()
+                ? swarm.agentOn(machine).containers().appliedNetwork().overlays()
+                : List.of();
     }
 
     private static boolean isAddressOfService(Id<Service> service, Id<Network> network, String ip, View view) {

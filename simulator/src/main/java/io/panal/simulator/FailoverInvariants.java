@@ -189,7 +189,8 @@ final class FailoverInvariants {
                         .plus(tolerated)
                         .isBefore(disk(owner()).lastWriteAt()))
                 .isPresent()) {
-            throw new InvariantViolation("a failover loses no more than it says: %s says %s".formatted(volumeName, stated));
+            throw new InvariantViolation(
+                    "a failover loses no more than it says: %s says %s".formatted(volumeName, stated));
         }
     }
 

@@ -47,7 +47,10 @@ final class FenceInvariant {
     void onTaskEnded(Id<Task> id) {
         runningTaskBySlot.values().remove(id);
         View view = state.get();
-        if (view.tasks().find(id).filter(task -> Fences.isCertainlyStopped(task, view)).isPresent()) {
+        if (view.tasks()
+                .find(id)
+                .filter(task -> Fences.isCertainlyStopped(task, view))
+                .isPresent()) {
             throw new InvariantViolation("a silenced task does not act: %s does".formatted(id));
         }
     }

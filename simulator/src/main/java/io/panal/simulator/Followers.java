@@ -43,13 +43,15 @@ final class Followers {
     }
 
     private Progress progressOf(MemberId member) {
-        return progressByMember.computeIfAbsent(member, _ -> new Progress(replica.log().length(), replica.now()));
+        return progressByMember.computeIfAbsent(
+                member, _ -> new Progress(replica.log().length(), replica.now()));
     }
 
     /// Returns whether a member has responded, or was first contacted, within the longest election timeout.
     boolean isResponsive(MemberId member) {
         Progress other = progressByMember.get(member);
-        return other != null && other.lastResponseAt.plus(Replica.ELECTION_TIMEOUT_MAX).isAfter(replica.now());
+        return other != null
+                && other.lastResponseAt.plus(Replica.ELECTION_TIMEOUT_MAX).isAfter(replica.now());
     }
 
     /// Returns whether a member has responded within [Voters#SILENCE_LIMIT]. Unlike [#isResponsive], returns false
@@ -84,7 +86,8 @@ final class Followers {
 
     private void replicateTo(MemberId to, boolean isHeartbeat) {
         Progress progress = progressOf(to);
-        Optional<Replica> receiver = replicas.of(to.node()).filter(found -> found.id().equals(to));
+        Optional<Replica> receiver =
+                replicas.of(to.node()).filter(found -> found.id().equals(to));
         if (replica.role() != Role.LEADER
                 || progress.hasRequestInFlight
                 || receiver.isEmpty()
@@ -108,8 +111,8 @@ final class Followers {
                         reply -> receiver.admission()
                                 .onCall(
                                         replica.id().node(),
-                                        () -> reply.accept(
-                                                receiver.onAppendRequest(replica.id().node(), request))),
+                                        () -> reply.accept(receiver.onAppendRequest(
+                                                replica.id().node(), request))),
                         response -> onAppendResponse(to, request.term(), response),
                         _ -> replica.schedule(RESEND_DELAY, () -> {
                             if (replica.leads(request.term())) {

@@ -51,7 +51,8 @@ public final class ImageBehaviour {
     /// @param reference the image's name with tag and digest, as in a task
     Optional<String> pullErrorOf(String reference) {
         return Optional.ofNullable(scripts.get(ImageNames.repository(reference)))
-                .flatMap(script -> script instanceof Script.PullFails(String reason) ? Optional.of(reason) : Optional.empty());
+                .flatMap(script ->
+                        script instanceof Script.PullFails(String reason) ? Optional.of(reason) : Optional.empty());
     }
 
     /// Returns when and with which code an image's container exits, or empty if the container keeps running.
@@ -63,7 +64,8 @@ public final class ImageBehaviour {
     /// Returns the scripted results of an image's health check, or empty if the image has no health check.
     Optional<Script.HealthCheck> healthOf(String reference) {
         return Optional.ofNullable(scripts.get(ImageNames.repository(reference)))
-                .flatMap(script -> script instanceof Script.HealthCheck checked ? Optional.of(checked) : Optional.empty());
+                .flatMap(script ->
+                        script instanceof Script.HealthCheck checked ? Optional.of(checked) : Optional.empty());
     }
 
     /// Returns a fake `sha256:` digest that is the same for equal image references, and differs for different

@@ -70,11 +70,14 @@ final class Invariants {
                 task.networksAttachments().forEach(attachment -> collectAddresses(attachment, owned));
             }
         }
-        view.nodes().all().forEach(node -> node.attachments().forEach(attachment -> collectAddresses(attachment, owned)));
+        view.nodes()
+                .all()
+                .forEach(node -> node.attachments().forEach(attachment -> collectAddresses(attachment, owned)));
         view.guests().all().forEach(guest -> collectAddresses(guest.attachment(), owned));
         view.volumes()
                 .all()
-                .forEach(volume -> volume.addresses().forEach(reserved -> collectAddresses(reserved.attachment(), owned)));
+                .forEach(volume ->
+                        volume.addresses().forEach(reserved -> collectAddresses(reserved.attachment(), owned)));
         for (Service service : view.services().all()) {
             for (Service.VirtualIp vip : service.endpoint().virtualIps()) {
                 collectAddresses(new Task.Attachment(vip.networkId(), List.of(vip.addr()), List.of()), owned);
@@ -111,7 +114,8 @@ final class Invariants {
             }
         }
         for (Node node : view.nodes().all()) {
-            node.attachments().forEach(attachment -> requireNetworkExists(attachment.network(), "node " + node.hostname(), view));
+            node.attachments()
+                    .forEach(attachment -> requireNetworkExists(attachment.network(), "node " + node.hostname(), view));
         }
         for (Guest guest : view.guests().all()) {
             requireNetworkExists(guest.network(), "container " + guest.container(), view);
@@ -174,8 +178,8 @@ final class Invariants {
         }
         Optional<Id<Node>> node = previous.nodeId();
         if (node.isPresent() && !node.equals(current.nodeId())) {
-            throw new InvariantViolation(
-                    "a task keeps its node: task %s was on %s, is on %s".formatted(current.id(), node.get(), current.nodeId()));
+            throw new InvariantViolation("a task keeps its node: task %s was on %s, is on %s"
+                    .formatted(current.id(), node.get(), current.nodeId()));
         }
     }
 
@@ -277,7 +281,10 @@ final class Invariants {
         for (Service service : view.services().all()) {
             for (PortConfig port : service.endpoint().ports()) {
                 if (port.publishMode() == PortConfig.PublishMode.INGRESS) {
-                    addUnique("published port", port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port), allocated);
+                    addUnique(
+                            "published port",
+                            port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port),
+                            allocated);
                 }
             }
         }
@@ -287,7 +294,10 @@ final class Invariants {
                 for (PortConfig port : view.revisionOf(task).hostPorts()) {
                     if (port.publishedPort() != 0) {
                         String place = task.nodeId().map(Id::value).orElse("");
-                        addUnique("host port", place + " " + port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port), allocated);
+                        addUnique(
+                                "host port",
+                                place + " " + port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port),
+                                allocated);
                     }
                 }
             }

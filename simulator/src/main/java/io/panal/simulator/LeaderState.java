@@ -119,9 +119,7 @@ final class LeaderState {
     /// Commits up to the newest entry that a majority has stored, if that entry is of the current term.
     void advanceCommitIndex() {
         int majority = replica.log().committed();
-        for (int length = replica.log().committed() + 1;
-                length <= replica.log().length();
-                length++) {
+        for (int length = replica.log().committed() + 1; length <= replica.log().length(); length++) {
             int desired = length;
             majority = replica.isMajority(member -> followers.matchIndex(member) >= desired) ? length : majority;
         }
@@ -196,7 +194,9 @@ final class LeaderState {
                 .filter(next -> replicas.network()
                         .reaches(replica.manager().machine(), next.manager().machine()))
                 .ifPresent(next -> replicas.world()
-                        .schedule(replicas.network().randomDelay(), () -> next.candidate().startElection(true)));
+                        .schedule(
+                                replicas.network().randomDelay(),
+                                () -> next.candidate().startElection(true)));
     }
 
     Voters voters() {
@@ -226,7 +226,8 @@ final class LeaderState {
             }
             case ManagerEffect.AddMember add ->
                 reconfiguration.execute(MembershipChange.forAddition(MemberId.parse(add.member())), ended);
-            case ManagerEffect.RemoveMember(Id<Node> node) -> reconfiguration.execute(MembershipChange.forRemoval(node), ended);
+            case ManagerEffect.RemoveMember(Id<Node> node) ->
+                reconfiguration.execute(MembershipChange.forRemoval(node), ended);
             case ManagerEffect.HandOver(Id<Node> to) -> {
                 handOver(to::equals);
                 respond(new ManagerEvent.ChangeEnded(false));

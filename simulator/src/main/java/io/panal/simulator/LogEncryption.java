@@ -106,7 +106,9 @@ final class LogEncryption {
                 keys = keys.withStep(step, secret);
             }
         }
-        leaderSnapshot.seal().ifPresent(seal -> requireKey(seal, "a snapshot of %d entries".formatted(leaderSnapshot.length())));
+        leaderSnapshot
+                .seal()
+                .ifPresent(seal -> requireKey(seal, "a snapshot of %d entries".formatted(leaderSnapshot.length())));
         keys = before.merge(leaderSnapshot.keys());
         knownAt = leaderSnapshot.length();
         snapshot = leaderSnapshot;
@@ -146,10 +148,14 @@ final class LogEncryption {
         // The member learns the state's new settings a moment later.
         desiredKeyPurpose = currentKeyPurpose();
         if (replica.isReady() && !isStepInFlight) {
-            KeyRotation.next(keys.toRotationState(isNewestKeyKnownToAll()), known).ifPresent(step -> {
-                isStepInFlight = true;
-                replica.leaderState().propose(new RaftEntry.Content.Keys(step, replica.randomLong()), () -> isStepInFlight = false);
-            });
+            KeyRotation.next(keys.toRotationState(isNewestKeyKnownToAll()), known)
+                    .ifPresent(step -> {
+                        isStepInFlight = true;
+                        replica.leaderState()
+                                .propose(
+                                        new RaftEntry.Content.Keys(step, replica.randomLong()),
+                                        () -> isStepInFlight = false);
+                    });
         }
     }
 
@@ -166,7 +172,8 @@ final class LogEncryption {
     private boolean isNewestKeyKnownToAll() {
         return KeyRotation.mayJoin(replica.leaderState().reconfiguration().joinerNewestKey(), keys.newest())
                 && replica.members().stream()
-                        .allMatch(member -> member.equals(replica.id()) || committedByMember.getOrDefault(member, -1) >= knownAt);
+                        .allMatch(member ->
+                                member.equals(replica.id()) || committedByMember.getOrDefault(member, -1) >= knownAt);
     }
 
     /// Returns whether the newest key is in use and fits the swarm's unlock key, and old keys can no longer

@@ -50,10 +50,18 @@ final class PendingRequest {
         switch (request.on(event, world.now()).getFirst()) {
             case LeaderRequest.SendToLeader(Optional<Command> command) -> sendToLeader(currentStep, command);
             case LeaderRequest.AwaitView(long version, Instant until) ->
-                await(currentStep, () -> requester.view().version() >= version, until, () -> new LeaderRequest.ViewWaitEnded(requester.view()));
+                await(
+                        currentStep,
+                        () -> requester.view().version() >= version,
+                        until,
+                        () -> new LeaderRequest.ViewWaitEnded(requester.view()));
             case LeaderRequest.AwaitLeader(Instant until) -> {
                 Optional<SimulatedManagerRole> known = swarm.log().leaderSeenBy(requester);
-                await(currentStep, () -> !swarm.log().leaderSeenBy(requester).equals(known), until, LeaderRequest.LeaderWaitEnded::new);
+                await(
+                        currentStep,
+                        () -> !swarm.log().leaderSeenBy(requester).equals(known),
+                        until,
+                        LeaderRequest.LeaderWaitEnded::new);
             }
             case LeaderRequest.End(Response response) -> callback.accept(response);
         }
@@ -83,15 +91,18 @@ final class PendingRequest {
                             leader.get().machine(),
                             reply -> respond(leader.get(), command, reply),
                             event -> onEvent(ofStep, event),
-                            refused ->
-                                    onEvent(ofStep, refused ? new LeaderRequest.LeaderNotReached(true) : new LeaderRequest.ResponseLost()));
+                            refused -> onEvent(
+                                    ofStep,
+                                    refused
+                                            ? new LeaderRequest.LeaderNotReached(true)
+                                            : new LeaderRequest.ResponseLost()));
         }
     }
 
     private void respond(SimulatedManagerRole leader, Optional<Command> command, Consumer<LeaderRequest.Event> reply) {
         if (!leader.isLeading()) {
-            reply.accept(
-                    new LeaderRequest.LeaderNotReached(swarm.log().leaderSeenBy(leader).isPresent()));
+            reply.accept(new LeaderRequest.LeaderNotReached(
+                    swarm.log().leaderSeenBy(leader).isPresent()));
         } else if (command.isPresent()) {
             leader.submit(command.get(), response -> reply.accept(new LeaderRequest.Responded(response)));
         } else {

@@ -88,8 +88,8 @@ final class RaftGroup extends SimulatedLog {
         NavigableSet<Id<Node>> members = new TreeSet<>();
         leader().map(this::of)
                 .or(() -> replicas.values().stream()
-                        .max((one, other) -> Integer.compare(
-                                one.log().length(), other.log().length())))
+                        .max((one, other) ->
+                                Integer.compare(one.log().length(), other.log().length())))
                 .ifPresent(replica -> replica.members().forEach(member -> members.add(member.node())));
         return members;
     }
@@ -160,7 +160,8 @@ final class RaftGroup extends SimulatedLog {
     @Override
     void confirmLeadership(SimulatedManagerRole leader, Consumer<Boolean> callback) {
         of(leader.machine().id())
-                .ifPresentOrElse(replica -> replica.leaderState().confirmLeadership(callback), () -> callback.accept(false));
+                .ifPresentOrElse(
+                        replica -> replica.leaderState().confirmLeadership(callback), () -> callback.accept(false));
     }
 
     /// Stops a manager's Raft member. Reachable members notice the closed connections after a network delay.

@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 /// only after catching up with the log.
 final class Reconfiguration {
     private static final Duration CATCH_UP_TIMEOUT = Replica.ELECTION_TIMEOUT_MAX.multipliedBy(3);
-    private static final MembershipChange.Failed CHANGE_IN_PROGRESS = new MembershipChange.Failed("another change is under way");
+    private static final MembershipChange.Failed CHANGE_IN_PROGRESS =
+            new MembershipChange.Failed("another change is under way");
 
     private final RaftGroup replicas;
     private final Replica replica;
@@ -81,7 +82,8 @@ final class Reconfiguration {
         return replica.role() == Role.LEADER ? CHANGE_IN_PROGRESS : new MembershipChange.NotLeader(replica.leader());
     }
 
-    private void replaceMembers(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> callback) {
+    private void replaceMembers(
+            List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> callback) {
         if (!replica.leaderState().isReady()) {
             callback.accept(new MembershipChange.NotLeader(replica.leader()));
         } else if (!replica.log().isMembershipStable() || !replica.members().equals(present)) {
@@ -106,7 +108,8 @@ final class Reconfiguration {
         if (!staged.equals(desired)) {
             stagedUntil = replica.now().plus(CATCH_UP_TIMEOUT);
             joinerNewestKey = newestKeyOf(desired);
-            if (!KeyRotation.mayJoin(joinerNewestKey, replica.encryption().keys().newest())) {
+            if (!KeyRotation.mayJoin(
+                    joinerNewestKey, replica.encryption().keys().newest())) {
                 callback.accept(new MembershipChange.KeyMissing());
                 return;
             }

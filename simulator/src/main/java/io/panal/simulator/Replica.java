@@ -117,7 +117,9 @@ final class Replica {
     }
 
     Duration timeSinceLeaderContact() {
-        return leader.isPresent() && role != Role.LEADER ? Duration.between(lastLeaderContactAt, world.now()) : Duration.ZERO;
+        return leader.isPresent() && role != Role.LEADER
+                ? Duration.between(lastLeaderContactAt, world.now())
+                : Duration.ZERO;
     }
 
     /// Returns all Raft members, including joining and leaving members.
@@ -178,7 +180,8 @@ final class Replica {
 
     private void tick() {
         schedule(TICK, this::tick);
-        candidate.tick(role == Role.FOLLOWER && !lastLeaderContactAt.plus(candidate.electionTimeout()).isAfter(world.now()));
+        candidate.tick(role == Role.FOLLOWER
+                && !lastLeaderContactAt.plus(candidate.electionTimeout()).isAfter(world.now()));
         if (role == Role.LEADER && !leaderState.maintainLeadership()) {
             becomeFollower(term, Optional.empty());
         }
@@ -271,7 +274,8 @@ final class Replica {
         }
         OptionalInt matchedLength = log.appendFromLeader(request);
         if (matchedLength.isEmpty()) {
-            return new AppendRequest.Response(term, false, Math.min(log.length(), request.backtrackIndex()), log.committed());
+            return new AppendRequest.Response(
+                    term, false, Math.min(log.length(), request.backtrackIndex()), log.committed());
         }
         afterFsync(log::applyCommitted);
         return new AppendRequest.Response(term, true, matchedLength.getAsInt(), log.committed());

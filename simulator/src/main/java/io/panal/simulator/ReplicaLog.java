@@ -88,7 +88,8 @@ final class ReplicaLog {
     /// @throws InvariantViolation if the leader lacks a committed entry
     OptionalInt appendFromLeader(AppendRequest request) {
         request.snapshot().filter(snapshot -> snapshot.length() > committed).ifPresent(this::install);
-        if (request.after() > entries.size() || (request.after() > 0 && termOf(request.after()) != request.termBefore())) {
+        if (request.after() > entries.size()
+                || (request.after() > 0 && termOf(request.after()) != request.termBefore())) {
             return OptionalInt.empty();
         }
         int at = request.after();

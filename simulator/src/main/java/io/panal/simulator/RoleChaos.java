@@ -43,7 +43,9 @@ public final class RoleChaos {
             return chaos.eventLog;
         } catch (RuntimeException failure) {
             var violation = new InvariantViolation("%s\nafter %s"
-                    .formatted(failure, chaos.eventLog.subList(Math.max(0, chaos.eventLog.size() - 20), chaos.eventLog.size())));
+                    .formatted(
+                            failure,
+                            chaos.eventLog.subList(Math.max(0, chaos.eventLog.size() - 20), chaos.eventLog.size())));
             violation.initCause(failure);
             throw violation;
         }

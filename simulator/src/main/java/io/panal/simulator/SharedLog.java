@@ -182,11 +182,12 @@ final class SharedLog extends SimulatedLog {
                         && network.reaches(from.machine(), manager.machine())
                         && !network.losesMessage()) {
                     int upTo = length();
-                    world.schedule(network.randomDelay().multipliedBy(manager.machine().slowness()), () -> {
-                        if (network.reaches(from.machine(), manager.machine())) {
-                            manager.applyUpTo(upTo);
-                        }
-                    });
+                    world.schedule(
+                            network.randomDelay().multipliedBy(manager.machine().slowness()), () -> {
+                                if (network.reaches(from.machine(), manager.machine())) {
+                                    manager.applyUpTo(upTo);
+                                }
+                            });
                 }
             }
         });

@@ -184,7 +184,8 @@ final class SimulatedAgent {
 
     private void requestLeases() {
         Optional<LeaseRequest> request = containers.fence().leases().request(machine.uptime(), _ -> true);
-        request.ifPresent(leaseRequest -> link.ifPresent(open -> open.sendToManager(new Upward.OfLeases(leaseRequest))));
+        request.ifPresent(
+                leaseRequest -> link.ifPresent(open -> open.sendToManager(new Upward.OfLeases(leaseRequest))));
         if (request.isPresent() && !isRenewing) {
             isRenewing = true;
             schedule(Fences.RENEWAL_INTERVAL, () -> {
@@ -274,8 +275,10 @@ final class SimulatedAgent {
                 volumes.onSessionOpened();
                 onEvent(new AgentEvent.SessionOpened(session));
             }
-            case Downward.Orders fullOrders -> onOrders(fullOrders.session(), connection.receivedOrders().decode(fullOrders));
-            case Downward.Changes changes -> onOrders(changes.session(), connection.receivedOrders().decode(changes));
+            case Downward.Orders fullOrders ->
+                onOrders(fullOrders.session(), connection.receivedOrders().decode(fullOrders));
+            case Downward.Changes changes ->
+                onOrders(changes.session(), connection.receivedOrders().decode(changes));
             case Downward.OfLeases(var grant) -> containers.fence().leases().onGrant(grant);
             case Downward.Released _ -> isStopConfirmed = true;
             case Downward.Hosted _, Downward.OfImages _, Downward.Taken _, Downward.Surroundings _ -> {}
@@ -300,8 +303,8 @@ final class SimulatedAgent {
     /// the change in a new session.
     private void applyTrust(Assignments.Trust desired) {
         boolean isIssuerChanged = !desired.issuer().equals(tls.certIssuerPublicKey());
-        Node.TlsInfo next =
-                new Node.TlsInfo(isIssuerChanged ? tls.trustRoot() : desired.roots(), SimulatedKeys.SUBJECT, desired.issuer());
+        Node.TlsInfo next = new Node.TlsInfo(
+                isIssuerChanged ? tls.trustRoot() : desired.roots(), SimulatedKeys.SUBJECT, desired.issuer());
         if (!desired.issuer().isEmpty() && !next.equals(tls)) {
             tls = next;
             link.ifPresent(SimulatedLink::cut);

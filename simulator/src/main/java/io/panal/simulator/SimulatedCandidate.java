@@ -159,12 +159,14 @@ final class SimulatedCandidate {
         Optional<SimulatedMachine> host =
                 replicas.of(node).map(other -> other.manager().machine());
         SimulatedMachine machine = replica.manager().machine();
-        boolean isReachable = host.filter(other ->
-                        replicas.network().delivers(machine, other) && replicas.network().delivers(other, machine))
+        boolean isReachable = host.filter(other -> replicas.network().delivers(machine, other)
+                        && replicas.network().delivers(other, machine))
                 .isPresent();
         Candidacy.ProbeResult response = !isReachable
                 ? Candidacy.ProbeResult.SILENT
-                : replicas.of(node).orElseThrow().isOpen() ? Candidacy.ProbeResult.LISTENS : Candidacy.ProbeResult.REFUSES;
+                : replicas.of(node).orElseThrow().isOpen()
+                        ? Candidacy.ProbeResult.LISTENS
+                        : Candidacy.ProbeResult.REFUSES;
         replica.schedule(
                 isReachable ? replicas.network().randomDelay() : RESPONSE_TIMEOUT,
                 () -> onEvent(new Candidacy.LeaderProbed(node, response)));
@@ -179,7 +181,8 @@ final class SimulatedCandidate {
                 || !replica.members().contains(replica.id())) {
             return;
         }
-        electionTimeout = world.randomDuration(Replica.ELECTION_TIMEOUT_MIN.toMillis(), Replica.ELECTION_TIMEOUT_MAX.toMillis());
+        electionTimeout =
+                world.randomDuration(Replica.ELECTION_TIMEOUT_MIN.toMillis(), Replica.ELECTION_TIMEOUT_MAX.toMillis());
         currentRound++;
         requestVotes(!skipsPreVote);
     }

@@ -63,8 +63,8 @@ final class SimulatedContainers {
         List<PortConfig> ports() {
             return order.hostPorts().stream()
                     .map(port -> port.publishedPort() == 0
-                            ? port.withPublishedPort(
-                                    FIRST_EPHEMERAL_PORT + Math.floorMod(id.hashCode() + port.targetPort(), EPHEMERAL_PORT_COUNT))
+                            ? port.withPublishedPort(FIRST_EPHEMERAL_PORT
+                                    + Math.floorMod(id.hashCode() + port.targetPort(), EPHEMERAL_PORT_COUNT))
                             : port)
                     .toList();
         }
@@ -129,8 +129,8 @@ final class SimulatedContainers {
         runningTasks().forEach(fenceInvariant::onTaskEnded);
         containers.keySet().forEach(volumes::onTaskEnded);
         appliedNetwork = NetworkOrders.NONE;
-        containers.replaceAll(
-                (_, container) -> container.isRunning() ? container.withState(Condition.EXITED, 0, POWER_LOSS_EXIT_CODE) : container);
+        containers.replaceAll((_, container) ->
+                container.isRunning() ? container.withState(Condition.EXITED, 0, POWER_LOSS_EXIT_CODE) : container);
     }
 
     /// Ends a task's container unexpectedly with exit code 137, if running on this machine.
@@ -161,9 +161,11 @@ final class SimulatedContainers {
 
     void perform(AgentEffect effect) {
         switch (effect) {
-            case AgentEffect.Prepare(Assignment order) -> scheduleWork(world.randomDuration(50, 300), () -> prepare(order));
+            case AgentEffect.Prepare(Assignment order) ->
+                scheduleWork(world.randomDuration(50, 300), () -> prepare(order));
             case AgentEffect.Pull pull -> scheduleWork(Duration.ofMillis(100), () -> pull(pull));
-            case AgentEffect.Start(Id<Task> task, String _) -> scheduleWork(world.randomDuration(10, 60), () -> startWithLease(task));
+            case AgentEffect.Start(Id<Task> task, String _) ->
+                scheduleWork(world.randomDuration(10, 60), () -> startWithLease(task));
             // Simulated starts end by themselves.
             case AgentEffect.Abandon _ -> {}
             case AgentEffect.Stop(Id<Task> task, String _, String _, Duration _, boolean _) -> {
@@ -228,8 +230,9 @@ final class SimulatedContainers {
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
         String image = order.spec().image();
-        Optional<String> refusal =
-                images.pullErrorOf(image).or(() -> volumes.findMountError(order)).or(() -> missingBindSource(order));
+        Optional<String> refusal = images.pullErrorOf(image)
+                .or(() -> volumes.findMountError(order))
+                .or(() -> missingBindSource(order));
         if (refusal.isPresent()) {
             notifyAgent(new AgentEvent.Failed(task, refusal.get()));
             return;
@@ -278,11 +281,13 @@ final class SimulatedContainers {
         fenceInvariant.onTaskStarted(container.order(), machine);
         lastPid++;
         Optional<ImageBehaviour.Script.HealthCheck> health = images.healthOf(container.image());
-        containers.put(task, container.withState(health.isPresent() ? Condition.WARMING : Condition.RUNNING, lastPid, 0));
+        containers.put(
+                task, container.withState(health.isPresent() ? Condition.WARMING : Condition.RUNNING, lastPid, 0));
         notifyAgent(health.isPresent() ? new AgentEvent.Warming(task, lastPid) : new AgentEvent.Started(task, lastPid));
         health.ifPresent(check -> {
             check.healthyAfter().ifPresent(after -> world.schedule(after, () -> reportHealth(task, Condition.RUNNING)));
-            check.unhealthyAfter().ifPresent(after -> world.schedule(after, () -> reportHealth(task, Condition.UNHEALTHY)));
+            check.unhealthyAfter()
+                    .ifPresent(after -> world.schedule(after, () -> reportHealth(task, Condition.UNHEALTHY)));
         });
         images.exitOf(container.image()).ifPresent(end -> world.schedule(end.after(), () -> exit(task, end.code())));
     }
@@ -292,7 +297,8 @@ final class SimulatedContainers {
         Container container = containers.get(task);
         if (container != null && container.isRunning() && container.condition() != result) {
             containers.put(task, container.withState(result, container.pid(), 0));
-            notifyAgent(result == Condition.RUNNING ? new AgentEvent.Healthy(task) : new AgentEvent.Unhealthy(task, ""));
+            notifyAgent(
+                    result == Condition.RUNNING ? new AgentEvent.Healthy(task) : new AgentEvent.Unhealthy(task, ""));
         }
     }
 

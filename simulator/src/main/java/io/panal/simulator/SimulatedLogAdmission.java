@@ -44,8 +44,8 @@ final class SimulatedLogAdmission {
         }
         Set<Id<Node>> nodes = nodes(replica.members());
         boolean isMember = replica.members().contains(replica.id());
-        var known =
-                new LogAdmission.LocalMembers(replica.log().indexOfMembers(), nodes, isMember, nodes.size(), replica.leader());
+        var known = new LogAdmission.LocalMembers(
+                replica.log().indexOfMembers(), nodes, isMember, nodes.size(), replica.leader());
         LogAdmission.Verdict verdict =
                 admission.checkCaller(caller, known, replica.log().length() == 0, replica.now());
         if (verdict.shouldQueryMembers()) {

@@ -309,7 +309,8 @@ final class SimulatedMember {
                     reply.accept(
                             isAdmitted
                                     ? found.map(replica -> new Introduction(
-                                            replica.members(), replica.encryption().keys()))
+                                            replica.members(),
+                                            replica.encryption().keys()))
                                     : Optional.empty());
                 }),
                 completion,
@@ -338,7 +339,9 @@ final class SimulatedMember {
     private void requestCertificate(Node.Role role, Consumer<Boolean> completion) {
         this.<Instant>callLeader(
                 (leader, reply) -> reply.accept(
-                        roleAccordingTo(leader) == role ? Optional.of(leader.machine().clock()) : Optional.empty()),
+                        roleAccordingTo(leader) == role
+                                ? Optional.of(leader.machine().clock())
+                                : Optional.empty()),
                 completion,
                 issued -> completion.accept(issued.isBefore(machine.clock().plus(Duration.ofHours(1)))
                         && tryWrite(() -> {
@@ -355,17 +358,18 @@ final class SimulatedMember {
         Node node = view.nodes().require(machine.id());
         NodeFacts facts = facts();
         boolean manages = node.isManager();
-        boolean agrees =
-                replicas.committedMembers().stream().anyMatch(member -> member.node().equals(node.id())) == manages
-                        && hasVote() == manages
-                        && certificateRole == node.spec().role()
-                        && machine.certificate().includes(world.now())
-                        && isStoredAsManager == manages
-                        && log().isPresent() == manages
-                        && facts.member() == (manages ? Member.LISTED : Member.CLOSED)
-                        && (manages || !isLocked)
-                        && node.membership().phase() == (manages ? Phase.VOTER : Phase.WORKER)
-                        && node.membership().reachable() == manages;
+        boolean agrees = replicas.committedMembers().stream()
+                                .anyMatch(member -> member.node().equals(node.id()))
+                        == manages
+                && hasVote() == manages
+                && certificateRole == node.spec().role()
+                && machine.certificate().includes(world.now())
+                && isStoredAsManager == manages
+                && log().isPresent() == manages
+                && facts.member() == (manages ? Member.LISTED : Member.CLOSED)
+                && (manages || !isLocked)
+                && node.membership().phase() == (manages ? Phase.VOTER : Phase.WORKER)
+                && node.membership().reachable() == manages;
         return agrees
                 ? Optional.empty()
                 : Optional.of("%s should be a %s: %s, %s, next %s"

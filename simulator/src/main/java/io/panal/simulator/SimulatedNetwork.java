@@ -83,7 +83,9 @@ final class SimulatedNetwork {
         }
         int times = world.happens(duplicatePerMille) ? 2 : 1;
         for (int time = 0; time < times; time++) {
-            world.schedule(randomDelay().multipliedBy(to.slowness()), () -> deliverRequest(from, to, handler, onResponse, onFailure, once));
+            world.schedule(
+                    randomDelay().multipliedBy(to.slowness()),
+                    () -> deliverRequest(from, to, handler, onResponse, onFailure, once));
         }
     }
 
@@ -103,7 +105,9 @@ final class SimulatedNetwork {
         }
         handler.accept(response -> {
             if (delivers(to, from)) {
-                world.schedule(randomDelay().multipliedBy(from.slowness()), () -> once.accept(() -> onResponse.accept(response)));
+                world.schedule(
+                        randomDelay().multipliedBy(from.slowness()),
+                        () -> once.accept(() -> onResponse.accept(response)));
             }
         });
     }
@@ -131,7 +135,9 @@ final class SimulatedNetwork {
     }
 
     private boolean isConnected(SimulatedMachine one, SimulatedMachine other) {
-        return partitionIndexOf(one) == partitionIndexOf(other) && loss(one, other) < TOTAL_LOSS && loss(other, one) < TOTAL_LOSS;
+        return partitionIndexOf(one) == partitionIndexOf(other)
+                && loss(one, other) < TOTAL_LOSS
+                && loss(other, one) < TOTAL_LOSS;
     }
 
     private int loss(SimulatedMachine from, SimulatedMachine to) {

@@ -41,7 +41,10 @@ final class SimulatedStandbys {
     ///
     /// @param scheduler the function that runs an action after a delay, unless the daemon has exited by then
     SimulatedStandbys(
-            World world, SimulatedMachine machine, VolumeInvariants invariants, BiConsumer<Duration, Runnable> scheduler) {
+            World world,
+            SimulatedMachine machine,
+            VolumeInvariants invariants,
+            BiConsumer<Duration, Runnable> scheduler) {
         this.world = world;
         this.machine = machine;
         this.invariants = invariants;
@@ -115,8 +118,8 @@ final class SimulatedStandbys {
                             order.name(),
                             ownership -> ownership.standby().filter(allows).isPresent(),
                             machine)
-                    .ifPresent(copy ->
-                            journal.put(order.volume() + keep.standby(), new StandbyCopy(copy, keep.round(), world.now())));
+                    .ifPresent(copy -> journal.put(
+                            order.volume() + keep.standby(), new StandbyCopy(copy, keep.round(), world.now())));
         }
         boolean isComplete = journal.size() == ordersOf(keep).size();
         scheduler.accept(randomStepDelay(), () -> {

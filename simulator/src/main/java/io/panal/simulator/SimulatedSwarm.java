@@ -145,7 +145,9 @@ public final class SimulatedSwarm {
     }
 
     boolean awaitRoleAgreement(Duration limit) {
-        for (long second = 0; second < limit.toSeconds() && !findRoleMismatches().isEmpty(); second++) {
+        for (long second = 0;
+                second < limit.toSeconds() && !findRoleMismatches().isEmpty();
+                second++) {
             world.advance(Duration.ofSeconds(1));
         }
         return findRoleMismatches().isEmpty();
@@ -450,7 +452,8 @@ public final class SimulatedSwarm {
             world.markActivity();
             callback.accept(response);
         };
-        PendingRequest.begin(this, manager, LeaderRequest.forCommand(command, world.now().plus(TIMEOUT)), recordingCallback);
+        PendingRequest.begin(
+                this, manager, LeaderRequest.forCommand(command, world.now().plus(TIMEOUT)), recordingCallback);
     }
 
     /// Returns the IDs of all tasks whose containers are running, on any machine.

@@ -115,7 +115,8 @@ final class SimulatedVolumes {
                 .filter(name -> orders.stream()
                                 .noneMatch(order -> order.name().equals(name)
                                         && order.role() instanceof VolumeOrder.Own
-                                        && VolumeCustody.next(order, inspectLocalCopy(order)) == VolumeCustody.Step.KEPT)
+                                        && VolumeCustody.next(order, inspectLocalCopy(order))
+                                                == VolumeCustody.Step.KEPT)
                         || copy(name).filter(Copy::isFrozen).isPresent())
                 .findFirst()
                 .map("volume %s is not here"::formatted);
@@ -292,8 +293,8 @@ final class SimulatedVolumes {
                 Optional<SimulatedStandbys.StandbyCopy> standby = standbys.remove(order.volume(), arrival);
                 Copy whole = standby.map(SimulatedStandbys.StandbyCopy::copy)
                         .orElseGet(() -> Objects.requireNonNull(receivedCopies.remove(order.volume() + arrival)));
-                VolumeInvariants.Lineage data =
-                        standby.map(used -> invariants.onFailover(arrival, used)).orElse(whole.data());
+                VolumeInvariants.Lineage data = standby.map(used -> invariants.onFailover(arrival, used))
+                        .orElse(whole.data());
                 copies.put(name, new Copy(order.volume(), order.epoch(), false, data, whole.rows()));
                 arrivedRows.put(name, whole.rows());
             }
@@ -303,7 +304,8 @@ final class SimulatedVolumes {
                 }
                 copies.remove(name);
             }
-            case FREEZE, THAW -> copies.computeIfPresent(name, (_, copy) -> copy.withFrozen(step == VolumeCustody.Step.FREEZE));
+            case FREEZE, THAW ->
+                copies.computeIfPresent(name, (_, copy) -> copy.withFrozen(step == VolumeCustody.Step.FREEZE));
             case KEPT -> {
                 return Optional.of(new VolumeReports.Kept(held.epoch(), 0, ""));
             }

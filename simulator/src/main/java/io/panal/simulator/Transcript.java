@@ -1,8 +1,8 @@
 package io.panal.simulator;
 
 import io.panal.cli.Cli;
-import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Session.Dependencies;
+import io.panal.cli.command.Session.Streams;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineTransport;
 import io.panal.client.engine.Response;
@@ -88,7 +88,8 @@ public final class Transcript {
             case "docker", "panal" -> runCli(rest);
             case "settle" -> runWithoutOutput(swarm::settle);
             case "advance" -> runWithoutOutput(() -> swarm.world().advance(parseDuration(rest.getFirst())));
-            case "on" -> runWithoutOutput(() -> currentHost = machine(rest.getFirst()).name());
+            case "on" ->
+                runWithoutOutput(() -> currentHost = machine(rest.getFirst()).name());
             case "crash" -> runWithoutOutput(() -> swarm.crash(machine(rest.getFirst())));
             case "restart" -> runWithoutOutput(() -> swarm.restart(machine(rest.getFirst())));
             case "partition" -> runWithoutOutput(() -> swarm.partition(parsePartitions(rest)));
@@ -178,17 +179,20 @@ public final class Transcript {
                 swarm.images()
                         .configure(
                                 name,
-                                new ImageBehaviour.Script.Exits(Integer.parseInt(words.get(2)), parseDuration(words.getLast())));
+                                new ImageBehaviour.Script.Exits(
+                                        Integer.parseInt(words.get(2)), parseDuration(words.getLast())));
             case "healthy" ->
                 swarm.images()
                         .configure(
                                 name,
-                                new ImageBehaviour.Script.HealthCheck(Optional.of(parseDuration(words.getLast())), Optional.empty()));
+                                new ImageBehaviour.Script.HealthCheck(
+                                        Optional.of(parseDuration(words.getLast())), Optional.empty()));
             case "unhealthy" ->
                 swarm.images()
                         .configure(
                                 name,
-                                new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.of(parseDuration(words.getLast()))));
+                                new ImageBehaviour.Script.HealthCheck(
+                                        Optional.empty(), Optional.of(parseDuration(words.getLast()))));
             case "runs" -> swarm.images().reset(name);
             default -> throw new IllegalArgumentException("the behaviour of image " + name + "? " + words);
         }

@@ -83,7 +83,9 @@ final class VolumeInvariants {
     /// @throws InvariantViolation if the standby's volumes were captured at different times
     Lineage onFailover(String standby, SimulatedStandbys.StandbyCopy standbyCopy) {
         Lineage previous = standbyCopy.copy().data();
-        if (!captureTimes.computeIfAbsent(standby, _ -> standbyCopy.capturedAt()).equals(standbyCopy.capturedAt())) {
+        if (!captureTimes
+                .computeIfAbsent(standby, _ -> standbyCopy.capturedAt())
+                .equals(standbyCopy.capturedAt())) {
             throw new InvariantViolation(
                     "a task's volumes are of one moment: %s is of another".formatted(previous.volume()));
         }

@@ -110,7 +110,8 @@ public final class World {
     ///
     /// @return whether the simulation settled before the timeout
     public boolean settle(Duration quiet, Duration timeout) {
-        return runUntil(() -> pendingWorkCount == 0 && !lastActivityAt.plus(quiet).isAfter(now), timeout);
+        return runUntil(
+                () -> pendingWorkCount == 0 && !lastActivityAt.plus(quiet).isAfter(now), timeout);
     }
 
     private void runNextEvent() {

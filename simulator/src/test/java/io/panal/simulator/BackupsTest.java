@@ -162,7 +162,8 @@ class BackupsTest {
 
     @Test
     void aRestoredSwarmKeepsItsNameInUpdatesFromAndToThePreviousRelease() {
-        assertThat(user.submit(update(Map.of(AUTHOR, "id.7"), Optional.empty()))).isInstanceOf(Response.Done.class);
+        assertThat(user.submit(update(Map.of(AUTHOR, "id.7"), Optional.empty())))
+                .isInstanceOf(Response.Done.class);
         user.submit(update(Map.of(), Optional.empty()));
         assertThat(MixedReleases.toBackwardCompatible(update(Map.of(), Optional.empty()), swarm.view()))
                 .isEqualTo(update(Map.of(AUTHOR, "id.7"), Optional.empty()));

@@ -73,11 +73,13 @@ class BudgetChaosTest {
             isGlobal = seed % 5 == 0;
             hasVolumes = seed % 5 > 1;
             limit = seed % 7 == 0 ? 2 : 1;
-            swarm.images().configure("slow", new Script.HealthCheck(Optional.of(Duration.ofSeconds(4)), Optional.empty()));
+            swarm.images()
+                    .configure("slow", new Script.HealthCheck(Optional.of(Duration.ofSeconds(4)), Optional.empty()));
             swarm.images()
                     .configure(
                             "sick",
-                            new Script.HealthCheck(Optional.of(Duration.ofSeconds(1)), Optional.of(Duration.ofSeconds(12))));
+                            new Script.HealthCheck(
+                                    Optional.of(Duration.ofSeconds(1)), Optional.of(Duration.ofSeconds(12))));
             swarm.images().configure("never", new Script.HealthCheck(Optional.empty(), Optional.empty()));
             swarm.images().configure("crash", new Script.Exits(1, Duration.ofSeconds(2)));
         }
@@ -116,7 +118,9 @@ class BudgetChaosTest {
             heal();
             swarm.log().setFaultFree(true);
             world.advance(Duration.ofSeconds(30));
-            swarm.machines().forEach(machine -> submitWithRetries(() -> user.availabilityCommand(machine, Node.Availability.ACTIVE)));
+            swarm.machines()
+                    .forEach(machine ->
+                            submitWithRetries(() -> user.availabilityCommand(machine, Node.Availability.ACTIVE)));
             submitWithRetries(() -> deploy("db:9", 3));
             // Simulated copies also fail without a fault, and each failure costs a member ten minutes.
             for (int look = 0; look < 500 && !unfinishedWork().isEmpty(); look++) {
@@ -163,7 +167,9 @@ class BudgetChaosTest {
                     submit(new Command.UpdateService(
                             known.id(), known.meta().version().index(), known.spec(), true, ""));
                 case 4, 5 -> submit(user.availabilityCommand(pickRandom(swarm.machines()), Node.Availability.DRAIN));
-                case 6, 7, 8 -> swarm.machines().forEach(machine -> submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
+                case 6, 7, 8 ->
+                    swarm.machines()
+                            .forEach(machine -> submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
                 case 9 -> submit(new Command.RebalanceServices(List.of()));
                 case 10 ->
                     submit(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));

@@ -81,7 +81,10 @@ final class DatabaseScenario {
     /// Submits a change of the node's availability to the leader. Does nothing if the swarm has no leader.
     void setAvailability(SimulatedMachine machine, Node.Availability availability) {
         if (swarm.view().nodes().require(machine.id()).spec().availability() != availability) {
-            swarm.log().leader().ifPresent(leader -> swarm.submit(leader, user.availabilityCommand(machine, availability), _ -> {}));
+            swarm.log()
+                    .leader()
+                    .ifPresent(
+                            leader -> swarm.submit(leader, user.availabilityCommand(machine, availability), _ -> {}));
         }
     }
 }

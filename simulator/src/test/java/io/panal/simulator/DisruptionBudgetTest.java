@@ -34,7 +34,8 @@ class DisruptionBudgetTest {
     }
 
     private void deploy(String image, String... mounts) {
-        user.submit(user.deployCommand(VolumeUser.withBudget(VolumeUser.spec("etcd", image, 3, "", mounts), 1, "stop-first", 1)));
+        user.submit(user.deployCommand(
+                VolumeUser.withBudget(VolumeUser.spec("etcd", image, 3, "", mounts), 1, "stop-first", 1)));
     }
 
     private String volumeOn(SimulatedMachine machine) {

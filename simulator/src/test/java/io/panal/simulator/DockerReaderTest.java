@@ -77,10 +77,12 @@ class DockerReaderTest {
                       BOTH: first
                     labels: {day: 2020-01-01, time: 2020-01-01T10:00:00Z, number: %3$s}
                 """.formatted(
-                number,
-                randomConcatenation("a| |#| #|'b #c'|\"d\\\" #\"|\\ |;|\n      x"),
-                List.of("", "", "-", "+", "0x", "0b").get(random.nextInt(6)) + randomConcatenation("0|1|10|89|.5|.0|_|e3|1234567"),
-                randomConcatenation("$SET|${DOT}|$$|-a|}|${U:-$SET}|${U:-${SET}}|${EMPTY-b}|${EMPTY:-$$}|${SET:?c-d}| "));
+                        number,
+                        randomConcatenation("a| |#| #|'b #c'|\"d\\\" #\"|\\ |;|\n      x"),
+                        List.of("", "", "-", "+", "0x", "0b").get(random.nextInt(6))
+                                + randomConcatenation("0|1|10|89|.5|.0|_|e3|1234567"),
+                        randomConcatenation(
+                                "$SET|${DOT}|$$|-a|}|${U:-$SET}|${U:-${SET}}|${EMPTY-b}|${EMPTY:-$$}|${SET:?c-d}| "));
     }
 
     @Test
@@ -97,7 +99,8 @@ class DockerReaderTest {
                         write("later.yaml", "services: {s1: {env_file: later.env, ports: ['11:81']}}"));
         client.environment().putAll(ENVIRONMENT);
 
-        Mapping docker = Projects.parseYaml("docker", shell("docker " + command)).mappingAt("services");
+        Mapping docker =
+                Projects.parseYaml("docker", shell("docker " + command)).mappingAt("services");
         String printed = client.expect(0, command + " --read-as docker shop");
         Mapping panal = Projects.parseYaml(
                         "panal", printed.replaceAll("(?m)^/.*\n", "").replace("$$", "$"))

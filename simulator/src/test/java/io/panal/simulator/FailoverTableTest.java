@@ -113,7 +113,8 @@ class FailoverTableTest {
                                 () -> swarm.machines().stream()
                                         .filter(machine -> !machine.equals(owner))
                                         .forEach(machine -> machine.removePath(DatabaseScenario.BIND_SOURCE)));
-                swarm.world().schedule(Duration.ofSeconds(70), () -> swarm.images().reset("db"));
+                swarm.world()
+                        .schedule(Duration.ofSeconds(70), () -> swarm.images().reset("db"));
             }
             default -> throw new AssertionError("no such fault of the standby: " + fault);
         }

@@ -121,7 +121,8 @@ class FenceChaosTest {
         }
 
         Duration watched = Duration.ofSeconds(turns * seconds + 60);
-        assertThat(swarm.world().runUntil(() -> swarm.view().nodes().all().stream().anyMatch(Node::isDown), watched))
+        assertThat(swarm.world()
+                        .runUntil(() -> swarm.view().nodes().all().stream().anyMatch(Node::isDown), watched))
                 .isFalse();
         assertThat(swarm.runningTasks()).hasSize(4).isEqualTo(before);
     }

@@ -167,7 +167,9 @@ class InvariantsTest {
                 .orElseThrow();
         Network.Allocation allocation = ingress.allocation().orElseThrow();
         Network other = Network.create(new Id<>("other"), ingress.spec());
-        assertViolates("no VXLAN id is given twice", other.withAllocation(new Network.Allocation(allocation.vxlanId(), List.of())));
+        assertViolates(
+                "no VXLAN id is given twice",
+                other.withAllocation(new Network.Allocation(allocation.vxlanId(), List.of())));
         assertViolates(
                 "no subnet is given twice",
                 other.withAllocation(new Network.Allocation(allocation.vxlanId() + 1, allocation.subnets())));
@@ -270,7 +272,8 @@ class InvariantsTest {
         Service job = Service.create(new Id<>("job"), spec, new Id<>("revision"), world.now())
                 .withFirstRunPending(world.now());
         Service.JobStatus status = job.jobStatus().orElseThrow();
-        Service begun = job.withJobStatus(status.withSettledUntil(world.now().plusSeconds(9)).withNextIteration(world.now()));
+        Service begun = job.withJobStatus(
+                status.withSettledUntil(world.now().plusSeconds(9)).withNextIteration(world.now()));
         assertThatThrownBy(() -> ExtensionInvariants.checkScheduledRunIsDue(job, begun))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("a scheduled run has its time");
@@ -283,8 +286,10 @@ class InvariantsTest {
 
     @Test
     void aTaskLeftOnADrainedNodeHasNotConverged() {
-        View planted = view.after(new Batch(world.now(), List.of(new Change.Put(withDrainAvailability(nodeOf(task("web")))))));
-        assertThat(ConvergenceChecks.findDifferences(swarm, planted)).anyMatch(open -> open.contains("on a drained node"));
+        View planted =
+                view.after(new Batch(world.now(), List.of(new Change.Put(withDrainAvailability(nodeOf(task("web")))))));
+        assertThat(ConvergenceChecks.findDifferences(swarm, planted))
+                .anyMatch(open -> open.contains("on a drained node"));
     }
 
     @Test
@@ -316,13 +321,15 @@ class InvariantsTest {
                 .anyMatch(open -> open.contains("belongs to a removed service"));
         swarm.crash(swarm.machine("docker-swarm-worker-2").orElseThrow());
         world.advance(Duration.ofSeconds(30));
-        assertThat(ConvergenceChecks.findDifferences(swarm)).anyMatch(open -> open.contains("node docker-swarm-worker-2 is DOWN"));
+        assertThat(ConvergenceChecks.findDifferences(swarm))
+                .anyMatch(open -> open.contains("node docker-swarm-worker-2 is DOWN"));
     }
 
     @Test
     void theLossOfAnAcknowledgedServiceIsDetected() {
         Id<Service> id = service("web").id();
-        acknowledged.recordResponse(new Command.CreateService(id, service("web").spec(), ""), successResponse(view), view);
+        acknowledged.recordResponse(
+                new Command.CreateService(id, service("web").spec(), ""), successResponse(view), view);
         acknowledged.check(view);
         View without = view.after(new Batch(world.now(), List.of(new Change.Delete(Kind.SERVICE.name(), id.value()))));
         assertThatThrownBy(() -> acknowledged.check(without))

@@ -19,7 +19,8 @@ class KeyChangeTest {
     private void setUnlockKey(String key) {
         SimulatedManagerRole leader = swarm.log().leader().orElseThrow();
         assertThat(swarm.await(
-                        leader, LockSettings.autolockCommand(swarm.view().cluster().orElseThrow(), Optional.of(key))))
+                        leader,
+                        LockSettings.autolockCommand(swarm.view().cluster().orElseThrow(), Optional.of(key))))
                 .isInstanceOf(Response.Done.class);
         assertThat(swarm.log().findDifferences()).isNotEmpty();
     }

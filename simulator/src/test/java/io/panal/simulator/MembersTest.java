@@ -100,7 +100,8 @@ class MembersTest {
         swarm.members().get(1).fillDisk(true);
         assertThat(changeRole(demoted, Node.Role.WORKER)).isInstanceOf(Response.Done.class);
         world.advance(LIMIT);
-        assertThat(swarm.view().nodes().require(demoted.id()).roleChangeBlocker()).startsWith("the demotion waits");
+        assertThat(swarm.view().nodes().require(demoted.id()).roleChangeBlocker())
+                .startsWith("the demotion waits");
         assertThat(swarm.catchUp(leader())).isTrue();
 
         swarm.members().get(1).fillDisk(false);

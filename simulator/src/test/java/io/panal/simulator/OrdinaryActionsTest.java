@@ -71,7 +71,8 @@ class OrdinaryActionsTest {
                 // Often the next command comes before the last has taken effect.
                 swarm.world().advance(Duration.ofMillis(random.nextLong(random.nextBoolean() ? 500 : 15_000)));
             }
-            swarm.machines().forEach(machine -> user.submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
+            swarm.machines()
+                    .forEach(machine -> user.submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
             volumes = List.of("rows");
             deploy(1, "--prune");
             swarm.world().advance(Duration.ofMinutes(3));
@@ -101,7 +102,13 @@ class OrdinaryActionsTest {
                 }
                 case 4 -> panal("service", "scale", "-d", "shop_%s=%d".formatted(service, random.nextInt(3)));
                 case 5 -> panal("service", "rollback", "-d", "shop_" + service);
-                case 6 -> panal("node", "update", "--availability", pickRandom(List.of("drain", "active", "active")), machine);
+                case 6 ->
+                    panal(
+                            "node",
+                            "update",
+                            "--availability",
+                            pickRandom(List.of("drain", "active", "active")),
+                            machine);
                 case 7, 8 -> panal("volume", "move", "-d", "shop_" + pickRandom(volumes), machine);
                 case 9 -> panal("service", "rm", "shop_" + pickRandom(List.of("db", "database", "store")));
                 case 10 -> panal("stack", "rm", "--detach", "shop");
@@ -114,7 +121,8 @@ class OrdinaryActionsTest {
         }
 
         private void logAction(String what, int status) {
-            actionLog.add("%s: %d %s".formatted(what, status, client.takeOutput().strip()));
+            actionLog.add(
+                    "%s: %d %s".formatted(what, status, client.takeOutput().strip()));
         }
 
         private void deploy() {

@@ -198,7 +198,8 @@ class PinnedVolumesTest {
                 "rows")));
         SimulatedMachine target = otherThan(user.ownerOf("rows"));
 
-        assertThat(user.submit(user.moveCommand("rows", swarm.machines().getLast())).toString())
+        assertThat(user.submit(user.moveCommand("rows", swarm.machines().getLast()))
+                        .toString())
                 .contains("does not meet node.hostname!=");
         assertThat(swarm.await(swarm.managers().getFirst(), user.moveCommand("rows", target)))
                 .isInstanceOf(Response.Done.class);

@@ -47,7 +47,8 @@ class PowerLossTest {
         SimulatedMachine machine = swarm.machine(name).orElseThrow();
         swarm.crash(machine);
 
-        assertThat(world.runUntil(() -> swarm.runningTasks().size() == REPLICAS, LIMIT)).isTrue();
+        assertThat(world.runUntil(() -> swarm.runningTasks().size() == REPLICAS, LIMIT))
+                .isTrue();
     }
 
     @Test
@@ -61,7 +62,8 @@ class PowerLossTest {
                         Duration.ofMinutes(1)))
                 .isTrue();
 
-        assertThat(world.runUntil(() -> swarm.runningTasks().size() == REPLICAS, LIMIT)).isTrue();
+        assertThat(world.runUntil(() -> swarm.runningTasks().size() == REPLICAS, LIMIT))
+                .isTrue();
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.client.stack.StackEditing;
 import io.panal.client.stack.EditedComposeFile;
+import io.panal.client.stack.StackEditing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,7 +150,8 @@ class ReaderChoiceTest {
 
     @Test
     void theDashboardsReviewNamesTheKeysThatDockerReadsDifferently() {
-        var file = new EditedComposeFile("shop", "services: {web: {image: web, environment: {PIN: 0123, A: $A}}}", "A=1");
+        var file =
+                new EditedComposeFile("shop", "services: {web: {image: web, environment: {PIN: 0123, A: $A}}}", "A=1");
 
         int status = client.run((_, session) -> {
             StackEditing.Review review = new StackEditing(session).review(new StackEditing.Change(file, false, false));

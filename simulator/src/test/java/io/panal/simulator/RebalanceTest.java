@@ -142,7 +142,8 @@ class RebalanceTest {
     void pinnedTasksStayAndTheCommandSaysSo() {
         createWhileWorkerIsDown("web --replicas 8 --mount type=volume,source=data{{.Task.Slot}},target=/data web:1");
 
-        assertThat(runSuccessfully("node rebalance")).contains("web is left alone: it is pinned", "No task needs to move.");
+        assertThat(runSuccessfully("node rebalance"))
+                .contains("web is left alone: it is pinned", "No task needs to move.");
         assertThat(runSuccessfully("service why web")).containsPattern("Volume data8 is pinned to \\S+manager-\\d\\.");
     }
 

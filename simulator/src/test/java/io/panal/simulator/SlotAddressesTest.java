@@ -128,7 +128,8 @@ class SlotAddressesTest {
         assertThat(addresses()).isEqualTo(first);
 
         submit(new Command.ChangeVolume("rows-3", new VolumeRequest.Remove()));
-        assertThat(swarm.runningTasks()).contains(user.liveTasks("web").getFirst().id());
+        assertThat(swarm.runningTasks())
+                .contains(user.liveTasks("web").getFirst().id());
     }
 
     @Test

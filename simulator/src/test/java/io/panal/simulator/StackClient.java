@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.cli.Cli;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
-import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Session.Dependencies;
+import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.deploy.ImagePinning;
 import io.panal.client.deploy.ObjectKind;
@@ -226,8 +226,9 @@ final class StackClient {
             container.put("Configs", references(ObjectKind.CONFIG, "Config"));
             List<Object> networks = new ArrayList<>();
             for (JsonObject network : parts.getOrDefault(ObjectKind.NETWORK, List.of())) {
-                networks.add(parseJson("{\"Target\": \"%s\", \"Aliases\": [\"%s\"]}".formatted(network.text("Name"), name))
-                        .map());
+                networks.add(
+                        parseJson("{\"Target\": \"%s\", \"Aliases\": [\"%s\"]}".formatted(network.text("Name"), name))
+                                .map());
             }
             spec.make("TaskTemplate").put("Networks", networks);
             services.add(spec);
@@ -237,10 +238,10 @@ final class StackClient {
         private List<Object> references(ObjectKind kind, String word) {
             List<Object> references = new ArrayList<>();
             for (JsonObject file : parts.getOrDefault(kind, List.of())) {
-                references.add(
-                        parseJson("{\"File\": {\"Name\": \"/%1$s\", \"UID\": \"0\", \"GID\": \"0\", \"Mode\": 292}, \"%2$sName\": \"%1$s\"}"
+                references.add(parseJson(
+                                "{\"File\": {\"Name\": \"/%1$s\", \"UID\": \"0\", \"GID\": \"0\", \"Mode\": 292}, \"%2$sName\": \"%1$s\"}"
                                         .formatted(file.text("Name"), word))
-                                .map());
+                        .map());
             }
             return references;
         }

@@ -186,7 +186,8 @@ class StackDeploymentTest {
         var isDone = new AtomicBoolean();
         client.setInterceptor((_, request) -> {
             if (request.contains("/update") && request.contains("/services/") && !isDone.getAndSet(true)) {
-                assertThat(other.deployDetached(shop("one", "x", "web:3"), false)).isZero();
+                assertThat(other.deployDetached(shop("one", "x", "web:3"), false))
+                        .isZero();
             }
         });
 
@@ -346,10 +347,12 @@ class StackDeploymentTest {
 
     @Test
     void aChangedSecretIsShownWithoutItsContent() {
-        client.deployDetached(new StackBuilder().file(ObjectKind.SECRET, "key", "former").target(), false);
+        client.deployDetached(
+                new StackBuilder().file(ObjectKind.SECRET, "key", "former").target(), false);
 
-        assertThat(client.preview(
-                        new StackBuilder().file(ObjectKind.SECRET, "key", "next").target()))
+        assertThat(client.preview(new StackBuilder()
+                        .file(ObjectKind.SECRET, "key", "next")
+                        .target()))
                 .matches("~ secret shop_key_[0-9a-f]{8}: a new version of shop_key\n- secret shop_key\n");
     }
 
@@ -357,9 +360,11 @@ class StackDeploymentTest {
     void aPortsAddressIsShownAndOutlivesChangesOfOtherPorts() {
         String ports =
                 ", \"EndpointSpec\": {\"Ports\": [{\"Name\": \"@192.0.2.7\", \"TargetPort\": 80, \"PublishedPort\": 8080}]}";
-        assertThat(client.deploy(new StackBuilder().service("web", "web:1", ports).target()))
+        assertThat(client.deploy(
+                        new StackBuilder().service("web", "web:1", ports).target()))
                 .isZero();
-        assertThat(client.takeOutput()).contains("Warning: service shop_web: no node has reported the address 192.0.2.7");
+        assertThat(client.takeOutput())
+                .contains("Warning: service shop_web: no node has reported the address 192.0.2.7");
 
         assertThat(client.panal("service", "update", "-d", "--publish-add", "[0::1]:8080:80", "shop_web"))
                 .isZero();

@@ -2,8 +2,8 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.client.stack.StackEditing;
 import io.panal.client.stack.EditedComposeFile;
+import io.panal.client.stack.StackEditing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +128,8 @@ class StackExportTest {
 
         int status = client.run((_, session) -> {
             var editing = new StackEditing(session);
-            var written = new EditedComposeFile("shop", editing.generateSource("shop").text(), "");
+            var written =
+                    new EditedComposeFile("shop", editing.generateSource("shop").text(), "");
             StackEditing.Review review = editing.review(new StackEditing.Change(written, true, false));
             assertThat(written.text()).contains("image: web\n", "10.9.0.0/24");
             assertThat(review.problems()).isEmpty();

@@ -184,7 +184,8 @@ class StackFaultsTest {
         String file =
                 "services: {app: {image: app}, probe: {image: app, pid: host}, vpn: {image: app, privileged: true}}";
 
-        assertThat(assertDeployFails(file)).contains("shop_probe", "shop_vpn", "panal swarm update --allow pid,privileged");
+        assertThat(assertDeployFails(file))
+                .contains("shop_probe", "shop_vpn", "panal swarm update --allow pid,privileged");
         assertThat(client.takeChanges()).isEmpty();
 
         client.panal("swarm", "update", "--allow", "pid,privileged");

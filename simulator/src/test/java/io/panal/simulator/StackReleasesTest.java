@@ -74,7 +74,8 @@ class StackReleasesTest {
     }
 
     private void assertStackMatches(String file) {
-        assertThat(assertStatusAndTakeOutput(client.deploy(file, "--dry-run"), 0)).doesNotContain("+ ", "~ ");
+        assertThat(assertStatusAndTakeOutput(client.deploy(file, "--dry-run"), 0))
+                .doesNotContain("+ ", "~ ");
     }
 
     @Test
@@ -186,7 +187,8 @@ class StackReleasesTest {
             web  | placement: {constraints: [node.labels.a==b]} | failed
             """)
     void aNewLeaderRecordsTheOutcomeOfARelease(String image, String deploy, String verdict) {
-        assertStatusAndTakeOutput(client.deploy("services: {web: {image: %s, deploy: {%s}}}".formatted(image, deploy), "-d"), 0);
+        assertStatusAndTakeOutput(
+                client.deploy("services: {web: {image: %s, deploy: {%s}}}".formatted(image, deploy), "-d"), 0);
 
         panal("node demote " + swarm.machines().getFirst().name(), 0);
         swarm.world().advance(Duration.ofMinutes(12));

@@ -92,7 +92,8 @@ class StackVolumesTest {
         assertThat(stack("diff", file, 0)).isEmpty();
 
         assertThat(client.panal("stack", "rm", "shop")).isZero();
-        assertThat(client.takeOutput()).contains("Keeping data: " + volumeLocationMessage(), "panal volume rm shop_data");
+        assertThat(client.takeOutput())
+                .contains("Keeping data: " + volumeLocationMessage(), "panal volume rm shop_data");
         assertThat(stack("diff", file, 1)).contains(volumeLocationMessage()).doesNotContain("is new", "Warning");
     }
 
@@ -155,7 +156,8 @@ class StackVolumesTest {
         String printed = stack(
                 "deploy", DB.formatted(", deploy: {placement: {constraints: [%s]}}".formatted(constraint), ""), 1);
 
-        assertThat(printed).contains("shop_db will wait: " + volumeLocationMessage() + ", which does not meet " + constraint);
+        assertThat(printed)
+                .contains("shop_db will wait: " + volumeLocationMessage() + ", which does not meet " + constraint);
         assertThat(printed.substring(printed.indexOf("does not run completely")))
                 .contains(volumeLocationMessage(), "panal volume move shop_data");
     }
@@ -169,7 +171,8 @@ class StackVolumesTest {
                 .forEach(swarm::crash);
         swarm.world().advance(Duration.ofMinutes(1));
 
-        assertThat(stack("deploy", file, 1)).contains(volumeLocationMessage() + ", which is down", "panal volume forget shop_data");
+        assertThat(stack("deploy", file, 1))
+                .contains(volumeLocationMessage() + ", which is down", "panal volume forget shop_data");
     }
 
     @ParameterizedTest(name = "{1}")

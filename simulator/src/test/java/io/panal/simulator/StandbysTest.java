@@ -300,7 +300,8 @@ class StandbysTest {
         for (String image : List.of("db:1", "db:2")) {
             swarm.await(
                     swarm.managers().getFirst(),
-                    user.deployCommand(VolumeUser.withBudget(VolumeUser.spec("db", image, 3, "", mount), 1, "stop-first", 1)));
+                    user.deployCommand(
+                            VolumeUser.withBudget(VolumeUser.spec("db", image, 3, "", mount), 1, "stop-first", 1)));
             for (int second = 0; second < 90; second++) {
                 advanceSeconds(1);
                 assertThat(swarm.view().volumes().all().stream()
@@ -326,7 +327,8 @@ class StandbysTest {
             1 | 2 | 1 | 1s                                | from 5s to 168h, such as 60s
             1 | 2 | 2 | 60s                               | only a pinned volume has a standby
             """)
-    void standbyLabelsThatCannotBeHonouredAreRejected(int managers, int workers, int replicas, String labels, String reason) {
+    void standbyLabelsThatCannotBeHonouredAreRejected(
+            int managers, int workers, int replicas, String labels, String reason) {
         var small = new VolumeUser(SimulatedSwarm.of(new World(1), managers, workers));
         var spec = VolumeUser.spec(
                 "db", "db", replicas, workers == 0 ? "" : WORKERS, "rows,io.panal.volume.standby=" + labels);

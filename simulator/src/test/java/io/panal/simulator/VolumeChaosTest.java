@@ -125,7 +125,8 @@ class VolumeChaosTest {
             swarm.log().setFaultFree(true);
             swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
             world.advance(Duration.ofMinutes(1));
-            swarm.machines().forEach(machine -> user.submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
+            swarm.machines()
+                    .forEach(machine -> user.submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
             specs("db:9").forEach(spec -> user.submit(user.deployCommand(spec)));
         }
 
@@ -147,7 +148,9 @@ class VolumeChaosTest {
                     }
                 }
                 case 4, 5 -> submit(user.availabilityCommand(pickRandom(swarm.machines()), Node.Availability.DRAIN));
-                case 6, 7, 8 -> swarm.machines().forEach(machine -> submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
+                case 6, 7, 8 ->
+                    swarm.machines()
+                            .forEach(machine -> submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
                 case 9 -> submit(new Command.ChangeVolume(volume, new VolumeRequest.Cancel()));
                 case 10 -> {
                     if (volume.startsWith("shard")) {

@@ -58,7 +58,8 @@ record VolumeUser(SimulatedSwarm swarm) {
                  "TaskTemplate": {"ContainerSpec": {"Image": "%s", "Mounts": %s} %s},
                  "UpdateConfig": {"Order": "start-first", "FailureAction": "continue", "Monitor": 1000000000},
                  "EndpointSpec": {"Ports": [{"TargetPort": 80}]}}
-                """.formatted(name, replicas, image, Codec.JSON.tree(all), taskFields.isEmpty() ? "" : "," + taskFields);
+                """.formatted(
+                        name, replicas, image, Codec.JSON.tree(all), taskFields.isEmpty() ? "" : "," + taskFields);
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 

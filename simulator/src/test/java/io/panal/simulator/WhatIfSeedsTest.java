@@ -90,7 +90,8 @@ class WhatIfSeedsTest {
         Trial trial = LongStream.rangeClosed(1, 300)
                 .mapToObj(Trial::new)
                 .filter(candidate -> !candidate.isDrain
-                        && candidate.forecast().consequences().stream().anyMatch(consequence -> consequence.kind() == hidden))
+                        && candidate.forecast().consequences().stream()
+                                .anyMatch(consequence -> consequence.kind() == hidden))
                 .findFirst()
                 .orElseThrow();
         var incompleteForecast = new Forecast(trial.forecast().consequences().stream()
@@ -166,7 +167,8 @@ class WhatIfSeedsTest {
             String auto = standby + ",io.panal.volume.takeover=auto";
             boolean hasVolume = random.nextInt(5) < 2;
             String[] mounts = {
-                name + "-{{.Task.Slot}}" + pickRandom("", standby, auto, auto) + pickRandom("", ",io.panal.volume.move=drain")
+                name + "-{{.Task.Slot}}" + pickRandom("", standby, auto, auto)
+                        + pickRandom("", ",io.panal.volume.move=drain")
             };
             var tree = (ObjectNode) Codec.JSON.tree(
                     VolumeUser.spec(name, "app", pickRandom(1, 1, 2, 3), "", hasVolume ? mounts : new String[0]));
@@ -309,7 +311,8 @@ class WhatIfSeedsTest {
             Volume volume = user.volume(name);
             boolean hasStayed =
                     volume.isOwnedBy(victim.id()) && volume.transfer().isEmpty();
-            Optional<Consequence> predicted = findConsequence(forecast, name, hasStayed ? Kind.VOLUME_WAITS : Kind.VOLUME_MOVES);
+            Optional<Consequence> predicted =
+                    findConsequence(forecast, name, hasStayed ? Kind.VOLUME_WAITS : Kind.VOLUME_MOVES);
             assertThat(predicted)
                     .as("%s has stayed: %s; %s", name, hasStayed, forecast)
                     .isPresent();
@@ -334,12 +337,15 @@ class WhatIfSeedsTest {
 
         private static Optional<Consequence> findConsequence(Forecast forecast, String name, Kind kind) {
             return forecast.consequences().stream()
-                    .filter(consequence -> consequence.kind() == kind && consequence.object().name().equals(name))
+                    .filter(consequence -> consequence.kind() == kind
+                            && consequence.object().name().equals(name))
                     .findFirst();
         }
 
         private List<Task> running() {
-            return swarm.runningTasks().stream().map(swarm.view().tasks()::require).toList();
+            return swarm.runningTasks().stream()
+                    .map(swarm.view().tasks()::require)
+                    .toList();
         }
     }
 }

@@ -41,7 +41,10 @@ class WhatIfTest {
     private Forecast forecast(boolean isDrain, Change... changes) {
         View view = swarm.view().after(new Batch(swarm.world().now(), List.of(changes)));
         return Forecast.of(
-                view.nodes().require(databaseNode()), isDrain, view, swarm.world().now());
+                view.nodes().require(databaseNode()),
+                isDrain,
+                view,
+                swarm.world().now());
     }
 
     private Id<Node> databaseNode() {
@@ -59,7 +62,8 @@ class WhatIfTest {
     void withoutAStandbyTheDataIsAsOldAsTheLastBackup() {
         user.createRepository();
         user.submit(user.deployCommand(VolumeUser.spec("db", "db", 1, "", "rows,io.panal.backup.to=s3")));
-        assertThat(singleConsequence(Kind.VOLUME_WAITS, forecast(false)).dataAgeSeconds()).isEmpty();
+        assertThat(singleConsequence(Kind.VOLUME_WAITS, forecast(false)).dataAgeSeconds())
+                .isEmpty();
         user.submit(new Command.ChangeVolume("rows", new VolumeRequest.BackUp("run", "", false)));
         swarm.world().advance(Duration.ofMinutes(3));
         Consequence consequence = singleConsequence(Kind.VOLUME_WAITS, forecast(false));
@@ -77,7 +81,9 @@ class WhatIfTest {
                 .as("the age of the second round")
                 .isBetween(10L, 15L);
         assertThat(forecast(false).survives()).isEqualTo(failoverMode.equals("auto"));
-        assertThat(forecast(true).survives()).as("a drain hands over to the standby").isTrue();
+        assertThat(forecast(true).survives())
+                .as("a drain hands over to the standby")
+                .isTrue();
     }
 
     @Test
@@ -87,19 +93,21 @@ class WhatIfTest {
         Volume rows = user.volume("rows");
         Standby standby = rows.standby()
                 .orElseThrow()
-                .withRoundSucceeded(Duration.ZERO, Duration.ZERO, "no image", swarm.world().now());
+                .withRoundSucceeded(
+                        Duration.ZERO, Duration.ZERO, "no image", swarm.world().now());
 
         Forecast forecast = forecast(false, new Change.Put(rows.withStandby(standby)));
 
         assertThat(forecast.survives()).isFalse();
-        assertThat(singleConsequence(Kind.VOLUME_WAITS, forecast).effect()).endsWith("does not take over by itself: no image");
+        assertThat(singleConsequence(Kind.VOLUME_WAITS, forecast).effect())
+                .endsWith("does not take over by itself: no image");
     }
 
     @Test
     void aVolumeThatTheLeaderHasNotPinnedIsShared() {
         user.submit(user.deployCommand(VolumeUser.spec("db", "db", 1, "", "rows")));
-        Forecast forecast =
-                forecast(false, new Change.Delete("volume", user.volume("rows").id().value()));
+        Forecast forecast = forecast(
+                false, new Change.Delete("volume", user.volume("rows").id().value()));
         assertThat(forecast.survives()).isTrue();
         assertThat(singleConsequence(Kind.UNFENCED, forecast).cure()).contains("io.panal.fence=true db");
     }
@@ -109,7 +117,9 @@ class WhatIfTest {
         user.submit(user.deployCommand(VolumeUser.spec("db", "127.0.0.1:5000/db", 1, "")));
         assertThat(forecast(false).survives()).isTrue();
         var cluster = (ObjectNode) Codec.JSON.tree(swarm.view().cluster().orElseThrow());
-        cluster.withObjectProperty("Spec").putObject("Labels").put(Cluster.ClusterSpec.REGISTRY, databaseNode().value());
+        cluster.withObjectProperty("Spec")
+                .putObject("Labels")
+                .put(Cluster.ClusterSpec.REGISTRY, databaseNode().value());
         var registry = new Change.Put(Codec.JSON.bind(cluster, Cluster.class));
         assertThat(forecast(false, registry).consequences())
                 .extracting(Consequence::kind)
@@ -123,11 +133,14 @@ class WhatIfTest {
     void aDrainWaitsForAMissingMemberAndADeathDoesNot() {
         user.submit(user.deployCommand(
                 VolumeUser.withBudget(VolumeUser.spec("db", "db", 3, "", "rows-{{.Task.Slot}}"), 1, "stop-first", 1)));
-        assertThat(forecast(false).consequences()).extracting(Consequence::severity).containsOnly(Condition.Severity.NOTE);
+        assertThat(forecast(false).consequences())
+                .extracting(Consequence::severity)
+                .containsOnly(Condition.Severity.NOTE);
         user.submit(user.availabilityCommand(user.ownerOf("rows-2"), Node.Availability.DRAIN));
         assertThat(singleConsequence(Kind.TASKS_STAY, forecast(true)).effect()).contains("waits for db.2");
         assertThat(forecast(true).survives()).isTrue();
-        assertThat(singleConsequence(Kind.MEMBERS_LOST, forecast(false)).effect()).contains("2 of its 3 members");
+        assertThat(singleConsequence(Kind.MEMBERS_LOST, forecast(false)).effect())
+                .contains("2 of its 3 members");
         assertThat(forecast(false).survives()).isFalse();
     }
 

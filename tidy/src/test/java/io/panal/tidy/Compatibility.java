@@ -160,7 +160,8 @@ final class Compatibility {
             }
         }
         for (Refused refused : record.getAnnotationsByType(Refused.class)) {
-            String defaults = Stream.of(refused.acceptedValues()).map("`%s`"::formatted).collect(Collectors.joining(", "));
+            String defaults =
+                    Stream.of(refused.acceptedValues()).map("`%s`"::formatted).collect(Collectors.joining(", "));
             String but = defaults.isEmpty() ? "" : " but for " + defaults;
             addRow(path + refused.field(), "refused%s: %s".formatted(but, refused.instead()));
         }

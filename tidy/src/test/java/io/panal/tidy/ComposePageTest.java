@@ -75,7 +75,8 @@ class ComposePageTest {
     }
 
     private static String describe(Treatment treatment) {
-        String defaults = treatment.defaultValues().stream().map("`%s`"::formatted).collect(Collectors.joining(", "));
+        String defaults =
+                treatment.defaultValues().stream().map("`%s`"::formatted).collect(Collectors.joining(", "));
         String but = defaults.isEmpty() ? "" : " but for " + defaults;
         return switch (treatment.kind()) {
             case HONOURED -> treatment.explanation();

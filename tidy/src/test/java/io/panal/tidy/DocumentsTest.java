@@ -107,7 +107,10 @@ class DocumentsTest {
 
     @Test
     void expectationsOfTestsAreHiddenFromTheReader() {
-        assertThat(pages("start|guides|concepts|reference|es")).flatMap(Sources::lines).filteredOn(line -> line.contains(" # shows ")).isEmpty();
+        assertThat(pages("start|guides|concepts|reference|es"))
+                .flatMap(Sources::lines)
+                .filteredOn(line -> line.contains(" # shows "))
+                .isEmpty();
     }
 
     @Test

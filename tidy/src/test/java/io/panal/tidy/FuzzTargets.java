@@ -74,7 +74,9 @@ public final class FuzzTargets {
             """;
 
     static final List<Target> ALL = List.of(
-            target(tarHeader("14", 'x') + "12 mtime=.5\n" + "\0".repeat(500) + tarHeader("0", '0'), FuzzTargets::parseTar),
+            target(
+                    tarHeader("14", 'x') + "12 mtime=.5\n" + "\0".repeat(500) + tarHeader("0", '0'),
+                    FuzzTargets::parseTar),
             target("a/../\377", in -> FileNames.text(FileNames.path(FileNames.text(in.bytes())))),
             target(
                     "=a.test/a*:80\n.allow=::1,10.0.0.0/8\n.rate-limit=5/2m\n.auth=a:1/\n.redirect-from=b.test",
@@ -122,12 +124,18 @@ public final class FuzzTargets {
             target("a:x:1:2:a:/:/b\nc:x:3:a", in -> new Accounts(in.text(), in.text()).resolve("a", List.of())),
             target("a.b:5/c:d@sha256:" + "0".repeat(64), in -> Reference.parse(in.text())),
             target("{\"schemaVersion\":2,\"manifests\":[]}", in -> Manifest.parse(in.bytes(), "")),
-            target("Bearer realm=\"a\",b=c", in -> invokeStatic("images.client.LoginChallenge#parse", List.of(in.text()))),
+            target(
+                    "Bearer realm=\"a\",b=c",
+                    in -> invokeStatic("images.client.LoginChallenge#parse", List.of(in.text()))),
             target("http://a:b%20@c:1", in -> invokeStatic("images.outside.ProxyServer#parse", in.text())),
             target("SWMTKN-1-" + "1".repeat(50) + "-" + "2".repeat(25), in -> JoinToken.parse(in.text())),
             target("\0\1\1\0\0\1\0\0\0\0\0\0\1a\0\0\1\0\1", FuzzTargets::parseDnsQuery),
-            target("\1".repeat(64), in -> invokeStatic("network.encryption.Frames$Header#read", in.bytes(), in.bytes().length)),
-            target("\2".repeat(64), in -> invokeStatic("network.encryption.PeerHandshake#read", in.bytes(), in.bytes().length)),
+            target(
+                    "\1".repeat(64),
+                    in -> invokeStatic("network.encryption.Frames$Header#read", in.bytes(), in.bytes().length)),
+            target(
+                    "\2".repeat(64),
+                    in -> invokeStatic("network.encryption.PeerHandshake#read", in.bytes(), in.bytes().length)),
             target("\1" + "\0".repeat(32), in -> invokeStatic("consensus.link.Frame#decode", in.bytes())),
             target("\0".repeat(32), in -> invokeStatic("node.sharing.SharingProtocol$Request#read", in.stream())),
             target("\0\1a" + "\0".repeat(80), in -> invokeStatic("volumes.transfer.FileEntry#read", in.stream())),
@@ -180,7 +188,8 @@ public final class FuzzTargets {
     private static void invokeStatic(String name, Object... arguments) throws Throwable {
         String[] parts = name.split("#");
         Method method = Arrays.stream(type(parts[0]).getDeclaredMethods())
-                .filter(candidate -> candidate.getName().equals(parts[1]) && candidate.getParameterCount() == arguments.length)
+                .filter(candidate ->
+                        candidate.getName().equals(parts[1]) && candidate.getParameterCount() == arguments.length)
                 .findFirst()
                 .orElseThrow();
         ReflectionSupport.invokeMethod(method, null, arguments);
@@ -241,7 +250,8 @@ public final class FuzzTargets {
                 .forEach(pair -> labels.put(prefix + pair[0], pair[pair.length - 1]));
         ServiceSpec spec = Codec.JSON.bind(
                 Codec.JSON.tree(Map.of("Name", "a", "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
-        return RouteResolver.forServices(List.of(spec), new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")))
+        return RouteResolver.forServices(
+                        List.of(spec), new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")))
                 .resolve(spec, List.of());
     }
 }

@@ -128,7 +128,11 @@ class ReferencePagesTest {
     void theMetricsPageIsUpToDate() throws IOException {
         String rows = Stream.of(Metric.values())
                 .map(metric -> "| `%s` | %s | %s | %s |\n"
-                        .formatted(metric.prometheusName(), metric.type(), String.join(", ", metric.labels()), metric.help()))
+                        .formatted(
+                                metric.prometheusName(),
+                                metric.type(),
+                                String.join(", ", metric.labels()),
+                                metric.help()))
                 .collect(Collectors.joining());
 
         compare("metrics", """
@@ -257,7 +261,8 @@ class ReferencePagesTest {
 
     /// Renders a Markdown section whose text is the doc comment of an enum constant.
     private static String renderEntry(String heading, Enum<?> constant) {
-        return "\n### %s\n\n%s".formatted(heading, readDocComment(constant.getDeclaringClass(), constant.name() + "[(,;]"));
+        return "\n### %s\n\n%s"
+                .formatted(heading, readDocComment(constant.getDeclaringClass(), constant.name() + "[(,;]"));
     }
 
     /// Reads the doc comment of a declaration from the source file of `owner`.

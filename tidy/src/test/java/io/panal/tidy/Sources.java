@@ -13,7 +13,8 @@ final class Sources {
     /// The project's root directory.
     static final Path ROOT = root();
 
-    private static final List<String> EXCLUDED_DIRECTORIES = List.of("target", ".git", "node_modules", "generated", "examples");
+    private static final List<String> EXCLUDED_DIRECTORIES =
+            List.of("target", ".git", "node_modules", "generated", "examples");
     private static final List<Path> FILES =
             listRecursively(ROOT).filter(Files::isRegularFile).sorted().toList();
 
@@ -44,8 +45,11 @@ final class Sources {
     private static Stream<Path> listRecursively(Path directory) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries
-                    .filter(path -> !EXCLUDED_DIRECTORIES.contains(path.getFileName().toString()))
-                    .flatMap(path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) ? listRecursively(path) : Stream.of(path))
+                    .filter(path ->
+                            !EXCLUDED_DIRECTORIES.contains(path.getFileName().toString()))
+                    .flatMap(path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                            ? listRecursively(path)
+                            : Stream.of(path))
                     .toList()
                     .stream();
         } catch (IOException unreadable) {

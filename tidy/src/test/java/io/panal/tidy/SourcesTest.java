@@ -176,7 +176,9 @@ class SourcesTest {
     void aDocCommentBeginsWithASummary() {
         assertThat("}\n    /// @return the name").containsPattern(TAG_WITHOUT_SUMMARY);
         assertThat(Sources.filesEndingWith(".java"))
-                .filteredOn(source -> TAG_WITHOUT_SUMMARY.matcher(String.join("\n", Sources.lines(source))).find())
+                .filteredOn(source -> TAG_WITHOUT_SUMMARY
+                        .matcher(String.join("\n", Sources.lines(source)))
+                        .find())
                 .isEmpty();
     }
 
@@ -202,7 +204,9 @@ class SourcesTest {
     /// Returns the zero-based indexes of the lines on which a match of the pattern begins, ignoring comments and
     /// literals.
     private static List<Integer> codeLinesWith(Pattern pattern, String text) {
-        String code = LITERAL_OR_COMMENT.matcher(text).replaceAll(prose -> prose.group().replaceAll("[^\\n]+", " "));
+        String code = LITERAL_OR_COMMENT
+                .matcher(text)
+                .replaceAll(prose -> prose.group().replaceAll("[^\\n]+", " "));
         return pattern.matcher(code)
                 .results()
                 .map(found -> (int) code.substring(0, found.start() + 1).lines().count() - 1)
@@ -216,7 +220,8 @@ class SourcesTest {
             for (int i = 0; i < lines.size(); i++) {
                 if (source.toString().contains(where)
                         && pattern.matcher(lines.get(i)).find()) {
-                    found.add(Sources.formatLocation(source, i) + " " + lines.get(i).strip());
+                    found.add(Sources.formatLocation(source, i) + " "
+                            + lines.get(i).strip());
                 }
             }
         }

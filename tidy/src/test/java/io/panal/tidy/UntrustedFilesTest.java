@@ -35,9 +35,10 @@ class UntrustedFilesTest {
             + "|(Asynchronous)?FileChannel\\.open|(File(Input|Output)Stream|File(Reader|Writer)|RandomAccessFile)\\.<init>";
 
     /// A regex for the methods whose callers handle untrusted paths, or run under an untrusted root directory.
-    private static final String UNTRUSTED_PATH_METHODS = "PrivateRoot\\.\\w+|FileHandle\\.\\w+|FileArchive\\.\\w+|Volume\\.data"
-            + "|Containers\\.(accessFiles|accessImageFiles|accessLayerFiles|accessWritableLayer)|LayerFiles\\.layers|WritableLayer\\.(upper|lower)"
-            + "|Accounts\\.readFromRoot|ImagePaths\\.\\w+|Machines\\.root|MachineFolder\\.(upper|data)";
+    private static final String UNTRUSTED_PATH_METHODS =
+            "PrivateRoot\\.\\w+|FileHandle\\.\\w+|FileArchive\\.\\w+|Volume\\.data"
+                    + "|Containers\\.(accessFiles|accessImageFiles|accessLayerFiles|accessWritableLayer)|LayerFiles\\.layers|WritableLayer\\.(upper|lower)"
+                    + "|Accounts\\.readFromRoot|ImagePaths\\.\\w+|Machines\\.root|MachineFolder\\.(upper|data)";
 
     private static final Pattern SHARED_PLACE =
             Pattern.compile("\"/proc\\b.*[\"/]root[\"/]|Path\\.of\\(\"(/dev/shm|/tmp|/var/tmp)\\b");
@@ -45,10 +46,16 @@ class UntrustedFilesTest {
     /// Verifies that no rename has silently taken a method out of the rule.
     @Test
     void everyListedSourceOfUntrustedPathsExists() {
-        List<String> methods = Code.MAIN.stream().flatMap(type -> type.getMethods().stream())
-                .map(method -> method.getOwner().getSimpleName() + "." + method.getName()).toList();
-        var patterns = Pattern.compile("(\\w+\\\\\\.)(\\(.*?\\)|[^|]+)").matcher(UNTRUSTED_PATH_METHODS).results()
-                .flatMap(entry -> Stream.of(entry.group(2).replaceAll("[()]", "").split("\\|")).map(name -> Pattern.compile(entry.group(1) + name)));
+        List<String> methods = Code.MAIN.stream()
+                .flatMap(type -> type.getMethods().stream())
+                .map(method -> method.getOwner().getSimpleName() + "." + method.getName())
+                .toList();
+        var patterns = Pattern.compile("(\\w+\\\\\\.)(\\(.*?\\)|[^|]+)")
+                .matcher(UNTRUSTED_PATH_METHODS)
+                .results()
+                .flatMap(
+                        entry -> Stream.of(entry.group(2).replaceAll("[()]", "").split("\\|"))
+                                .map(name -> Pattern.compile(entry.group(1) + name)));
 
         assertThat(patterns).isNotEmpty().allMatch(pattern -> methods.stream().anyMatch(pattern.asMatchPredicate()));
     }
@@ -133,7 +140,8 @@ class UntrustedFilesTest {
     /// as part of the outermost class.
     private static Set<String> findUnsafeOpens(JavaClasses classes) {
         Set<String> exposed = classes.stream()
-                .filter(type -> !callers(Stream.of(type), UNTRUSTED_PATH_METHODS).isEmpty())
+                .filter(type ->
+                        !callers(Stream.of(type), UNTRUSTED_PATH_METHODS).isEmpty())
                 .map(UntrustedFilesTest::outermost)
                 .collect(Collectors.toSet());
         return callers(classes.stream().filter(type -> exposed.contains(outermost(type))), OPEN_BY_NAME_METHODS);

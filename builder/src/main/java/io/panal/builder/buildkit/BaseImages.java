@@ -61,14 +61,16 @@ public final class BaseImages implements Build.BaseImageResolver {
     }
 
     @Override
-    public StoredImage image(String name, Optional<Platform> requestedPlatform) throws IOException, InterruptedException {
+    public StoredImage image(String name, Optional<Platform> requestedPlatform)
+            throws IOException, InterruptedException {
         Platform platform = requestedPlatform.orElse(BuildPlatform.NATIVE);
         Optional<StoredImage> tagged = builds.find(name);
         if (tagged.isPresent()) {
             tagged = Optional.of(selectPlatform(tagged.get(), platform));
         }
         boolean isId = name.startsWith("sha256:");
-        boolean fits = tagged.isPresent() && (requestedPlatform.isEmpty() || isId || matchesPlatform(tagged.get(), platform));
+        boolean fits =
+                tagged.isPresent() && (requestedPlatform.isEmpty() || isId || matchesPlatform(tagged.get(), platform));
         boolean takesTag = platform.equals(BuildPlatform.NATIVE) && (tagged.isEmpty() || fits);
         String cacheName = ImageStore.BUILD_STEP + "base-"
                 + Digest.of(name + " " + platform).hex();

@@ -43,7 +43,8 @@ final class BridgeService extends LLBBridgeImplBase {
 
     private <T> void respond(StreamObserver<T> client, JobHandler<T> handler) {
         String build = CallHeaders.current().build();
-        BlockingCalls.serveUnary(client, () -> handler.handle(jobs.require(build).requireAccepted()));
+        BlockingCalls.serveUnary(
+                client, () -> handler.handle(jobs.require(build).requireAccepted()));
     }
 
     @Override

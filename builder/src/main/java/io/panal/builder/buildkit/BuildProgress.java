@@ -176,7 +176,8 @@ final class BuildProgress {
 
         void complete(boolean cached) {
             ended = true;
-            publishVertex(vertex.toBuilder().setCached(cached).setCompleted(now()).build());
+            publishVertex(
+                    vertex.toBuilder().setCached(cached).setCompleted(now()).build());
         }
 
         void fail(String message) {

@@ -104,7 +104,8 @@ final class BuildSession {
     /// Copies files of the client into a tar archive.
     ///
     /// @param progress a callback for the number of bytes received so far
-    void fetchFiles(FileSelection requested, Path archive, LongConsumer progress) throws IOException, InterruptedException {
+    void fetchFiles(FileSelection requested, Path archive, LongConsumer progress)
+            throws IOException, InterruptedException {
         try (ContextChanges changes = ContextChanges.none()) {
             fetchFiles(requested, archive, changes, progress);
         }
@@ -159,7 +160,8 @@ final class BuildSession {
     /// @param output the index of the exporter in the client's request
     void send(int output, ContentWriter file) throws IOException, InterruptedException {
         try (var call = new BlockingStream<>(withHeaders(exporterHeaders(output)), FileSendGrpc.getDiffCopyMethod())) {
-            try (OutputStream out = new BufferedOutputStream(new ClientFileOutput(call), ClientFileOutput.CHUNK_BYTES)) {
+            try (OutputStream out =
+                    new BufferedOutputStream(new ClientFileOutput(call), ClientFileOutput.CHUNK_BYTES)) {
                 file.writeTo(out);
             }
             call.finish();

@@ -45,7 +45,11 @@ final class BuildSources {
     /// @param sessions the session lookup; an empty ID means the build's own session
     /// @param directory the directory for temporary archives
     BuildSources(
-            Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options, Build.SecretProvider secrets) {
+            Sessions sessions,
+            BuildProgress progress,
+            Path directory,
+            FrontendOptions options,
+            Build.SecretProvider secrets) {
         this.sessions = sessions;
         this.progress = progress;
         this.directory = directory;
@@ -71,19 +75,21 @@ final class BuildSources {
                 return true;
             });
             if (options.text("dockerfilekey").isEmpty()) {
-                return new BuildSteps.Source(options.dockerfileName(), Builder.readDockerfile(context.archive(), options.dockerfileName()));
+                return new BuildSteps.Source(
+                        options.dockerfileName(), Builder.readDockerfile(context.archive(), options.dockerfileName()));
             }
         }
         SmallFiles files = fetchDockerfile();
         String text = files.text(options.dockerfileName())
-                .orElseThrow(() -> new BuildException(
-                        "failed to read dockerfile: open %s: no such file or directory".formatted(options.dockerfileName())));
+                .orElseThrow(() -> new BuildException("failed to read dockerfile: open %s: no such file or directory"
+                        .formatted(options.dockerfileName())));
         if (text.isBlank()) {
             throw new BuildException("the Dockerfile (%s) cannot be empty".formatted(options.dockerfileName()));
         }
         if (isLocal) {
             String name = options.directory("context");
-            BuildSession.FileSelection requested = new BuildSession.FileSelection(name, List.of(), fetchIgnorePatterns(name, files));
+            BuildSession.FileSelection requested =
+                    new BuildSession.FileSelection(name, List.of(), fetchIgnorePatterns(name, files));
             boolean _ = progress.runAsTask("[internal] load build context", task -> {
                 TransferProgress transferred = new TransferProgress(task, "transferring context:");
                 sessionForDirectory(name).fetchContext(requested, context, store, transferred::onProgress);
@@ -104,7 +110,8 @@ final class BuildSources {
     private void fetchRemoteContext(String address, Path archive) throws IOException, InterruptedException {
         if (!address.startsWith(UPLOAD_URL_PREFIX)) {
             boolean keepsHistory = Booleans.isTrue(options.text("build-arg:BUILDKIT_CONTEXT_KEEP_GIT_DIR"));
-            RemoteContexts.fetch(new RemoteContexts.Request(address, options.dockerfileName(), keepsHistory), secrets, archive);
+            RemoteContexts.fetch(
+                    new RemoteContexts.Request(address, options.dockerfileName(), keepsHistory), secrets, archive);
             return;
         }
         Path sent = directory.resolve("uploaded");
@@ -174,7 +181,8 @@ final class BuildSources {
     ///
     /// @param definition the files fetched with the Dockerfile; a Dockerfile-specific `.dockerignore` there takes
     ///     precedence
-    private List<String> fetchIgnorePatterns(String name, SmallFiles definition) throws IOException, InterruptedException {
+    private List<String> fetchIgnorePatterns(String name, SmallFiles definition)
+            throws IOException, InterruptedException {
         Optional<String> special = definition.text(options.dockerfileName() + DOCKERIGNORE);
         return special.isPresent() ? IgnoreFile.patterns(special.get()) : fetchIgnorePatterns(name);
     }
@@ -183,14 +191,17 @@ final class BuildSources {
         SmallFiles ignoreFile = progress.runAsTask(
                 "[internal] load " + DOCKERIGNORE,
                 task -> fetchSmallFiles(
-                        new BuildSession.FileSelection(name, List.of(DOCKERIGNORE), List.of()), task, "transferring context:"));
+                        new BuildSession.FileSelection(name, List.of(DOCKERIGNORE), List.of()),
+                        task,
+                        "transferring context:"));
         return ignoreFile.text(DOCKERIGNORE).map(IgnoreFile::patterns).orElse(List.of());
     }
 
     /// Resolves each `--build-context` to an image or a fetched archive, keyed by context name.
     ///
     /// @param inputs the results of the client's other builds, by name
-    Map<String, Build.Context> fetchNamedContexts(Map<String, Definition> inputs) throws IOException, InterruptedException {
+    Map<String, Build.Context> fetchNamedContexts(Map<String, Definition> inputs)
+            throws IOException, InterruptedException {
         Map<String, Build.Context> contexts = new TreeMap<>();
         for (Map.Entry<String, String> named : options.group("context:").entrySet()) {
             String from = named.getValue();
@@ -204,7 +215,8 @@ final class BuildSources {
             } else if (from.startsWith(LOCAL_PREFIX)) {
                 Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
                 String local = from.substring(LOCAL_PREFIX.length());
-                BuildSession.FileSelection requested = new BuildSession.FileSelection(local, List.of(), fetchIgnorePatterns(local));
+                BuildSession.FileSelection requested =
+                        new BuildSession.FileSelection(local, List.of(), fetchIgnorePatterns(local));
                 boolean _ = progress.runAsTask("[context %s] load from client".formatted(name), task -> {
                     copy(requested, archive, task, "transferring %s:".formatted(name));
                     return true;

@@ -55,7 +55,8 @@ final class BuildSteps implements Build.ProgressListener {
         List.copyOf(runningSteps).forEach(step -> step.onFailed(message));
         return failure instanceof BuildException wrong && wrong.firstLine() > 0
                 ? Failures.statusAt(
-                        new Failures.SourceRange(dockerfile.name(), dockerfile.text(), wrong.firstLine(), wrong.lastLine()),
+                        new Failures.SourceRange(
+                                dockerfile.name(), dockerfile.text(), wrong.firstLine(), wrong.lastLine()),
                         message)
                 : Failures.toStatus(failure);
     }

@@ -113,7 +113,10 @@ public final class Buildkit implements Closeable {
 
     private void runSession(CallHeaders headers, Duplex client) throws IOException {
         try {
-            transport().runReverseChannel(client, channel -> sessions.add(headers.session(), new BuildSession(channel, headers.key())));
+            transport()
+                    .runReverseChannel(
+                            client,
+                            channel -> sessions.add(headers.session(), new BuildSession(channel, headers.key())));
         } finally {
             sessions.remove(headers.session());
         }

@@ -27,7 +27,8 @@ public interface Builds {
     /// @param allowsHostNetwork whether a command may use this host's network; always true with the network `host`
     /// @param containerOptions the options for the containers, keyed by the parameter names of `POST /build`
     /// @throws IOException for an option that builds do not support
-    Build.CommandRunner commandRunner(String network, boolean allowsHostNetwork, Map<String, String> containerOptions) throws IOException;
+    Build.CommandRunner commandRunner(String network, boolean allowsHostNetwork, Map<String, String> containerOptions)
+            throws IOException;
 
     /// Finds a stored image by name or ID.
     Optional<StoredImage> find(String name) throws IOException;

@@ -90,7 +90,8 @@ final class Exports {
 
     private static void validateImageForm(Exporter exporter) throws BuildException {
         ImageForm form = OutputForms.of(exporter.getAttrsMap());
-        if (isArchive(exporter) && (form.annotates(AnnotationTarget.INDEX) || form.annotates(AnnotationTarget.INDEX_DESCRIPTOR))) {
+        if (isArchive(exporter)
+                && (form.annotates(AnnotationTarget.INDEX) || form.annotates(AnnotationTarget.INDEX_DESCRIPTOR))) {
             throw new BuildException(
                     "index annotations not supported for single platform export: an archive has no index of its own; annotate the manifest, or push the image");
         }
@@ -112,7 +113,10 @@ final class Exports {
                 exportFiles(progress, session, outputDirectories(image, exporter), isLocal, i);
             } else {
                 metadata.putAll(exportImage(
-                        progress, session, image, new ImageOutput(i, exporter, OutputForms.of(exporter.getAttrsMap()))));
+                        progress,
+                        session,
+                        image,
+                        new ImageOutput(i, exporter, OutputForms.of(exporter.getAttrsMap()))));
                 metadata.put("image.name", exporter.getAttrsOrDefault("name", ""));
             }
         }
@@ -126,13 +130,16 @@ final class Exports {
         /// Returns whether a single-platform image needs an OCI index to hold annotations. In Docker, the
         /// image already has an index for provenance.
         boolean needsIndex() {
-            return !isArchive(exporter) && form.annotations().stream().anyMatch(annotation -> annotation.place() != AnnotationTarget.MANIFEST);
+            return !isArchive(exporter)
+                    && form.annotations().stream()
+                            .anyMatch(annotation -> annotation.place() != AnnotationTarget.MANIFEST);
         }
     }
 
     /// Converts an image to the requested compression and annotations, exports the result, and returns the
     /// metadata for the client. An image in the default form is compressed only when pushed.
-    private Map<String, String> exportImage(BuildProgress progress, BuildSession session, StoredImage built, ImageOutput output)
+    private Map<String, String> exportImage(
+            BuildProgress progress, BuildSession session, StoredImage built, ImageOutput output)
             throws IOException, InterruptedException {
         boolean isMulti = Frontend.isMultiPlatform(built);
         if (isMulti && isArchive(output.exporter())) {
@@ -181,7 +188,8 @@ final class Exports {
 
     /// Sends the image to the client as an archive, or tags and optionally pushes the image. Returns the metadata
     /// for the client.
-    private Map<String, String> publish(BuildProgress progress, BuildSession session, StoredImage image, ImageOutput output)
+    private Map<String, String> publish(
+            BuildProgress progress, BuildSession session, StoredImage image, ImageOutput output)
             throws IOException, InterruptedException {
         Exporter exporter = output.exporter();
         List<Reference> names = parseNames(exporter.getAttrsOrDefault("name", ""));
@@ -280,12 +288,13 @@ final class Exports {
         return parts;
     }
 
-    private void exportFiles(BuildProgress progress, BuildSession session, List<OutputDirectory> parts, boolean isDirectory, int output)
+    private void exportFiles(
+            BuildProgress progress, BuildSession session, List<OutputDirectory> parts, boolean isDirectory, int output)
             throws IOException, InterruptedException {
         try (Builds.TemporaryDirectory temporary = builds.temporaryDirectory()) {
             Path archive = temporary.directory().resolve("files.tar");
-            boolean _ =
-                    progress.runAsTask(isDirectory ? "exporting to client directory" : "exporting to client tarball", _ -> {
+            boolean _ = progress.runAsTask(
+                    isDirectory ? "exporting to client directory" : "exporting to client tarball", _ -> {
                         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
                             TarWriter tar = new TarWriter(out);
                             for (OutputDirectory part : parts) {
@@ -314,8 +323,8 @@ final class Exports {
     ///
     /// @param pushed the image's descriptor in a registry
     /// @param annotations the annotations of the descriptor
-    private Map<String, String> responseMetadata(StoredImage image, Optional<Descriptor> pushed, Map<String, String> annotations)
-            throws IOException {
+    private Map<String, String> responseMetadata(
+            StoredImage image, Optional<Descriptor> pushed, Map<String, String> annotations) throws IOException {
         Descriptor descriptor = pushed.isPresent() ? pushed.get() : images.descriptor(image);
         ObjectNode json = JsonMapper.shared()
                 .createObjectNode()

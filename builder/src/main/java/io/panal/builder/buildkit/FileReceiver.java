@@ -144,7 +144,8 @@ final class FileReceiver {
 
     private static void requireComplete(RequestedFile file) throws IOException {
         if (file.arrivedBytes < file.entry.sizeBytes()) {
-            throw new IOException("%s became shorter while it was read".formatted(FileNames.toDisplayName(file.entry.name())));
+            throw new IOException(
+                    "%s became shorter while it was read".formatted(FileNames.toDisplayName(file.entry.name())));
         }
     }
 

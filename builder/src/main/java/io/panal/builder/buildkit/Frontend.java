@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 
 /// Builds a Dockerfile with the files and secrets of the client's session.
 final class Frontend {
-    private static final Pattern SYNTAX_DIRECTIVE = Pattern.compile("(?i)\\A(?:#[^\\n]*\\n)*?#\\s*syntax\\s*=\\s*(\\S+)");
+    private static final Pattern SYNTAX_DIRECTIVE =
+            Pattern.compile("(?i)\\A(?:#[^\\n]*\\n)*?#\\s*syntax\\s*=\\s*(\\S+)");
     /// Matches the image name of the standard Dockerfile frontend, `docker/dockerfile`, in any registry.
     private static final Pattern STANDARD_FRONTEND = Pattern.compile("(.*/)?docker/dockerfile(-upstream)?([:@].*)?");
 
@@ -90,18 +91,23 @@ final class Frontend {
                             builds,
                             options.text("image-resolve-mode").equals("pull"),
                             (name, pull) -> pull(session, job.progress(), name, pull)),
-                    withBuildkitMessages(
-                            builds.commandRunner(options.text("force-network-mode"), job.hasHostNetwork(), options.containerOptions())),
+                    withBuildkitMessages(builds.commandRunner(
+                            options.text("force-network-mode"), job.hasHostNetwork(), options.containerOptions())),
                     temporary.directory());
             Map<String, Build.Context> named = sources.fetchNamedContexts(request.inputs());
             List<StoredImage> built = new ArrayList<>();
             for (String platform : options.platforms()) {
-                Build build = new Build(dockerfile.text(), context.archive(), named, options.toBuildOptions(platform), secrets);
+                Build build = new Build(
+                        dockerfile.text(), context.archive(), named, options.toBuildOptions(platform), secrets);
                 String platformLabel = options.isMultiPlatform() ? platform : "";
                 built.add(run(build, environment, new BuildSteps(job.progress(), dockerfile, platformLabel)));
             }
             return options.isMultiPlatform()
-                    ? job.progress().runAsTask("joining platforms", _ -> images.createMultiPlatformImage(built, MULTI_PLATFORM_PREFIX + UUID.randomUUID()))
+                    ? job.progress()
+                            .runAsTask(
+                                    "joining platforms",
+                                    _ -> images.createMultiPlatformImage(
+                                            built, MULTI_PLATFORM_PREFIX + UUID.randomUUID()))
                     : built.getFirst();
         }
     }

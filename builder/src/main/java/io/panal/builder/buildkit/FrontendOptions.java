@@ -106,7 +106,9 @@ record FrontendOptions(Map<String, String> attributes) {
     /// Returns a warning for each unknown option. Docker does not recognize these options either.
     List<String> warnings() {
         return attributes.keySet().stream()
-                .filter(name -> !SUPPORTED_OPTIONS.contains(name) && !WITHOUT_EFFECT.contains(name) && !UNSUPPORTED_OPTIONS.contains(name))
+                .filter(name -> !SUPPORTED_OPTIONS.contains(name)
+                        && !WITHOUT_EFFECT.contains(name)
+                        && !UNSUPPORTED_OPTIONS.contains(name))
                 .filter(name -> OPTION_PREFIXES.stream().noneMatch(name::startsWith))
                 .sorted()
                 .map("the unknown build option %s is ignored"::formatted)

@@ -84,7 +84,8 @@ final class LegacyBuildEndpoint {
         String id = query.text("buildid");
         running.put(id, Thread.currentThread());
         try (JsonLinesResponse lines = new JsonLinesResponse(call.exchange())) {
-            Thread progressThread = Thread.ofVirtual().name("build-progress").start(() -> streamProgress(job.progress(), lines));
+            Thread progressThread =
+                    Thread.ofVirtual().name("build-progress").start(() -> streamProgress(job.progress(), lines));
             try {
                 StoredImage image =
                         frontend.build(job, new Frontend.Request("dockerfile.v0", attributes, Map.of(), context));
@@ -150,12 +151,15 @@ final class LegacyBuildEndpoint {
         if (query.isSet("pull")) {
             attributes.put("image-resolve-mode", "pull");
         }
-        parseJsonParameter(query, "buildargs").properties().forEach(argument -> putWithPrefix(attributes, "build-arg:", argument));
+        parseJsonParameter(query, "buildargs")
+                .properties()
+                .forEach(argument -> putWithPrefix(attributes, "build-arg:", argument));
         parseJsonParameter(query, "labels").properties().forEach(label -> putWithPrefix(attributes, "label:", label));
         return attributes;
     }
 
-    private static void putWithPrefix(Map<String, String> attributes, String prefix, Map.Entry<String, JsonNode> property) {
+    private static void putWithPrefix(
+            Map<String, String> attributes, String prefix, Map.Entry<String, JsonNode> property) {
         if (!property.getValue().isNull()) {
             attributes.put(prefix + property.getKey(), property.getValue().asString(""));
         }
@@ -189,8 +193,8 @@ final class LegacyBuildEndpoint {
                     Exporter.newBuilder().setType(output.path("Type").asString(""));
             output.path("Attrs")
                     .properties()
-                    .forEach(attribute ->
-                            exporter.putAttrs(attribute.getKey(), attribute.getValue().asString("")));
+                    .forEach(attribute -> exporter.putAttrs(
+                            attribute.getKey(), attribute.getValue().asString("")));
             if (exporter.getType().equals("cacheonly")) {
                 return List.of();
             }

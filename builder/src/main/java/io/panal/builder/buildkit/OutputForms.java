@@ -42,7 +42,10 @@ final class OutputForms {
         }
         boolean needsOci = annotations.stream().anyMatch(annotation -> annotation.place() != AnnotationTarget.MANIFEST);
         return new ImageForm(
-                new LayerCompression(compression(options), compressionLevel(options), parseBoolean(options, "force-compression", false)),
+                new LayerCompression(
+                        compression(options),
+                        compressionLevel(options),
+                        parseBoolean(options, "force-compression", false)),
                 annotations,
                 !parseBoolean(options, "oci-mediatypes", true) && !needsOci);
     }
@@ -52,9 +55,11 @@ final class OutputForms {
         Optional<Platform> platform = BuildPlatform.parse(key.group(2) == null ? "" : key.group(2));
         return switch (type) {
             case "manifest" -> new Annotation(AnnotationTarget.MANIFEST, platform, key.group(3), value);
-            case "manifest-descriptor" -> new Annotation(AnnotationTarget.MANIFEST_DESCRIPTOR, platform, key.group(3), value);
+            case "manifest-descriptor" ->
+                new Annotation(AnnotationTarget.MANIFEST_DESCRIPTOR, platform, key.group(3), value);
             case "index" -> new Annotation(AnnotationTarget.INDEX, Optional.empty(), key.group(3), value);
-            case "index-descriptor" -> new Annotation(AnnotationTarget.INDEX_DESCRIPTOR, Optional.empty(), key.group(3), value);
+            case "index-descriptor" ->
+                new Annotation(AnnotationTarget.INDEX_DESCRIPTOR, Optional.empty(), key.group(3), value);
             default ->
                 throw new BuildException(
                         "unrecognized annotation type %s: use manifest, manifest-descriptor, index or index-descriptor"
@@ -84,7 +89,8 @@ final class OutputForms {
     }
 
     /// Parses a boolean exporter option. An option with an empty value is true.
-    private static boolean parseBoolean(Map<String, String> options, String name, boolean defaultValue) throws BuildException {
+    private static boolean parseBoolean(Map<String, String> options, String name, boolean defaultValue)
+            throws BuildException {
         String text = options.getOrDefault(name, String.valueOf(defaultValue));
         return text.isEmpty()
                 || Booleans.parse(text)

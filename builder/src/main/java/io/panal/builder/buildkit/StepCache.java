@@ -112,8 +112,10 @@ public final class StepCache {
         long left = total;
         for (PruneCandidate entry : entries) {
             CacheRecord cacheRecord = entry.cacheRecord();
-            boolean stays = limits.until().filter(cacheRecord.createdAt()::isAfter).isPresent()
-                    || (limits.hasSizeLimit() && (left <= allowed || entry.sizes().isEmpty()));
+            boolean stays =
+                    limits.until().filter(cacheRecord.createdAt()::isAfter).isPresent()
+                            || (limits.hasSizeLimit()
+                                    && (left <= allowed || entry.sizes().isEmpty()));
             if (stays || !entry.removal().run()) {
                 continue;
             }
@@ -123,7 +125,8 @@ public final class StepCache {
             }
             left -= freed;
             if (!cacheRecord.isUsed()) {
-                removed.add(new CacheRecord(cacheRecord.id(), cacheRecord.description(), cacheRecord.createdAt(), freed, false));
+                removed.add(new CacheRecord(
+                        cacheRecord.id(), cacheRecord.description(), cacheRecord.createdAt(), freed, false));
             }
         }
         builds.onCachePruned(total - left);
@@ -156,11 +159,13 @@ public final class StepCache {
                     ? step.createdAt()
                     : youngest.getOrDefault(step.layers().getLast().chain(), step.createdAt());
             entries.add(new PruneCandidate(
-                    new CacheRecord(step.configuration().id(), STEP_DESCRIPTION, time, 0, isUsed(step)), sizes, () -> remove(step)));
+                    new CacheRecord(step.configuration().id(), STEP_DESCRIPTION, time, 0, isUsed(step)),
+                    sizes,
+                    () -> remove(step)));
         }
         for (CacheRecord mount : builds.cacheMounts()) {
-            entries.add(
-                    new PruneCandidate(mount, Map.of(mount.id(), mount.sizeBytes()), () -> builds.removeCacheMount(mount.id())));
+            entries.add(new PruneCandidate(
+                    mount, Map.of(mount.id(), mount.sizeBytes()), () -> builds.removeCacheMount(mount.id())));
         }
         entries.sort(Comparator.comparing(entry -> entry.cacheRecord().createdAt()));
         // Sending files again costs less than running steps again.

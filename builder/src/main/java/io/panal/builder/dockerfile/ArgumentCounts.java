@@ -35,7 +35,8 @@ final class ArgumentCounts {
                 var _ = Healthchecks.of(instruction);
             }
             case "ONBUILD" -> {
-                Instruction trigger = Dockerfile.parseInstruction(instruction.place(), instruction.rest(), instruction.documents(), instruction.budget());
+                Instruction trigger = Dockerfile.parseInstruction(
+                        instruction.place(), instruction.rest(), instruction.documents(), instruction.budget());
                 if (Set.of("FROM", "MAINTAINER").contains(trigger.keyword())) {
                     throw new BuildException("%s isn't allowed as an ONBUILD trigger".formatted(trigger.keyword()));
                 }
@@ -51,13 +52,15 @@ final class ArgumentCounts {
     }
 
     private static void checkCopyArguments(Instruction instruction) throws BuildException {
-        List<String> words = instruction.jsonArguments().orElse(List.of(instruction.rest().split("\\s+")));
+        List<String> words =
+                instruction.jsonArguments().orElse(List.of(instruction.rest().split("\\s+")));
         if (words.size() < 2) {
             throw new BuildException(
                     "%s requires at least two arguments, but only one was provided. Destination could not be determined"
                             .formatted(instruction.keyword()));
         }
-        if (instruction.jsonArguments().isEmpty() && HereDocuments.parseMarker(words.getLast()).isPresent()) {
+        if (instruction.jsonArguments().isEmpty()
+                && HereDocuments.parseMarker(words.getLast()).isPresent()) {
             throw new BuildException("%s cannot accept a heredoc as a destination".formatted(instruction.keyword()));
         }
         if (instruction.flag("from").contains("$")) {

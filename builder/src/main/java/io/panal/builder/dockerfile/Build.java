@@ -32,7 +32,8 @@ public record Build(
     }
 
     /// Creates a build request that ignores no file of the context.
-    public Build(String dockerfile, Path context, Map<String, Context> contexts, Options options, SecretProvider secrets) {
+    public Build(
+            String dockerfile, Path context, Map<String, Context> contexts, Options options, SecretProvider secrets) {
         this(dockerfile, context, contexts, options, secrets, List.of());
     }
 

@@ -19,7 +19,11 @@ import java.util.stream.IntStream;
 /// @param target the index of the stage that becomes the image
 /// @param needed the indexes of the stages to build, including the target
 record BuildPlan(
-        List<Instruction> before, Map<String, String> arguments, List<StagePlan> stages, int target, Set<Integer> needed) {
+        List<Instruction> before,
+        Map<String, String> arguments,
+        List<StagePlan> stages,
+        int target,
+        Set<Integer> needed) {
     /// One parsed stage of a Dockerfile.
     ///
     /// @param name the stage's name; `stage-0` and so on if unnamed
@@ -75,7 +79,8 @@ record BuildPlan(
         return new BuildPlan(before, arguments, parts, target, findRequiredStages(parts, target, options.history()));
     }
 
-    private static StagePlan parseStage(int index, Instruction from, Map<String, String> arguments, Optional<Platform> target)
+    private static StagePlan parseStage(
+            int index, Instruction from, Map<String, String> arguments, Optional<Platform> target)
             throws BuildException {
         List<String> words = new ArrayList<>(List.of(from.rest().split("\\s+")));
         boolean named = words.size() == 3 && words.get(1).equalsIgnoreCase("as");
@@ -84,8 +89,9 @@ record BuildPlan(
         }
         String name = named ? words.getLast().toLowerCase(Locale.ROOT) : "stage-" + index;
         if (named && !name.matches("[a-z][a-z0-9-_.]*")) {
-            throw from.parseError("invalid name for build stage: \"%s\", name can't start with a number or contain symbols"
-                    .formatted(words.getLast()));
+            throw from.parseError(
+                    "invalid name for build stage: \"%s\", name can't start with a number or contain symbols"
+                            .formatted(words.getLast()));
         }
         try {
             String base = from.expand(words.getFirst(), arguments);
@@ -131,7 +137,8 @@ record BuildPlan(
         return sourceStage(stages, from, before);
     }
 
-    private static Optional<StagePlan> sourceStage(List<StagePlan> parts, String from, int before) throws BuildException {
+    private static Optional<StagePlan> sourceStage(List<StagePlan> parts, String from, int before)
+            throws BuildException {
         Optional<StagePlan> named = findByName(parts, from, before);
         if (named.isPresent() || !from.matches("[0-9]{1,6}")) {
             return named;
@@ -146,7 +153,8 @@ record BuildPlan(
     ///
     /// The classic builder runs all stages up to the target, so even an unreferenced stage with tests is included
     /// there.
-    private static Set<Integer> findRequiredStages(List<StagePlan> parts, int target, BuildHistory builder) throws BuildException {
+    private static Set<Integer> findRequiredStages(List<StagePlan> parts, int target, BuildHistory builder)
+            throws BuildException {
         Set<Integer> needed = new TreeSet<>();
         Deque<Integer> open = new ArrayDeque<>(List.of(target));
         if (builder == BuildHistory.CLASSIC) {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 /// Source: containerd's `platforms` package.
 public final class BuildPlatform {
     /// This host's platform.
-    public static final Platform NATIVE =
-            normalize("linux", Platform.ofHost().architecture(), Platform.ofHost().variant());
+    public static final Platform NATIVE = normalize(
+            "linux", Platform.ofHost().architecture(), Platform.ofHost().variant());
 
     private static final Set<String> SYSTEMS =
             Set.of("linux", "windows", "darwin", "macos", "freebsd", "wasi", "wasip1");

@@ -59,7 +59,8 @@ public final class Builder {
         this.environment = environment;
         this.listener = listener;
         this.plan = plan;
-        this.images = new StepImages(environment.containers(), environment.runner().keepsContainers());
+        this.images =
+                new StepImages(environment.containers(), environment.runner().keepsContainers());
     }
 
     /// Parses, lints and builds a Dockerfile.
@@ -81,8 +82,8 @@ public final class Builder {
 
     /// Returns the sorted names of the `--build-arg` values that no `ARG` of the Dockerfile declares.
     public static List<String> unusedArguments(Build build) throws BuildException {
-        Set<String> known =
-                new HashSet<>(BuildPlatform.predefinedArguments(BuildPlatform.NATIVE, "").keySet());
+        Set<String> known = new HashSet<>(
+                BuildPlatform.predefinedArguments(BuildPlatform.NATIVE, "").keySet());
         known.addAll(BuildVariables.PROXIES);
         known.add("SOURCE_DATE_EPOCH");
         for (Instruction instruction : Dockerfile.parse(build.dockerfile())) {
@@ -154,7 +155,8 @@ public final class Builder {
         int total = countSteps();
         int number = 1;
         for (Instruction globalArgument : plan.before()) {
-            Build.Heading heading = new Build.Heading("", number++, total, globalArgument.text(), new Build.StagePosition(0, 0));
+            Build.Heading heading =
+                    new Build.Heading("", number++, total, globalArgument.text(), new Build.StagePosition(0, 0));
             listener.onStepStarted(heading).onCompleted(false);
         }
         try (MountedFiles mounted = new MountedFiles(images, environment.scratch(), context);
@@ -235,7 +237,8 @@ public final class Builder {
         if (named.isPresent()) {
             return switch (named.get()) {
                 case Build.Context.Files files -> new Source.Archive(files.archive());
-                case Build.Context.Image image -> new Source.Image(environment.bases().image(image.name(), platform));
+                case Build.Context.Image image ->
+                    new Source.Image(environment.bases().image(image.name(), platform));
             };
         }
         Optional<BuildPlan.StagePlan> stage = plan.sourceStage(from, index);

@@ -75,7 +75,8 @@ record Checks(List<Violation> found, String directive) {
                                 .formatted(word),
                         instruction.line()));
             }
-            if (Set.of("CMD", "ENTRYPOINT").contains(word) && instruction.jsonArguments().isEmpty()) {
+            if (Set.of("CMD", "ENTRYPOINT").contains(word)
+                    && instruction.jsonArguments().isEmpty()) {
                 found.add(new Violation(
                         "JSONArgsRecommended",
                         "JSON arguments recommended for %s to prevent unintended behavior related to OS signals"

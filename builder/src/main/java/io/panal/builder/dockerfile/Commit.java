@@ -43,10 +43,12 @@ public record Commit(String comment, String author, List<String> changes, List<S
         draft.recordParent(image.configuration().id());
         container.plan().labels().forEach(draft::setLabel);
         settings.forEach(config -> applySettings(draft, config));
-        applyChanges(draft, String.join(" ", container.plan().process().command().orElse(List.of())));
+        applyChanges(
+                draft, String.join(" ", container.plan().process().command().orElse(List.of())));
         try (var imageImport = containers.images().beginImport()) {
             ImageLayer layer = containers.diffToLayer(container.id(), imageImport);
-            List<ImageLayer> layers = ImageLayer.withTopLayer(containers.images().layers(image), layer);
+            List<ImageLayer> layers =
+                    ImageLayer.withTopLayer(containers.images().layers(image), layer);
             return imageImport.createImage(layers, draft.document(), names);
         }
     }

@@ -97,7 +97,8 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
                 : Optional.of(paths.resolveOwner(manner.chown()));
         String destination = manner.destination();
         boolean intoDirectory = destination.endsWith("/") || Files.isDirectory(Path.of(destination));
-        if (!intoDirectory && sources.stream().filter(source -> !source.isDirectory()).count() > 1) {
+        if (!intoDirectory
+                && sources.stream().filter(source -> !source.isDirectory()).count() > 1) {
             throw new BuildException(
                     "When using COPY with more than one source file, the destination must be a directory and end with a /");
         }
@@ -187,10 +188,16 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
             String path = FileNames.clean(next.get().name());
             if (!path.isEmpty()) {
-                TarEntry placed = next.get().withName(places.resolveParent(to + "/" + path).substring(1));
+                TarEntry placed = next.get()
+                        .withName(places.resolveParent(to + "/" + path).substring(1));
                 boolean link = placed.kind() == TarEntry.Kind.HARD_LINK;
                 String target = to + "/" + FileNames.clean(placed.link());
-                layer.add(link ? placed.withLinkTarget(places.resolveParent(target).substring(1)) : placed, tar.content());
+                layer.add(
+                        link
+                                ? placed.withLinkTarget(
+                                        places.resolveParent(target).substring(1))
+                                : placed,
+                        tar.content());
             }
         }
     }

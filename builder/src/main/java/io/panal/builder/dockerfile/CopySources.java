@@ -52,8 +52,8 @@ final class CopySources implements AutoCloseable {
                     "%s failed: file not found in build context or excluded by .dockerignore: stat %s: file does not exist"
                             .formatted(instruction.keyword(), FileNames.clean(pattern)));
         }
-        boolean unpacks =
-                instruction.keyword().equals("ADD") && !instruction.flag("unpack").equals("false");
+        boolean unpacks = instruction.keyword().equals("ADD")
+                && !instruction.flag("unpack").equals("false");
         for (String path : found) {
             String real = files.resolve(path).orElse(path);
             sources.add(new CopiedFiles.Source(files, real, destinationName(files, pattern, path, real), unpacks));

@@ -73,7 +73,8 @@ final class Dockerfile {
         while (file.lineIndex < lines.size()) {
             file.parseNextInstruction();
         }
-        return new ParseResult(file.directives, List.copyOf(file.instructions), List.copyOf(file.emptyContinuationLines));
+        return new ParseResult(
+                file.directives, List.copyOf(file.instructions), List.copyOf(file.emptyContinuationLines));
     }
 
     private static boolean isComment(String line) {
@@ -106,7 +107,8 @@ final class Dockerfile {
         String text = open.toString().strip();
         if (!text.isEmpty()) {
             List<Document> documents = readHereDocuments(text, first);
-            instructions.add(parseInstruction(new Location(first, lineIndex, directives.escape()), text, documents, budget));
+            instructions.add(
+                    parseInstruction(new Location(first, lineIndex, directives.escape()), text, documents, budget));
         }
     }
 
@@ -156,7 +158,8 @@ final class Dockerfile {
         }
         try {
             Flags flags = Flags.of(word, bare.rest(), place.escape());
-            Optional<List<String>> list = JSON_FORM_KEYWORDS.contains(word) ? parseJsonArray(flags.rest()) : Optional.empty();
+            Optional<List<String>> list =
+                    JSON_FORM_KEYWORDS.contains(word) ? parseJsonArray(flags.rest()) : Optional.empty();
             budget.spend(list.map(List::size).orElse(0), 0);
             Instruction read =
                     new Instruction(place, text, word, flags.values(), flags.rest(), list, documents, budget);

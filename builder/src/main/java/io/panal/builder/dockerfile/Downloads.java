@@ -78,7 +78,8 @@ final class Downloads {
             }
             return new Download(
                     name.isEmpty() ? "download" : name,
-                    parseLastModified(response.headers().firstValue("Last-Modified").orElse("")));
+                    parseLastModified(
+                            response.headers().firstValue("Last-Modified").orElse("")));
         } catch (BuildException known) {
             throw known;
         } catch (IOException | IllegalArgumentException failed) {

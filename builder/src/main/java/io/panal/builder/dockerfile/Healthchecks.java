@@ -45,7 +45,8 @@ final class Healthchecks {
         return check;
     }
 
-    private static void copyDurationFlag(Instruction instruction, String flag, ObjectNode check, String key) throws BuildException {
+    private static void copyDurationFlag(Instruction instruction, String flag, ObjectNode check, String key)
+            throws BuildException {
         String text = instruction.flag(flag);
         if (text.isEmpty()) {
             return;

@@ -26,7 +26,9 @@ final class HereDocuments {
 
         Document toDocument(String text) {
             return new Document(
-                    name, expandsVariables, stripsTabs ? LEADING_TABS.matcher(text).replaceAll("") : text);
+                    name,
+                    expandsVariables,
+                    stripsTabs ? LEADING_TABS.matcher(text).replaceAll("") : text);
         }
     }
 

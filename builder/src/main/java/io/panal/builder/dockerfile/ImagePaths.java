@@ -79,7 +79,8 @@ final class ImagePaths {
             return TarEntry.Owner.ROOT;
         }
         try {
-            var identity = Accounts.readFromRoot(Path.of("/")).resolve(text.replaceFirst("^[0-9]+$", "$0:$0"), List.of());
+            var identity =
+                    Accounts.readFromRoot(Path.of("/")).resolve(text.replaceFirst("^[0-9]+$", "$0:$0"), List.of());
             return new TarEntry.Owner(identity.uid(), identity.gid());
         } catch (ContainersException unknown) {
             throw new BuildException("unable to convert uid/gid chown string to host mapping: " + unknown.text());

@@ -51,13 +51,15 @@ final class Metadata {
         };
     }
 
-    private static String applyOtherInstruction(Instruction instruction, ImageDraft draft, Map<String, String> variables)
-            throws BuildException {
+    private static String applyOtherInstruction(
+            Instruction instruction, ImageDraft draft, Map<String, String> variables) throws BuildException {
         return switch (instruction.keyword()) {
             case "WORKDIR" -> {
                 String directory = instruction.expand(instruction.rest(), variables);
-                Path from = Path.of(draft.configString("WorkingDir").isEmpty() ? "/" : draft.configString("WorkingDir"));
-                draft.setConfigString("WorkingDir", from.resolve(directory).normalize().toString());
+                Path from =
+                        Path.of(draft.configString("WorkingDir").isEmpty() ? "/" : draft.configString("WorkingDir"));
+                draft.setConfigString(
+                        "WorkingDir", from.resolve(directory).normalize().toString());
                 yield "WORKDIR " + draft.configString("WorkingDir");
             }
             case "USER" -> {

@@ -34,7 +34,8 @@ public final class RemoteContexts {
     }
 
     private static Optional<Repositories.Address> repository(String address) {
-        return Repositories.parseAddress(address.replaceFirst("^(github\\.com/[^#]+?)(\\.git)?(#|$)", "https://$1.git$3"));
+        return Repositories.parseAddress(
+                address.replaceFirst("^(github\\.com/[^#]+?)(\\.git)?(#|$)", "https://$1.git$3"));
     }
 
     /// Clones or downloads a remote build context into a tar archive.

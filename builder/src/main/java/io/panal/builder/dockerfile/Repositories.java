@@ -148,7 +148,8 @@ final class Repositories {
     }
 
     private static Optional<String> readSecret(Build.SecretProvider secrets, String secret) throws IOException {
-        return secrets.secret(secret).map(bytes -> new String(bytes, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", ""));
+        return secrets.secret(secret)
+                .map(bytes -> new String(bytes, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", ""));
     }
 
     private static void write(Path clone, String directory, Path archive) throws IOException {
@@ -219,7 +220,8 @@ final class Repositories {
                 if (process.exitValue() != 0) {
                     String errorOutput = readTruncated(stderr);
                     String advice = CERTIFICATE_ERROR.matcher(errorOutput).find()
-                            ? "; if the server has a private CA, put its PEM certificate " + TlsFailures.SYSTEM_TRUST_ADVICE
+                            ? "; if the server has a private CA, put its PEM certificate "
+                                    + TlsFailures.SYSTEM_TRUST_ADVICE
                             : "";
                     throw new BuildException("git %s failed: %s%s".formatted(words[0], errorOutput, advice));
                 }

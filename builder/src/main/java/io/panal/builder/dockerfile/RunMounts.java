@@ -113,7 +113,8 @@ final class RunMounts {
         return sources;
     }
 
-    static List<MountSpec> parseAndExpand(Instruction instruction, Map<String, String> variables) throws BuildException {
+    static List<MountSpec> parseAndExpand(Instruction instruction, Map<String, String> variables)
+            throws BuildException {
         List<MountSpec> specs = new ArrayList<>();
         for (String text : instruction.flags().getOrDefault("mount", List.of())) {
             Map<String, String> expanded = new LinkedHashMap<>();

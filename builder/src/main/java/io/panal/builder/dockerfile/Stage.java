@@ -225,7 +225,8 @@ final class Stage {
     /// @param createdBy the text that `docker history` shows
     /// @param empty whether the step changed no files
     private void addHistoryEntry(String createdBy, boolean empty) throws BuildException {
-        draft.addHistoryEntry(stagePlan.from().budget().spend(createdBy), history().comment(), empty, now());
+        draft.addHistoryEntry(
+                stagePlan.from().budget().spend(createdBy), history().comment(), empty, now());
     }
 
     private Map<String, String> variables() {
@@ -285,8 +286,9 @@ final class Stage {
     ///
     /// @param keys the alternative cache keys of the step, cheapest to compute first
     private void reuseOrCreateImage(List<String> keys, ImageFactory factory) throws IOException, InterruptedException {
-        List<String> names =
-                keys.stream().map(key -> StepImages.cacheName(image, pendingSettings, key)).toList();
+        List<String> names = keys.stream()
+                .map(key -> StepImages.cacheName(image, pendingSettings, key))
+                .toList();
         Optional<StoredImage> stepImage = findCached(names);
         completePendingSteps(stepImage.isPresent());
         if (stepImage.isEmpty()) {
@@ -357,7 +359,8 @@ final class Stage {
         try (StageCopies copies = new StageCopies(builder, stagePlan.index(), context, instruction, variables)) {
             Optional<String> quick = copies.quickKey();
             if (quick.isPresent()) {
-                Optional<StoredImage> known = findCached(List.of(StepImages.cacheName(image, pendingSettings, quick.get())));
+                Optional<StoredImage> known =
+                        findCached(List.of(StepImages.cacheName(image, pendingSettings, quick.get())));
                 if (known.isPresent()) {
                     reuseOrCreateImage(List.of(quick.get()), _ -> known.get());
                     return;

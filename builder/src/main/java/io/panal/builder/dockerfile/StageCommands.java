@@ -140,7 +140,8 @@ final class StageCommands {
                     spec, from.isEmpty() ? Optional.empty() : Optional.of(builder.resolveSource(from, stage))));
         }
         List<String> declared = scope.declaredPairs();
-        String historyPrefix = declared.isEmpty() ? "" : "|%d %s ".formatted(declared.size(), String.join(" ", declared));
+        String historyPrefix =
+                declared.isEmpty() ? "" : "|%d %s ".formatted(declared.size(), String.join(" ", declared));
         List<String> words = new ArrayList<>(Metadata.commandArguments(instruction, draft));
         Optional<Path> script = Optional.empty();
         List<Instruction.Document> documents = instruction.documents();
@@ -154,7 +155,8 @@ final class StageCommands {
                 words.set(words.size() - 1, first.text());
             } else {
                 StringBuilder all = new StringBuilder(instruction.rest());
-                documents.forEach(document -> all.append('\n').append(document.text()).append(document.name()));
+                documents.forEach(
+                        document -> all.append('\n').append(document.text()).append(document.name()));
                 words.set(words.size() - 1, all.toString());
             }
         }
@@ -174,7 +176,8 @@ final class StageCommands {
             throws IOException {
         RunMounts.MountSpec spec = requested.spec();
         return switch (spec.type()) {
-            case "tmpfs" -> List.of(new Build.Mount.Tmpfs(spec.target(directory, ""), parseTmpfsSize(spec.field("size"))));
+            case "tmpfs" ->
+                List.of(new Build.Mount.Tmpfs(spec.target(directory, ""), parseTmpfsSize(spec.field("size"))));
             case "cache" -> List.of(prepareCacheMount(requested, directory));
             case "secret" -> prepareSecretMount(spec, directory, environment);
             case "ssh" -> prepareSshMount(spec, directory, environment);
@@ -184,8 +187,10 @@ final class StageCommands {
                 Path files = requested.source().isEmpty()
                         ? mounted.extractFromContext(path, shared)
                         : switch (requested.source().get()) {
-                            case Builder.Source.Image(StoredImage image) -> mounted.extractFromImage(image, path, shared);
-                            case Builder.Source.Archive(Path archive) -> mounted.extractFromArchive(archive, path, shared);
+                            case Builder.Source.Image(StoredImage image) ->
+                                mounted.extractFromImage(image, path, shared);
+                            case Builder.Source.Archive(Path archive) ->
+                                mounted.extractFromArchive(archive, path, shared);
                         };
                 yield List.of(new Build.Mount.Files(files, spec.target(directory, ""), shared));
             }
@@ -242,7 +247,9 @@ final class StageCommands {
         if (socket.isEmpty() && spec.isSet("required")) {
             throw new BuildException("unset ssh forward key " + id);
         }
-        long number = environment.stream().filter(variable -> variable.contains(AGENT_SOCKET_PREFIX)).count();
+        long number = environment.stream()
+                .filter(variable -> variable.contains(AGENT_SOCKET_PREFIX))
+                .count();
         String target = spec.target(directory, AGENT_SOCKET_PREFIX + number);
         if (number == 0) {
             environment.add("SSH_AUTH_SOCK=" + target);

@@ -41,7 +41,8 @@ final class StageCopies implements AutoCloseable {
     /// empty.
     Optional<String> quickKey() {
         return from.isPresent() && from.get() instanceof Builder.Source.Image(StoredImage image)
-                ? Optional.of("%s %s %s %s".formatted(instruction.keyword(), instruction.flags(), words, chainId(image)))
+                ? Optional.of(
+                        "%s %s %s %s".formatted(instruction.keyword(), instruction.flags(), words, chainId(image)))
                 : Optional.empty();
     }
 
@@ -78,7 +79,10 @@ final class StageCopies implements AutoCloseable {
                 if (hereDocument.name().equals(document.get().name())) {
                     String text = hereDocument.expandsVariables()
                             ? WordSplitter.expandHereDocument(
-                                    hereDocument.text(), variables, instruction.place().escape(), instruction.budget())
+                                    hereDocument.text(),
+                                    variables,
+                                    instruction.place().escape(),
+                                    instruction.budget())
                             : hereDocument.text();
                     sources.add(hereDocument.name(), text);
                 }

@@ -54,7 +54,8 @@ final class StepImages {
     }
 
     /// Creates an image with the layers of `before` and the draft's configuration.
-    StoredImage createWithConfiguration(Optional<StoredImage> before, ImageDraft draft, String name) throws IOException {
+    StoredImage createWithConfiguration(Optional<StoredImage> before, ImageDraft draft, String name)
+            throws IOException {
         try (var making = store().beginImport()) {
             return making.createImage(layers(before), draft.document(), List.of(name));
         }
@@ -68,8 +69,9 @@ final class StepImages {
     StoredImage createFromContainer(Optional<StoredImage> before, ImageDraft draft, String name, String container)
             throws IOException {
         try (var making = store().beginImport()) {
-            ImageLayer layer =
-                    keepsContainers ? containers.diffToLayer(container, making) : containers.takeChanges(container, making);
+            ImageLayer layer = keepsContainers
+                    ? containers.diffToLayer(container, making)
+                    : containers.takeChanges(container, making);
             return making.createImage(ImageLayer.withTopLayer(layers(before), layer), draft.document(), List.of(name));
         }
     }

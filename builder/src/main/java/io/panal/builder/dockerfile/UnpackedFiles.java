@@ -32,7 +32,8 @@ final class UnpackedFiles {
         }
         FileArchive.loadClasses();
         boolean _ = PrivateRoot.run(Files.createDirectories(target), List.of(), () -> {
-            for (Map.Entry<String, FileSet.IndexedEntry> file : files.listBelow(real).entrySet()) {
+            for (Map.Entry<String, FileSet.IndexedEntry> file :
+                    files.listBelow(real).entrySet()) {
                 write(files, file.getValue(), file.getKey(), keepsOwners);
             }
             if (itself.isPresent()) {
@@ -44,7 +45,8 @@ final class UnpackedFiles {
 
     /// Extracts one directory, regular file or symlink. Other types are skipped, because the meaning of a device
     /// depends on the host.
-    private static void write(FileSet files, FileSet.IndexedEntry file, String name, boolean keepsOwners) throws IOException {
+    private static void write(FileSet files, FileSet.IndexedEntry file, String name, boolean keepsOwners)
+            throws IOException {
         TarEntry entry = files.standaloneEntry(file).withName(name);
         if (List.of(TarEntry.Kind.DIRECTORY, TarEntry.Kind.FILE, TarEntry.Kind.SYMBOLIC_LINK)
                 .contains(entry.kind())) {

@@ -23,7 +23,8 @@ final class WordSplitter {
     private final TextBudget budget;
     private int position;
 
-    private WordSplitter(String text, Map<String, String> variables, char escape, boolean interpretsQuotes, TextBudget budget) {
+    private WordSplitter(
+            String text, Map<String, String> variables, char escape, boolean interpretsQuotes, TextBudget budget) {
         this.text = text;
         this.variables = variables;
         this.escape = escape;

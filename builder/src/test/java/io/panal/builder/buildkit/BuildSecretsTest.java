@@ -60,7 +60,8 @@ class BuildSecretsTest {
                         new GrpcTransport(List.of(new Secrets(), new Agent()), new CallHeaders.Interceptor());
                 GrpcTransport engineTransport = new GrpcTransport(List.of(), new CallHeaders.Interceptor())) {
             startInBackground(() -> clientTransport.serve(client));
-            startInBackground(() -> engineTransport.runReverseChannel(engine, channel -> sessions.add(new BuildSession(channel, ""))));
+            startInBackground(() ->
+                    engineTransport.runReverseChannel(engine, channel -> sessions.add(new BuildSession(channel, ""))));
             try (BuildSecrets secrets = new BuildSecrets(sessions.take(), directory)) {
                 assertThat(secrets.secret("token")).contains("a secret".getBytes(UTF_8));
                 assertThat(secrets.secret("other")).isEmpty();

@@ -255,7 +255,8 @@ class DockerfileTest {
     void nestedTriggersAndLongPatternsAreRefused() {
         assertThatThrownBy(() -> Dockerfile.parse("ONBUILD ".repeat(100_000) + "USER a"))
                 .hasMessageContaining("too long");
-        assertThatThrownBy(() -> WordSplitter.expand("${A#$A}", Map.of("A", "a".repeat(70_000)), '\\', new TextBudget()))
+        assertThatThrownBy(
+                        () -> WordSplitter.expand("${A#$A}", Map.of("A", "a".repeat(70_000)), '\\', new TextBudget()))
                 .hasMessageContaining("a pattern is too long");
     }
 

@@ -56,7 +56,8 @@ class GlobTest {
             x    | banana | banana | banana
             *    | banana | X      | X
             """)
-    void firstOrAllMatchesInAValueAreReplaced(String pattern, String value, String first, String all) throws BuildException {
+    void firstOrAllMatchesInAValueAreReplaced(String pattern, String value, String first, String all)
+            throws BuildException {
         Glob glob = Globs.compileText(pattern);
 
         assertThat(List.of(glob.replace(value, "X", false), glob.replace(value, "X", true)))
@@ -74,8 +75,10 @@ class GlobTest {
 
         assertThat(Globs.compilePath(pattern).matchesPathOrParent(path)).isFalse();
         assertThat(Globs.Exclusions.of(List.of(pattern)).excludes(path)).isFalse();
-        assertThat(Globs.compileText("*a".repeat(30) + "b").replace(value, "", true)).isEqualTo(value);
-        assertThat(Globs.compileText("*a".repeat(30) + "b").trimMatch(value, true, true)).isEqualTo(value);
+        assertThat(Globs.compileText("*a".repeat(30) + "b").replace(value, "", true))
+                .isEqualTo(value);
+        assertThat(Globs.compileText("*a".repeat(30) + "b").trimMatch(value, true, true))
+                .isEqualTo(value);
     }
 
     @Test

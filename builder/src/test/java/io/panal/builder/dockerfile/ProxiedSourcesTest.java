@@ -39,7 +39,8 @@ class ProxiedSourcesTest {
             var request = new RemoteContexts.Request(address, "Dockerfile", false);
 
             assertThatIOException()
-                    .isThrownBy(() -> RemoteContexts.fetch(request, Build.SecretProvider.NOTHING, directory.resolve("a")))
+                    .isThrownBy(
+                            () -> RemoteContexts.fetch(request, Build.SecretProvider.NOTHING, directory.resolve("a")))
                     .withMessageNotContaining("rker");
             assertThat(requestedUrls).isNotEmpty().allMatch(url -> url.startsWith(address));
         } finally {

@@ -106,7 +106,8 @@ public final class AddressCommands {
     }
 
     private static String parseAddress(String operand) throws CommandFailure {
-        return IpAddresses.normalizeUnicast(operand).orElseThrow(() -> CommandFailure.because(IpAddresses.invalidAddressMessage(operand)));
+        return IpAddresses.normalizeUnicast(operand)
+                .orElseThrow(() -> CommandFailure.because(IpAddresses.invalidAddressMessage(operand)));
     }
 
     private static int add(Arguments arguments, Session session) throws CommandFailure, IOException {

@@ -31,7 +31,8 @@ public final class Arguments {
         try {
             reader.read(words);
         } catch (CommandFailure wrong) {
-            throw CommandFailure.withExitCode(125, wrong.text() + "\n\n" + usage.line() + "\n\n" + helpHint("Run", usage));
+            throw CommandFailure.withExitCode(
+                    125, wrong.text() + "\n\n" + usage.line() + "\n\n" + helpHint("Run", usage));
         }
         return new Arguments(usage, reader.values, reader.operands);
     }
@@ -61,8 +62,8 @@ public final class Arguments {
         // The docker client says "See" here and "Run" everywhere else.
         String verb = most == Integer.MAX_VALUE ? "See" : "Run";
         String program = usage.path().substring(0, usage.path().indexOf(' '));
-        throw CommandFailure.because(
-                program + ": '" + usage.path() + "' " + expected + "\n\n" + usage.line() + "\n\n" + helpHint(verb, usage));
+        throw CommandFailure.because(program + ": '" + usage.path() + "' " + expected + "\n\n" + usage.line() + "\n\n"
+                + helpHint(verb, usage));
     }
 
     private static String formatArgumentCount(int count) {

@@ -41,7 +41,8 @@ public final class CommandLine {
             return help(words.subList(1, words.size()), session);
         }
         String word = words.getFirst();
-        Subcommand command = lookup.find(word).orElseThrow(() -> DockerOnlyCommands.unknownCommandError(root.path(), words, session));
+        Subcommand command = lookup.find(word)
+                .orElseThrow(() -> DockerOnlyCommands.unknownCommandError(root.path(), words, session));
         return run(command, words.subList(1, words.size()), session);
     }
 
@@ -87,7 +88,8 @@ public final class CommandLine {
         return at > 0 && words.get(at - 1).startsWith("-") && words.get(at - 1).indexOf('=') < 0;
     }
 
-    private int runGroup(Subcommand.Group group, List<String> words, Session session) throws CommandFailure, IOException {
+    private int runGroup(Subcommand.Group group, List<String> words, Session session)
+            throws CommandFailure, IOException {
         if (words.isEmpty()) {
             // As in docker, a missing command prints nothing into a pipe.
             session.err().print(Help.of(group));
@@ -134,7 +136,8 @@ public final class CommandLine {
                 }
             }
         }
-        moved.addAll(sharedArguments.operands().subList(1, sharedArguments.operands().size()));
+        moved.addAll(
+                sharedArguments.operands().subList(1, sharedArguments.operands().size()));
         return runGroup(group, moved, session);
     }
 

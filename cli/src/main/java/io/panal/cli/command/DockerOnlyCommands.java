@@ -25,7 +25,8 @@ final class DockerOnlyCommands {
             return CommandFailure.because("%1$s: unknown command: %1$s %2$s\n\nRun '%1$s --help' for more information"
                     .formatted(program, first));
         }
-        String host = session.variable("DOCKER_HOST").isEmpty() ? "DOCKER_HOST=%s ".formatted(session.defaultHost()) : "";
+        String host =
+                session.variable("DOCKER_HOST").isEmpty() ? "DOCKER_HOST=%s ".formatted(session.defaultHost()) : "";
         try {
             host = session.context().equals(DockerContexts.DEFAULT)
                     ? host

@@ -21,7 +21,8 @@ final class OptionValues {
             case "float" -> isDecimal(value) ? "" : syntaxError("ParseFloat", value);
             case "duration" -> Durations.parseError(value).orElse("");
             case "bytes" -> Sizes.parse(value).isEmpty() ? "invalid size: '" + value + "'" : "";
-            case "decimal" -> isDecimal(value) ? precisionError(value) : "failed to parse " + value + " as a rational number";
+            case "decimal" ->
+                isDecimal(value) ? precisionError(value) : "failed to parse " + value + " as a rational number";
             default -> "";
         };
     }

@@ -278,7 +278,9 @@ public final class Session implements ClientSession, AutoCloseable {
 
     private Path pathOption(Arguments arguments, String option, Path defaultPath) {
         // `$(panal machine config NAME)` keeps the quotes, as with docker-machine.
-        return arguments.has(option) ? Path.of(arguments.text(option).replaceFirst("^([\"'])(.*)\\1$", "$2")) : defaultPath;
+        return arguments.has(option)
+                ? Path.of(arguments.text(option).replaceFirst("^([\"'])(.*)\\1$", "$2"))
+                : defaultPath;
     }
 
     private Path certificateDirectory() {

@@ -47,14 +47,17 @@ final class ConnectionChecks {
             findings.add(
                     new Finding(
                             "packets of %d bytes do not reach node %s (%s): large requests between tasks hang"
-                                    .formatted(payloadBytes + HEADERS_BYTES, node.text("Description.Hostname"), address),
+                                    .formatted(
+                                            payloadBytes + HEADERS_BYTES, node.text("Description.Hostname"), address),
                             "create networks with the path's MTU: docker network create -d overlay --opt com.docker.network.driver.mtu=BYTES"));
         }
     }
 
     /// Returns the TCP ports on which a node listens: the transfer port, and the manager port for a manager.
     private static List<Integer> ports(JsonObject node) {
-        int transfer = node.has("Description.TransferPort") ? (int) node.number("Description.TransferPort") : DEFAULT_TRANSFER_PORT;
+        int transfer = node.has("Description.TransferPort")
+                ? (int) node.number("Description.TransferPort")
+                : DEFAULT_TRANSFER_PORT;
         String manager = node.text("ManagerStatus.Addr");
         return manager.matches(".*:[0-9]{1,5}")
                 ? List.of(Integer.parseInt(manager.substring(manager.lastIndexOf(':') + 1)), transfer)

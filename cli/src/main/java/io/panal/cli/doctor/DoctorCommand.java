@@ -122,7 +122,8 @@ public final class DoctorCommand implements Subcommand.Action {
             } catch (AccessDeniedException _) {
                 throw CommandFailure.because("only root may create %s: run sudo panal doctor --fix".formatted(file));
             }
-            report.accept("fixed  created %s: the daemon keeps the firewall open for Panal from now on".formatted(file));
+            report.accept(
+                    "fixed  created %s: the daemon keeps the firewall open for Panal from now on".formatted(file));
         }
         RequestPath repair = RequestPath.of(Operation.NETWORK_REPAIR).filters(Map.of("node", List.of("self")));
         for (JsonObject node : session.engine().post(repair, null).trees("Nodes")) {
@@ -163,7 +164,8 @@ public final class DoctorCommand implements Subcommand.Action {
     /// entry, because an empty entry is printed as ok.
     ///
     /// @return whether the node is in a swarm, but could report only local problems
-    private boolean runDaemonChecks(EngineClient engine, boolean isLocal, Map<String, List<Finding>> checks) throws IOException {
+    private boolean runDaemonChecks(EngineClient engine, boolean isLocal, Map<String, List<Finding>> checks)
+            throws IOException {
         ProblemList list = callWithTimeout(() -> ProblemList.read(engine, true))
                 .orElseThrow(() -> new IOException("this daemon lists no problems: it is Docker, or an older Panal"));
         boolean isInSwarm = !list.node().isEmpty();
@@ -182,7 +184,8 @@ public final class DoctorCommand implements Subcommand.Action {
                         new Finding(entry.text("Cause"), entry.text("Cure"), entry, list.causeOf(entry))));
         if (checks.getOrDefault("daemon", List.of()).isEmpty()
                 && checks.getOrDefault("runtime", List.of()).isEmpty()) {
-            String runtime = callWithTimeout(() -> engine.get(Operation.SYSTEM_INFO)).text("DefaultRuntime");
+            String runtime =
+                    callWithTimeout(() -> engine.get(Operation.SYSTEM_INFO)).text("DefaultRuntime");
             checks.put("new containers run by " + runtime, List.of());
             if (runtime.equals("crun")) {
                 checks.computeIfPresent(
@@ -262,7 +265,8 @@ public final class DoctorCommand implements Subcommand.Action {
                 ? " (%s, began %s)"
                         .formatted(
                                 listed.text("Severity"),
-                                Text.formatAge(listed.text("Since"), session.now()).toLowerCase(Locale.ROOT))
+                                Text.formatAge(listed.text("Since"), session.now())
+                                        .toLowerCase(Locale.ROOT))
                 : "";
         return "%-6s %s: %s%s\n       > %s\n"
                 .formatted(finding.isNote() ? "note" : "WRONG", check, finding.description(), since, finding.remedy());

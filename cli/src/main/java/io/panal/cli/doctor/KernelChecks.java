@@ -28,7 +28,8 @@ final class KernelChecks {
         if (host.lines("/proc/filesystems").stream()
                         .noneMatch(line -> line.strip().endsWith("overlay"))
                 && !host.run("modprobe", "-n", "overlay").isSuccess()) {
-            findings.add(new Finding("the kernel has no overlayfs: images cannot run", MODPROBE_REMEDY.formatted("overlay")));
+            findings.add(new Finding(
+                    "the kernel has no overlayfs: images cannot run", MODPROBE_REMEDY.formatted("overlay")));
         }
         if (!isRoot(host)) {
             return findings;
@@ -52,7 +53,8 @@ final class KernelChecks {
     static List<Finding> checkNftables(InspectedHost host) {
         return isRoot(host) && isRefused(host.run("unshare", "--net", "--", "nft", "add", "table", "inet", "doctor"))
                 ? List.of(new Finding(
-                        "the kernel has no nf_tables: ports cannot be published", MODPROBE_REMEDY.formatted("nf_tables")))
+                        "the kernel has no nf_tables: ports cannot be published",
+                        MODPROBE_REMEDY.formatted("nf_tables")))
                 : List.of();
     }
 

@@ -69,7 +69,8 @@ public final class FrameReader {
     }
 
     /// Formats and prints each frame to stdout or stderr, until the stream ends.
-    public static void copy(InputStream in, Session session, LineFormatter formatter) throws CommandFailure, IOException {
+    public static void copy(InputStream in, Session session, LineFormatter formatter)
+            throws CommandFailure, IOException {
         for (var frame = next(in); frame.isPresent(); frame = next(in)) {
             Frame read = frame.get();
             new Frame(read.isError(), formatter.format(read.line())).print(session);

@@ -99,7 +99,8 @@ public final class ServiceRows {
 
     /// A run of consecutive published and target ports, with inclusive ends, on the same protocol and host
     /// address.
-    private record Range(long published, long publishedEnd, long target, long targetEnd, String protocol, String address) {
+    private record Range(
+            long published, long publishedEnd, long target, long targetEnd, String protocol, String address) {
         static Range of(JsonObject port) {
             long published = port.number("PublishedPort");
             long target = port.number("TargetPort");
@@ -120,12 +121,14 @@ public final class ServiceRows {
         }
 
         Range extendTo(JsonObject port) {
-            return new Range(published, port.number("PublishedPort"), target, port.number("TargetPort"), protocol, address);
+            return new Range(
+                    published, port.number("PublishedPort"), target, port.number("TargetPort"), protocol, address);
         }
 
         void addTo(List<String> ranges) {
             if (published > 0) {
-                ranges.add(address + ":" + formatRange(published, publishedEnd) + "->" + formatRange(target, targetEnd) + "/" + protocol);
+                ranges.add(address + ":" + formatRange(published, publishedEnd) + "->" + formatRange(target, targetEnd)
+                        + "/" + protocol);
             }
         }
 

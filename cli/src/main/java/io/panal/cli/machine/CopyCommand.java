@@ -67,8 +67,8 @@ final class CopyCommand implements Subcommand.Action {
             throw CommandFailure.because("scp: %s: not a file or directory with a name".formatted(source.path()));
         }
         var pack = command(machines, source, List.of("/bin/sh", "-c", PACK_SCRIPT, "scp", source.path()));
-        var unpack =
-                command(machines, target, List.of("/bin/sh", "-c", UNPACK_SCRIPT, "scp", target.path(), lastName.toString()));
+        var unpack = command(
+                machines, target, List.of("/bin/sh", "-c", UNPACK_SCRIPT, "scp", target.path(), lastName.toString()));
         session.out().flush();
         var steps = ProcessBuilder.startPipeline(List.of(
                 new ProcessBuilder(pack).redirectError(ProcessBuilder.Redirect.INHERIT),
@@ -86,7 +86,8 @@ final class CopyCommand implements Subcommand.Action {
     }
 
     /// Rejects a missing source, or a directory without `-r`, with scp's messages.
-    private static void validateSource(Arguments arguments, Machines machines, Location source) throws CommandFailure, IOException {
+    private static void validateSource(Arguments arguments, Machines machines, Location source)
+            throws CommandFailure, IOException {
         if (!testPath("-e", machines, source)) {
             throw CommandFailure.because("scp: %s: No such file or directory".formatted(source.path()));
         }

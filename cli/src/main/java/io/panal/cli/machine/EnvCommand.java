@@ -55,7 +55,8 @@ final class EnvCommand implements Subcommand.Action {
         return 0;
     }
 
-    private static String formatExports(Shell shell, Machines machines, MachineName name, NoProxyVariable proxy) throws IOException {
+    private static String formatExports(Shell shell, Machines machines, MachineName name, NoProxyVariable proxy)
+            throws IOException {
         var machine = machines.require(name);
         var text = shell.set("DOCKER_TLS_VERIFY", "1")
                 + shell.set("DOCKER_HOST", machine.url())

@@ -57,7 +57,8 @@ final class GenericOptions {
                 arguments.all("engine-label"),
                 arguments.all("engine-registry-mirror"),
                 "");
-        var driver = new Driver.Generic(address, login, resolveReadableFile("panal-package", arguments.text("panal-package")));
+        var driver = new Driver.Generic(
+                address, login, resolveReadableFile("panal-package", arguments.text("panal-package")));
         return new MachinePlan(MachineName.of(arguments.operand(0)), driver, engine, List.copyOf(names));
     }
 

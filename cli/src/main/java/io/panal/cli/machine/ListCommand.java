@@ -117,7 +117,8 @@ final class ListCommand implements Subcommand.Action {
             out.append(template.renderHeader(new Row(GO_TYPE_NAME, headers()))).append('\n');
         }
         for (var listing : listings) {
-            out.append(template.render(new Row(GO_TYPE_NAME, row(listing, dockerHost)))).append('\n');
+            out.append(template.render(new Row(GO_TYPE_NAME, row(listing, dockerHost))))
+                    .append('\n');
         }
         return isTable ? Columns.align(out.toString(), COLUMN_WIDTH_MIN, GUTTER) : out.toString();
     }
@@ -158,7 +159,8 @@ final class ListCommand implements Subcommand.Action {
         row.put(
                 "EngineOptions",
                 listing.machine()
-                        .map(machine -> MachineConfigJson.writeEngineOptions(machine.plan().engine()))
+                        .map(machine -> MachineConfigJson.writeEngineOptions(
+                                machine.plan().engine()))
                         .orElse(Map.of()));
         row.put("Error", listing.error().replace("\n", " "));
         row.put(

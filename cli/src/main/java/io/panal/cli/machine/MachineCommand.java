@@ -92,7 +92,11 @@ public final class MachineCommand {
                     var words = new ArrayList<>(List.of("help"));
                     words.addAll(arguments.operands());
                     var root = CommandUsage.of(
-                            "panal machine", "[OPTIONS] COMMAND", SUMMARY, Storages.STORAGE_PATH_OPTION + UNUSED_OPTIONS, Arity.ANY);
+                            "panal machine",
+                            "[OPTIONS] COMMAND",
+                            SUMMARY,
+                            Storages.STORAGE_PATH_OPTION + UNUSED_OPTIONS,
+                            Arity.ANY);
                     var sections = new CommandLine.Sections(List.of("Commands"), List.of(NAMES));
                     return new CommandLine(root, sections, MachineCommand::find).run(words, session);
                 });

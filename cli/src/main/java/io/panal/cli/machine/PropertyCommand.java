@@ -56,8 +56,9 @@ final class PropertyCommand implements Subcommand.Action {
     /// Returns the command `machine version`, which prints each named machine's engine version, or Panal's own
     /// version without a name.
     static Subcommand version() {
-        var ofEngine = new PropertyCommand((name, machines) ->
-                requireRunning(name, machines).queryEngine(machines.require(name), TIMEOUT).version());
+        var ofEngine = new PropertyCommand((name, machines) -> requireRunning(name, machines)
+                .queryEngine(machines.require(name), TIMEOUT)
+                .version());
         return new Subcommand.Leaf(
                 Storages.usage(
                         "version", NAMES, "Show the version, or the version of a machine's engine", "", Arity.ANY),

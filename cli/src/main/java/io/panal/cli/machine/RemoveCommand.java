@@ -87,7 +87,8 @@ final class RemoveCommand implements Subcommand.Action {
         }
     }
 
-    private static void remove(List<MachineName> names, Session session, ParallelActions.MachineAction action) throws CommandFailure {
+    private static void remove(List<MachineName> names, Session session, ParallelActions.MachineAction action)
+            throws CommandFailure {
         ParallelActions.apply(names, name -> {
             action.apply(name);
             session.out().println("Successfully removed " + name);

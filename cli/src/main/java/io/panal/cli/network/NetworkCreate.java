@@ -103,8 +103,8 @@ final class NetworkCreate implements Subcommand.Action {
         }
         Map<String, Map<String, String>> kept = new LinkedHashMap<>();
         for (Map.Entry<String, String> named : arguments.pairs("aux-address").entrySet()) {
-            String subnet =
-                    findContainingSubnet("aux-address", named.getValue(), configurations).getKey();
+            String subnet = findContainingSubnet("aux-address", named.getValue(), configurations)
+                    .getKey();
             kept.computeIfAbsent(subnet, _ -> new LinkedHashMap<>()).put(named.getKey(), named.getValue());
         }
         configurations.forEach((subnet, configuration) -> {

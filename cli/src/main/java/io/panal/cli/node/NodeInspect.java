@@ -32,8 +32,8 @@ final class NodeInspect implements Subcommand.Action {
         if (arguments.isOn("pretty") && arguments.has("format")) {
             throw CommandFailure.because("--format is incompatible with human friendly format");
         }
-        Inspection.Lookup lookup =
-                reference -> NodeCommands.inspect(session.engine(), NodeCommands.resolveSelf(session.engine(), reference));
+        Inspection.Lookup lookup = reference ->
+                NodeCommands.inspect(session.engine(), NodeCommands.resolveSelf(session.engine(), reference));
         return format.equals("pretty")
                 ? Inspection.run(arguments.operands(), NodePretty::show, lookup, session)
                 : Inspection.run(arguments.operands(), format, KIND, lookup, session);

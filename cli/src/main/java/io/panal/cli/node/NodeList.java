@@ -76,7 +76,9 @@ final class NodeList implements Subcommand.Action {
         row.put("Availability", Text.capitalize(node.text("Spec.Availability")));
         row.put(
                 "ManagerStatus",
-                node.isTrue("ManagerStatus.Leader") ? "Leader" : Text.capitalize(node.text("ManagerStatus.Reachability")));
+                node.isTrue("ManagerStatus.Leader")
+                        ? "Leader"
+                        : Text.capitalize(node.text("ManagerStatus.Reachability")));
         row.put("EngineVersion", node.text("Description.Engine.EngineVersion"));
         row.put("TLSStatus", tlsStatus(node, info));
         return row;

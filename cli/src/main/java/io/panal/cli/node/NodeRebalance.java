@@ -76,8 +76,8 @@ final class NodeRebalance implements Subcommand.Action {
         return rebalance.text("Service") + " " + rebalance.text("StartedAt");
     }
 
-    private static List<JsonObject> listCurrentRebalances(EngineClient engine, RequestPath path, Set<String> finishedEarlier)
-            throws IOException {
+    private static List<JsonObject> listCurrentRebalances(
+            EngineClient engine, RequestPath path, Set<String> finishedEarlier) throws IOException {
         return engine.list(path).stream()
                 .filter(one -> !finishedEarlier.contains(identity(one)))
                 .toList();

@@ -48,8 +48,9 @@ final class NodeWhatIf implements Subcommand.Action {
         boolean isOfAll = arguments.operands().isEmpty();
         String format = arguments.text("format");
         GoTemplate template = FormatTemplates.parse(format);
-        List<JsonObject> forecasts =
-                isOfAll ? fetchAllForecasts(isDrain, session) : List.of(fetchForecast(arguments.operand(0), isDrain, session.engine()));
+        List<JsonObject> forecasts = isOfAll
+                ? fetchAllForecasts(isDrain, session)
+                : List.of(fetchForecast(arguments.operand(0), isDrain, session.engine()));
         if (forecasts.isEmpty()) {
             throw unsupportedDaemonError();
         }
@@ -78,7 +79,9 @@ final class NodeWhatIf implements Subcommand.Action {
         try {
             JsonObject forecast = session.engine().get(path(id, true).with("brief", true));
             if (!isHarmless(forecast)) {
-                session.err().print("With %s drained:\n%s".formatted(forecast.text("Hostname"), formatConsequences(forecast)));
+                session.err()
+                        .print("With %s drained:\n%s"
+                                .formatted(forecast.text("Hostname"), formatConsequences(forecast)));
             }
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
@@ -106,7 +109,8 @@ final class NodeWhatIf implements Subcommand.Action {
 
     /// Fetches a forecast for each node that is not down. One request per node lets other clients' requests
     /// interleave, and leaves no work behind after an interrupt.
-    private static List<JsonObject> fetchAllForecasts(boolean isDrain, Session session) throws CommandFailure, IOException {
+    private static List<JsonObject> fetchAllForecasts(boolean isDrain, Session session)
+            throws CommandFailure, IOException {
         List<JsonObject> nodes = session.engine().list(Operation.NODE_LIST);
         List<JsonObject> forecasts = new ArrayList<>();
         for (JsonObject node : nodes) {

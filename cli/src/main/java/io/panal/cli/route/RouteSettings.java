@@ -127,8 +127,8 @@ final class RouteSettings implements Subcommand.Action {
     /// otherwise returns empty.
     ///
     /// Stored files are not refreshed automatically, because Traefik may have been removed since.
-    private static Optional<TraefikFiles> readTraefikFilesIfNeeded(HttpsSettings settings, Arguments arguments, Session session)
-            throws CommandFailure, IOException {
+    private static Optional<TraefikFiles> readTraefikFilesIfNeeded(
+            HttpsSettings settings, Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean isFirst =
                 arguments.isOn("traefik-labels") && settings.traefikSecret().isEmpty();
         if (!isFirst

@@ -33,7 +33,9 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
 
     static ServiceSource of(EngineClient engine, DaemonAddress address) throws IOException {
         return new ServiceSource(
-                OriginalSpecs.list(engine), Optional.of(engine), address.place() instanceof DaemonAddress.Transport.Unix);
+                OriginalSpecs.list(engine),
+                Optional.of(engine),
+                address.place() instanceof DaemonAddress.Transport.Unix);
     }
 
     /// Reads the services of compose files. No stack plan is made, because a plan needs the secrets and a swarm.

@@ -163,7 +163,8 @@ final class TraefikReader {
         Map<String, String> flags = service.flags();
         String named = flags.getOrDefault("configfile", "");
         List<String> mounted = STATIC_FILES.stream().filter(mounts::isMounted).toList();
-        List<String> defaultPaths = mounted.stream().anyMatch(path -> path.startsWith("/etc/")) ? mounted : STATIC_FILES;
+        List<String> defaultPaths =
+                mounted.stream().anyMatch(path -> path.startsWith("/etc/")) ? mounted : STATIC_FILES;
         for (String path : named.isEmpty() ? defaultPaths : List.of(named)) {
             Optional<TraefikDocument> file = mounts.readFile(path);
             if (file.isPresent()) {
@@ -188,7 +189,8 @@ final class TraefikReader {
                 .map()
                 .forEach((name, part) -> middlewares.merge(
                         name + TraefikFiles.PROVIDER,
-                        new TraefikMiddleware(qualifyMiddlewareNames(TraefikDocument.flatten(part), "chain.middlewares")),
+                        new TraefikMiddleware(
+                                qualifyMiddlewareNames(TraefikDocument.flatten(part), "chain.middlewares")),
                         (first, next) -> first.equals(next) ? first : new TraefikMiddleware(Map.of())));
         content.tree("tls.options")
                 .map()
@@ -196,7 +198,8 @@ final class TraefikReader {
                         .computeIfAbsent(name, _ -> new ArrayList<>())
                         .addAll(TraefikDocument.flatten(part).keySet()));
         for (var entry : content.tree("http.routers").map().entrySet()) {
-            Map<String, String> router = qualifyMiddlewareNames(TraefikDocument.flatten(entry.getValue()), "middlewares");
+            Map<String, String> router =
+                    qualifyMiddlewareNames(TraefikDocument.flatten(entry.getValue()), "middlewares");
             String name = entry.getKey() + TraefikFiles.PROVIDER;
             if (!router.getOrDefault("priority", "0").matches("-?[0-9]{1,18}")) {
                 throw CommandFailure.because("the priority of Traefik's router %s is no number".formatted(name));
@@ -269,7 +272,8 @@ final class TraefikReader {
         RouteResolver resolver = RouteResolver.forServices(swarm.specs(), HttpsSettings.NONE);
         middlewares.replaceAll((_, middleware) -> middleware
                 .authService()
-                .flatMap(auth -> resolver.resolveAuthService(auth.service(), spec).map(auth::withService))
+                .flatMap(auth ->
+                        resolver.resolveAuthService(auth.service(), spec).map(auth::withService))
                 .map(middleware::withAuthService)
                 .orElse(middleware));
     }

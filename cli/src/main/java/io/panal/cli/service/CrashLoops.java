@@ -115,7 +115,9 @@ final class CrashLoops {
         List<String> lines = new ArrayList<>();
         lines.add("The last output of %s, which ended with status %d:".formatted(name, code));
         // A container must not send commands to the user's terminal.
-        text.toString().lines().forEach(line -> lines.add("    " + Text.truncate(Printable.line(line), LINE_LENGTH_MAX)));
+        text.toString()
+                .lines()
+                .forEach(line -> lines.add("    " + Text.truncate(Printable.line(line), LINE_LENGTH_MAX)));
         return lines;
     }
 }

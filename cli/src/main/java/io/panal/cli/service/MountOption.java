@@ -61,9 +61,11 @@ final class MountOption {
             case "readonly", "ro" -> putTrue(mount, "ReadOnly", parseBoolean(whole, key, text));
             case "consistency" -> mount.put("Consistency", text.toLowerCase(Locale.ROOT));
             case "bind-propagation" -> mount.make("BindOptions").put("Propagation", text.toLowerCase(Locale.ROOT));
-            case "bind-nonrecursive" -> putTrue(mount.make("BindOptions"), "NonRecursive", parseBoolean(whole, key, text));
+            case "bind-nonrecursive" ->
+                putTrue(mount.make("BindOptions"), "NonRecursive", parseBoolean(whole, key, text));
             case "bind-recursive" -> applyBindRecursive(whole, mount.make("BindOptions"), text);
-            case "bind-create-src" -> putTrue(mount.make("BindOptions"), "CreateMountpoint", parseBoolean(whole, key, text));
+            case "bind-create-src" ->
+                putTrue(mount.make("BindOptions"), "CreateMountpoint", parseBoolean(whole, key, text));
             case "volume-subpath" -> volumeOptions(mount).put("Subpath", text);
             case "volume-nocopy" -> putTrue(volumeOptions(mount), "NoCopy", parseBoolean(whole, key, text));
             case "volume-label" -> volumeOptions(mount).make("Labels").put(KeyValues.key(text), KeyValues.value(text));
@@ -142,7 +144,8 @@ final class MountOption {
         rejectOptionsOfOtherType(value, mount, "ImageOptions", "image", type);
     }
 
-    private void rejectOptionsOfOtherType(String value, JsonObject mount, String options, String kind, String type) throws CommandFailure {
+    private void rejectOptionsOfOtherType(String value, JsonObject mount, String options, String kind, String type)
+            throws CommandFailure {
         if (mount.has(options) && !type.equals(kind)) {
             throw invalid(value, "cannot mix '" + kind + "-*' options with mount type '" + type + "'");
         }

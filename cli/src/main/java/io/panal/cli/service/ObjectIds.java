@@ -118,7 +118,8 @@ final class ObjectIds {
         return references;
     }
 
-    private static JsonObject parseReference(Kind kind, Arguments arguments, String flag, String value) throws CommandFailure {
+    private static JsonObject parseReference(Kind kind, Arguments arguments, String flag, String value)
+            throws CommandFailure {
         String source = value;
         JsonObject file = JsonObject.empty()
                 .put("Name", "")
@@ -153,7 +154,8 @@ final class ObjectIds {
         return JsonObject.empty().put("File", file).put(kind.id, "").put(kind.name, source);
     }
 
-    private static long parseOctalMode(Arguments arguments, String flag, String value, String text) throws CommandFailure {
+    private static long parseOctalMode(Arguments arguments, String flag, String value, String text)
+            throws CommandFailure {
         try {
             return Long.parseLong(text, 8);
         } catch (NumberFormatException _) {

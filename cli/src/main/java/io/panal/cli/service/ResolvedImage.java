@@ -25,6 +25,7 @@ record ResolvedImage(String headers, List<String> warnings) {
         }
         Optional<RegistryImage> found = RegistryImage.resolve(session.engine(), image, headers);
         found.ifPresent(registry -> registry.pin(spec.task(), image));
-        return new ResolvedImage(headers, found.isPresent() ? List.of() : List.of(RegistryImage.unresolvedWarning(image)));
+        return new ResolvedImage(
+                headers, found.isPresent() ? List.of() : List.of(RegistryImage.unresolvedWarning(image)));
     }
 }

@@ -34,7 +34,8 @@ final class ScaleReport {
         List<JsonObject> points = status.trees("History.Points");
         if (points.size() > 1) {
             text.append("\nThe last %d min:\n".formatted(Math.ceilDiv(points.size(), POINTS_PER_MINUTE)))
-                    .append(formatSparkline(status.text("Measure").equals("cpu") ? "cores" : "requests", points, "Load"))
+                    .append(formatSparkline(
+                            status.text("Measure").equals("cpu") ? "cores" : "requests", points, "Load"))
                     .append(formatSparkline("tasks", points, "Count"));
         }
         List<JsonObject> steps = status.trees("Steps");

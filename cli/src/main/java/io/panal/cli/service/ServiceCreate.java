@@ -64,12 +64,19 @@ final class ServiceCreate implements Subcommand.Action {
         SpecEditor.putAll(spec.tree().make("EndpointSpec"), "Ports", new PortOption(arguments, "publish").parseAll());
         EngineClient engine = session.engine();
         SpecEditor.putAll(spec.task(), "Networks", ObjectIds.networks(arguments, "network", engine));
-        SpecEditor.putAll(spec.container(), "Secrets", ObjectIds.resolveReferences(ObjectIds.Kind.SECRET, arguments, "secret", engine));
-        SpecEditor.putAll(spec.container(), "Configs", ObjectIds.resolveReferences(ObjectIds.Kind.CONFIG, arguments, "config", engine));
+        SpecEditor.putAll(
+                spec.container(),
+                "Secrets",
+                ObjectIds.resolveReferences(ObjectIds.Kind.SECRET, arguments, "secret", engine));
+        SpecEditor.putAll(
+                spec.container(),
+                "Configs",
+                ObjectIds.resolveReferences(ObjectIds.Kind.CONFIG, arguments, "config", engine));
         return spec;
     }
 
-    private static void applyContainerOptions(Arguments arguments, Session session, SpecEditor spec) throws CommandFailure {
+    private static void applyContainerOptions(Arguments arguments, Session session, SpecEditor spec)
+            throws CommandFailure {
         JsonObject container = spec.container();
         List<String> operands = arguments.operands();
         container.put("Image", operands.getFirst());
@@ -78,7 +85,8 @@ final class ServiceCreate implements Subcommand.Action {
         SpecEditor.put(
                 container,
                 "Env",
-                KeyValues.environment(arguments.all("env-file"), ListOptions.variables(arguments, "env"), session::variable));
+                KeyValues.environment(
+                        arguments.all("env-file"), ListOptions.variables(arguments, "env"), session::variable));
         SpecEditor.put(container, "Groups", arguments.all("group"));
         container.put("Init", false);
         SpecEditor.putAll(container, "Mounts", new MountOption(arguments, "mount").parseAll());
@@ -126,7 +134,11 @@ final class ServiceCreate implements Subcommand.Action {
                 yield JsonObject.empty().put("Replicated", count);
             }
             case "replicated-job" -> {
-                putNumber(arguments, arguments.has("max-concurrent") ? "max-concurrent" : "replicas", count, "MaxConcurrent");
+                putNumber(
+                        arguments,
+                        arguments.has("max-concurrent") ? "max-concurrent" : "replicas",
+                        count,
+                        "MaxConcurrent");
                 putNumber(arguments, "replicas", count, "TotalCompletions");
                 yield JsonObject.empty().put("ReplicatedJob", count);
             }

@@ -230,7 +230,9 @@ final class ServicePretty {
         boolean completed = status.text("State").equals("completed") && Text.isTimestampSet(status.text("CompletedAt"));
         Map<String, @Nullable Object> fields = new HashMap<>();
         fields.put("State", status.text("State"));
-        fields.put("Started", Text.isTimestampSet(status.text("StartedAt")) ? Text.formatAge(status.text("StartedAt"), now) : "");
+        fields.put(
+                "Started",
+                Text.isTimestampSet(status.text("StartedAt")) ? Text.formatAge(status.text("StartedAt"), now) : "");
         fields.put("Completed", completed ? Text.formatAge(status.text("CompletedAt"), now) : "");
         fields.put("Message", status.text("Message"));
         return fields;

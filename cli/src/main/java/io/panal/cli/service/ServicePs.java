@@ -68,7 +68,8 @@ final class ServicePs implements Subcommand.Action {
 
     /// Resolves a full ID, a name or a unique ID prefix to a service ID; returns an empty string if nothing
     /// matches.
-    private static String resolveServiceId(String reference, List<JsonObject> byId, List<JsonObject> byName) throws CommandFailure {
+    private static String resolveServiceId(String reference, List<JsonObject> byId, List<JsonObject> byName)
+            throws CommandFailure {
         for (JsonObject service : byId) {
             if (service.text("ID").equals(reference)) {
                 return reference;

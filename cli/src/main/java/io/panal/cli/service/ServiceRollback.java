@@ -31,7 +31,8 @@ final class ServiceRollback implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String reference = arguments.operand(0);
         JsonObject service = ServiceCommands.inspect(session.engine(), reference);
-        Updates.warn(session, Updates.send(session, Updates.requestFor(service).with("rollback", "previous"), service, ""));
+        Updates.warn(
+                session, Updates.send(session, Updates.requestFor(service).with("rollback", "previous"), service, ""));
         session.out().println(reference);
         if (!arguments.isOn("detach")) {
             Convergence.await(session, reference, arguments.isOn("quiet"));

@@ -9,8 +9,8 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.health.ProblemList;
 import io.panal.client.json.JsonObject;
-import io.panal.client.progress.ProgressState;
 import io.panal.client.progress.MissingTaskReasons;
+import io.panal.client.progress.ProgressState;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
@@ -70,7 +70,8 @@ final class ServiceWhy implements Subcommand.Action {
         new MissingTaskReasons(engine, session.now()).explain(service, standing).forEach(session.out()::println);
         describePinnedVolumes(engine, name).forEach(session.out()::println);
         new CrashLoops(engine, session.now()).describe(service, tasks).forEach(session.out()::println);
-        ProblemList.describeForServices(Set.of(service.text("ID")), engine, true).forEach(session.out()::println);
+        ProblemList.describeForServices(Set.of(service.text("ID")), engine, true)
+                .forEach(session.out()::println);
         if (service.strings("Spec.Labels").containsKey(Label.SCALE_MAX.key())) {
             session.out().print(ScaleReport.format(engine.get(Operation.SERVICE_SCALING, service.text("ID"))));
         }

@@ -38,7 +38,8 @@ record SpecEditor(JsonObject tree) {
             put(placement(), "MaxReplicas", longOption(arguments, "replicas-max-per-node"));
         }
         if (arguments.has("endpoint-mode")) {
-            tree.make("EndpointSpec").put("Mode", arguments.text("endpoint-mode").toLowerCase(Locale.ROOT));
+            tree.make("EndpointSpec")
+                    .put("Mode", arguments.text("endpoint-mode").toLowerCase(Locale.ROOT));
         }
     }
 

@@ -232,7 +232,8 @@ final class SpecUpdater {
         SpecEditor.putAll(spec.container(), "Ulimits", List.copyOf(byName.values()));
     }
 
-    private void updateSecretsOrConfigs(ObjectIds.Kind kind, String flag, String name) throws CommandFailure, IOException {
+    private void updateSecretsOrConfigs(ObjectIds.Kind kind, String flag, String name)
+            throws CommandFailure, IOException {
         if (!hasAddOrRemove(flag)) {
             return;
         }

@@ -5,14 +5,14 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.DaemonAddress;
+import io.panal.client.migration.MigrationSwarms;
 import io.panal.client.migration.MoveRequest;
 import io.panal.client.migration.MoveToDocker;
 import io.panal.client.migration.MoveToPanal;
 import io.panal.client.migration.ProjectImport;
-import io.panal.client.migration.ProjectMoveToPanal;
 import io.panal.client.migration.ProjectMoveToDocker;
+import io.panal.client.migration.ProjectMoveToPanal;
 import io.panal.client.migration.SwarmImport;
-import io.panal.client.migration.MigrationSwarms;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -118,7 +118,8 @@ public final class MigrationCommands {
         }
     }
 
-    private static int runWithLock(Arguments arguments, Session session, MigrationAction action) throws CommandFailure, IOException {
+    private static int runWithLock(Arguments arguments, Session session, MigrationAction action)
+            throws CommandFailure, IOException {
         if (!Files.isWritable(LOCK.resolveSibling("."))) {
             throw CommandFailure.because(
                     "run this as root, on a manager of both swarms or on the compose project's server");

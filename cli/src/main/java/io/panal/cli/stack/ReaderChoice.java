@@ -81,8 +81,9 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
                 continue;
             }
             String difference = rule.describeFor(keys);
-            Evidence evidence =
-                    hasSwarm ? compareWithRunning(plannedValues(chosen), plannedValues(docker), running) : Evidence.NOT_COMPARABLE;
+            Evidence evidence = hasSwarm
+                    ? compareWithRunning(plannedValues(chosen), plannedValues(docker), running)
+                    : Evidence.NOT_COMPARABLE;
             if (evidence == Evidence.DOCKER && rule == DockerRule.LITERAL_ENV_FILE) {
                 session.err().println(difference + KEEPS_VALUES);
                 rules.add(rule);

@@ -4,9 +4,9 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.cli.format.FrameReader;
 import io.panal.cli.service.LogPrefixes;
 import io.panal.cli.service.ServiceLogs;
-import io.panal.cli.format.FrameReader;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
@@ -56,7 +56,8 @@ final class StackLogs implements Subcommand.Action {
                 continue;
             }
             replicas = Math.max(replicas, service.number("Spec.Mode.Replicated.Replicas"));
-            RequestPath query = ServiceLogs.addLogParameters(RequestPath.of(Operation.SERVICE_LOGS, service.text("ID")), arguments)
+            RequestPath query = ServiceLogs.addLogParameters(
+                            RequestPath.of(Operation.SERVICE_LOGS, service.text("ID")), arguments)
                     .with("details", 1)
                     .with("timestamps", 1);
             streams.add(session.engine().stream(query));

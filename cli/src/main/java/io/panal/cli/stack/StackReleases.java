@@ -67,7 +67,8 @@ final class StackReleases implements Subcommand.Action {
             row.put("Changes", formatImages(release, release.texts("Changed"), arguments.isOn("no-trunc")));
             row.put(
                     "Images",
-                    formatImages(release, new TreeSet<>(release.strings("Images").keySet()), true));
+                    formatImages(
+                            release, new TreeSet<>(release.strings("Images").keySet()), true));
             row.put("Note", ((target > 0 ? "(returns to " + target + ") " : "") + release.text("Cause")).strip());
             rows.add(row);
         }

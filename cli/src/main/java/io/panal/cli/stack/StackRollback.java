@@ -64,7 +64,8 @@ final class StackRollback implements Subcommand.Action {
 
     private static Map<String, JsonObject> specs(String stack, Session session) throws CommandFailure, IOException {
         Map<String, JsonObject> specs = new TreeMap<>();
-        for (JsonObject service : session.engine().list(StackPaths.listInStack(Operation.SERVICE_LIST, stack, Map.of()))) {
+        for (JsonObject service :
+                session.engine().list(StackPaths.listInStack(Operation.SERVICE_LIST, stack, Map.of()))) {
             specs.put(service.text("Spec.Name"), service.tree("Spec"));
         }
         return specs;

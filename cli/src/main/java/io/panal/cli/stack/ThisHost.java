@@ -87,7 +87,8 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
         private byte[] content(Path file, Kind kind) throws IOException {
             return switch (kind) {
                 case DIRECTORY -> new byte[0];
-                case LINK -> requireDecodable(java.nio.file.Files.readSymbolicLink(file)).getBytes(StandardCharsets.UTF_8);
+                case LINK ->
+                    requireDecodable(java.nio.file.Files.readSymbolicLink(file)).getBytes(StandardCharsets.UTF_8);
                 case FILE -> {
                     try (InputStream in = java.nio.file.Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
                         yield in.readNBytes(atMostBytes - bytes + 1);

@@ -41,7 +41,8 @@ final class SwarmOptions {
     /// Applies the swarm options on the command line to a swarm spec, in place.
     static void apply(Arguments arguments, JsonObject spec) throws CommandFailure {
         if (arguments.has("task-history-limit")) {
-            spec.make("Orchestration").put("TaskHistoryRetentionLimit", unsignedOption(arguments, "task-history-limit"));
+            spec.make("Orchestration")
+                    .put("TaskHistoryRetentionLimit", unsignedOption(arguments, "task-history-limit"));
         }
         if (arguments.has("snapshot-interval")) {
             spec.make("Raft").put("SnapshotInterval", unsignedOption(arguments, "snapshot-interval"));
@@ -86,7 +87,8 @@ final class SwarmOptions {
                     throw arguments.invalid(
                             "external-ca", value, "invalid field '" + field + "' must be a key=value pair");
                 }
-                applyExternalCaField(arguments, value, externalCa, field.substring(0, equals), field.substring(equals + 1));
+                applyExternalCaField(
+                        arguments, value, externalCa, field.substring(0, equals), field.substring(equals + 1));
             }
             if (externalCa.text("Protocol").isEmpty()) {
                 throw arguments.invalid("external-ca", value, "the external-ca option needs a protocol= parameter");

@@ -43,8 +43,7 @@ public final class InfoCommand implements Subcommand.Action {
             session.out().print(formatInfo(info, ClientInfo.of("", session), unreachable));
         } else {
             info.put(
-                    "ClientInfo",
-                    ClientInfo.of("", session).put("Debug", false).put("Plugins", List.of()));
+                    "ClientInfo", ClientInfo.of("", session).put("Debug", false).put("Plugins", List.of()));
             info.tree("ClientInfo").map().remove("ApiVersion");
             String template = format.equals("json") ? "{{json .}}" : format;
             session.out().print(FormatTemplates.parse(template).render(info.map()) + "\n");

@@ -91,7 +91,8 @@ public final class ShellCompletion {
         List<String> words = arguments.operands();
         List<String> before = words.isEmpty() ? words : words.subList(0, words.size() - 1);
         String start = words.isEmpty() ? "" : words.getLast();
-        List<String> names = start.startsWith("-") ? List.of() : OperandCompletions.of(commandLine.operands(before), session);
+        List<String> names =
+                start.startsWith("-") ? List.of() : OperandCompletions.of(commandLine.operands(before), session);
         for (String candidate : names.isEmpty() ? commandLine.completions(before) : names) {
             if (candidate.startsWith(start)) {
                 session.out().println(candidate);

@@ -70,7 +70,10 @@ public final class VersionCommand implements Subcommand.Action {
         appendLine(out, " Version:", client.text("Version"));
         String negotiated = client.text("ApiVersion");
         String newest = client.text("DefaultAPIVersion");
-        appendLine(out, " API version:", negotiated.equals(newest) ? negotiated : negotiated + " (downgraded from " + newest + ")");
+        appendLine(
+                out,
+                " API version:",
+                negotiated.equals(newest) ? negotiated : negotiated + " (downgraded from " + newest + ")");
         appendLine(out, " Java version:", client.text("JavaVersion"));
         appendLine(out, " OS/Arch:", client.text("Os") + "/" + client.text("Arch"));
         appendLine(out, " Context:", client.text("Context"));

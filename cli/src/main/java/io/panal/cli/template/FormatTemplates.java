@@ -1,8 +1,8 @@
 package io.panal.cli.template;
 
+import static io.panal.core.template.Functions.intArgument;
 import static io.panal.core.template.Functions.singleArgument;
 import static io.panal.core.template.Functions.stringArgument;
-import static io.panal.core.template.Functions.intArgument;
 
 import io.panal.client.json.Json;
 import io.panal.core.template.GoTemplate;
@@ -59,7 +59,9 @@ public final class FormatTemplates {
     /// Implements the template function `json`. HTML characters are escaped in a list row, but not in other
     /// values.
     private static String json(@Nullable Object value) {
-        return value instanceof Row row && !row.isObject() ? Json.compact(toJsonValue(row)) : Json.plain(toJsonValue(value));
+        return value instanceof Row row && !row.isObject()
+                ? Json.compact(toJsonValue(row))
+                : Json.plain(toJsonValue(value));
     }
 
     private static @Nullable Object toJsonValue(@Nullable Object value) {

@@ -205,7 +205,8 @@ public final class UserCommands {
         RequestPath path = RequestPath.of(Operation.USER_UPDATE, name).with("version", user.number("Version.Index"));
         user.map().keySet().retainAll(List.of("Rights", "Key"));
         for (Right right : RIGHTS) {
-            List<String> kept = new ArrayList<>(right.parentObject(user.tree("Rights")).texts(right.field()));
+            List<String> kept =
+                    new ArrayList<>(right.parentObject(user.tree("Rights")).texts(right.field()));
             for (String gone : commaSeparatedValues(arguments, right.flag() + "-rm")) {
                 if (!kept.remove(gone)) {
                     throw CommandFailure.because(
@@ -357,9 +358,10 @@ public final class UserCommands {
 
     private static String formatRights(List<Right> lists, JsonObject rights) {
         return lists.stream()
-                .filter(right -> !right.parentObject(rights).texts(right.field()).isEmpty())
-                .map(right ->
-                        right.flag() + "=" + String.join(",", right.parentObject(rights).texts(right.field())))
+                .filter(right ->
+                        !right.parentObject(rights).texts(right.field()).isEmpty())
+                .map(right -> right.flag() + "="
+                        + String.join(",", right.parentObject(rights).texts(right.field())))
                 .collect(Collectors.joining(" "));
     }
 }

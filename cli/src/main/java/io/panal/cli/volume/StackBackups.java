@@ -40,7 +40,9 @@ public final class StackBackups {
                 OPTIONS.formatted("to"),
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(
-                usage, (arguments, session) -> runOnAllVolumes(Operation.VOLUME_BACKUP, arguments.text("to"), arguments, session));
+                usage,
+                (arguments, session) ->
+                        runOnAllVolumes(Operation.VOLUME_BACKUP, arguments.text("to"), arguments, session));
     }
 
     /// Returns the command `panal stack verify`, which tests the last backup of each of a stack's volumes.
@@ -53,7 +55,8 @@ public final class StackBackups {
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(
                 usage,
-                (arguments, session) -> runOnAllVolumes(Operation.VOLUME_VERIFY, arguments.text("from"), arguments, session));
+                (arguments, session) ->
+                        runOnAllVolumes(Operation.VOLUME_VERIFY, arguments.text("from"), arguments, session));
     }
 
     /// Returns the command `panal stack restore`, which replaces all of a stack's volumes with backups at the same
@@ -140,7 +143,8 @@ public final class StackBackups {
     /// determines the snapshots of the volumes that were backed up together.
     ///
     /// @return the snapshot by volume name; an empty string means the last good backup
-    private static Map<String, String> chooseSnapshots(List<JsonObject> volumes, Arguments arguments) throws CommandFailure {
+    private static Map<String, String> chooseSnapshots(List<JsonObject> volumes, Arguments arguments)
+            throws CommandFailure {
         Map<String, String> snapshots = new LinkedHashMap<>();
         for (String choice :
                 arguments.operands().subList(1, arguments.operands().size())) {

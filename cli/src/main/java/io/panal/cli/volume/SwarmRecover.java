@@ -161,7 +161,8 @@ public final class SwarmRecover {
             id = beginRestore(name, "");
         }
         JsonObject begun = VolumeCommands.fetchVolume(engine, name);
-        replacementNodes.putIfAbsent(listedVolume.text("NodeID"), begun.text(begun.has("Transfer") ? "Transfer.NodeID" : "NodeID"));
+        replacementNodes.putIfAbsent(
+                listedVolume.text("NodeID"), begun.text(begun.has("Transfer") ? "Transfer.NodeID" : "NodeID"));
         return Optional.of(id);
     }
 
@@ -169,15 +170,16 @@ public final class SwarmRecover {
     /// interval older than the last good backup, if any.
     private static boolean prefersStandby(JsonObject volume) {
         if (!VolumeFailover.isPossible(volume)) {
-return false;
-}
-if (!volume.has("LastGoodBackup")) {
-return true;
-}
-Instant nextRoundAt = Instant.parse(volume.text("Standby.CopiedAt")).plusSeconds(volume.number("Standby.IntervalSeconds"));
-Instant backupAt = Instant.parse(volume.text("LastGoodBackup.At"));
-return nextRoundAt.isAfter(backupAt);
-}
+            return false;
+        }
+        if (!volume.has("LastGoodBackup")) {
+            return true;
+        }
+        Instant nextRoundAt =
+                Instant.parse(volume.text("Standby.CopiedAt")).plusSeconds(volume.number("Standby.IntervalSeconds"));
+        Instant backupAt = Instant.parse(volume.text("LastGoodBackup.At"));
+        return nextRoundAt.isAfter(backupAt);
+    }
 
     private String beginRestore(String name, String node) throws CommandFailure, IOException {
         return VolumeRestore.begin(

@@ -63,8 +63,11 @@ final class VolumeCarry {
             throws CommandFailure, IOException {
         boolean isBack = arguments.isOn("back");
         String requestedNode = arguments.text("node");
-        Map<String, Server> servers = requestedNode.isEmpty() ? locateVolumes(names, isBack, session.engine()) : Map.of();
-        Server defaultServer = requestedNode.equals("self") || requestedNode.isEmpty() ? new Server("", "") : new Server(requestedNode, requestedNode);
+        Map<String, Server> servers =
+                requestedNode.isEmpty() ? locateVolumes(names, isBack, session.engine()) : Map.of();
+        Server defaultServer = requestedNode.equals("self") || requestedNode.isEmpty()
+                ? new Server("", "")
+                : new Server(requestedNode, requestedNode);
         List<DockerVolumes.Carry> carries = names.stream()
                 .map(name -> new DockerVolumes.Carry(
                         servers.getOrDefault(name, defaultServer).id(), name, arguments.text("as"), isBack))
@@ -118,8 +121,8 @@ final class VolumeCarry {
         DockerVolumes.Listing listing = DockerVolumes.list(engine);
         if (!listing.failedNodes().isEmpty()) {
             DockerVolumes.FailedNode silent = listing.failedNodes().getFirst();
-            throw CommandFailure.because(
-                    describeUnreachableNode(silent) + (silent.nodeId().isEmpty() ? "" : "; or give another node with --node"));
+            throw CommandFailure.because(describeUnreachableNode(silent)
+                    + (silent.nodeId().isEmpty() ? "" : "; or give another node with --node"));
         }
         for (String name : open) {
             List<Server> holders = listing.volumes().stream()

@@ -45,12 +45,17 @@ final class VolumeFailover {
         // Without a standby, send the request anyway: the leader's error explains the reason.
         if (volume.has("Standby")) {
             session.out().print(formatLossWarning(volume, session.now()));
-            if (!arguments.isOn("force") && !Confirmation.confirm(session, "Are you sure you want to continue? [y/N] ")) {
+            if (!arguments.isOn("force")
+                    && !Confirmation.confirm(session, "Are you sure you want to continue? [y/N] ")) {
                 throw CommandFailure.because("volume %s stays as it was: answer y, or use --force".formatted(name));
             }
         }
         new TransferWatch(
-                        session, name, Set.of(begin(volume, session)), TransferWatch.FAILOVER_KIND, arguments.isOn("quiet"))
+                        session,
+                        name,
+                        Set.of(begin(volume, session)),
+                        TransferWatch.FAILOVER_KIND,
+                        arguments.isOn("quiet"))
                 .await();
         return 0;
     }

@@ -75,7 +75,10 @@ final class VolumeRestore {
             session.err()
                     .println(
                             "Warning: the repository also has the newer snapshot %s of %s, of which the swarm has no record. If you trust it: `panal volume restore %s %1$s`"
-                                    .formatted(response.text("Newer.ID"), SnapshotRows.time(response.tree("Newer")), name));
+                                    .formatted(
+                                            response.text("Newer.ID"),
+                                            SnapshotRows.time(response.tree("Newer")),
+                                            name));
         }
         JsonObject volume = VolumeCommands.fetchVolume(session.engine(), name);
         if (!volume.text("LastCheck.Error").isEmpty()

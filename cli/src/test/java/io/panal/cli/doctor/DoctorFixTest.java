@@ -61,8 +61,11 @@ class DoctorFixTest {
 
     @Test
     void fixReportsChangesAndIsIdempotent() {
-        assertThat(runDoctorFix("unix:///run/docker.sock")).contains("fixed  created ", "fixed  a rule (found: missing)");
-        assertThat(runDoctorFix("unix:///run/docker.sock")).contains("ok     networks").doesNotContain("fixed");
+        assertThat(runDoctorFix("unix:///run/docker.sock"))
+                .contains("fixed  created ", "fixed  a rule (found: missing)");
+        assertThat(runDoctorFix("unix:///run/docker.sock"))
+                .contains("ok     networks")
+                .doesNotContain("fixed");
     }
 
     @Test

@@ -55,7 +55,8 @@ class ListCommandTest {
                 default   *        local    Running   tcp://192.168.66.100:2376   manager   v28.5.2  \s
                 node2     -        local    Stopped                                         Unknown  \s
                 """);
-        assertThat(ListCommand.render("table", TWO_MACHINES, active)).isEqualTo(ListCommand.render(table, TWO_MACHINES, active));
+        assertThat(ListCommand.render("table", TWO_MACHINES, active))
+                .isEqualTo(ListCommand.render(table, TWO_MACHINES, active));
     }
 
     @Test

@@ -136,8 +136,11 @@ class MachineCommandTest {
 
     @Test
     void everyCommandHasHelp() {
-        for (var line :
-                runMachineCommand("").out().lines().filter(line -> line.startsWith("  ")).toList()) {
+        for (var line : runMachineCommand("")
+                .out()
+                .lines()
+                .filter(line -> line.startsWith("  "))
+                .toList()) {
             var name = line.strip().split(" ")[0];
             var help = runMachineCommand(name + " --help");
             assertThat(help.exit()).isZero();

@@ -65,7 +65,8 @@ class SwarmInviteTest {
                         "--port=3000"))
                 .isZero();
 
-        assertThat(requests).containsExactly("POST /panal/invitations {\"Manager\":true,\"Seconds\":5400,\"Port\":3000}");
+        assertThat(requests)
+                .containsExactly("POST /panal/invitations {\"Manager\":true,\"Seconds\":5400,\"Port\":3000}");
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .isEqualTo(
                         "(curl -sSk --noproxy '*' --pinnedpubkey 'sha256//KEY=' 'https://[fd00::1]:3000/join?SECRET' || echo exit 1) | $(command -v sudo) sh\n");

@@ -18,8 +18,8 @@ final class Adoption {
     ///
     /// @param networks the network names by ID
     static JsonObject adoptInto(String stack, JsonObject service, Map<String, String> networks) {
-        JsonObject spec =
-                CanonicalSpec.of(ChosenPorts.specWithAssignedPorts(service), networks).copy();
+        JsonObject spec = CanonicalSpec.of(ChosenPorts.specWithAssignedPorts(service), networks)
+                .copy();
         String name = spec.text("Name");
         String key = name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name;
         spec.put("Name", stack + "_" + key).make("Labels").put(CurrentStack.LABEL, stack);

@@ -161,7 +161,9 @@ final class CanonicalSpec {
     private static @Nullable Object stripObjectDefaults(String path, Map<?, ?> members) {
         Map<String, @Nullable Object> retained = new TreeMap<>();
         members.forEach((name, member) -> {
-            Object stripped = hasUserDefinedKeys(path) ? member : stripDefaults(path.isEmpty() ? "" + name : path + "." + name, member);
+            Object stripped = hasUserDefinedKeys(path)
+                    ? member
+                    : stripDefaults(path.isEmpty() ? "" + name : path + "." + name, member);
             if (stripped != null) {
                 retained.put(String.valueOf(name), stripped);
             }

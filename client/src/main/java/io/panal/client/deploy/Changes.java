@@ -118,7 +118,8 @@ record Changes(
         JsonObject previous = CanonicalSpec.of(service.tree("Spec"), networks);
         JsonObject desired = CanonicalSpec.of(spec, networks);
         if (previous.equals(desired)
-                || CanonicalSpec.of(ChosenPorts.specWithAssignedPorts(service), networks).equals(desired)) {
+                || CanonicalSpec.of(ChosenPorts.specWithAssignedPorts(service), networks)
+                        .equals(desired)) {
             unchanged.add(name);
         } else {
             services.add(new DeploymentStep.Update(service, spec, previous, desired));

@@ -16,11 +16,13 @@ public final class ChosenPorts {
         JsonObject spec = service.tree("Spec").copy();
         List<JsonObject> requested = spec.trees("EndpointSpec.Ports");
         List<JsonObject> chosen = new ArrayList<>(service.trees("Endpoint.Ports"));
-        chosen.removeIf(port ->
-                requested.stream().anyMatch(other -> matchesExceptPublishedPort(port, other) && publishedPort(port) == publishedPort(other)));
+        chosen.removeIf(port -> requested.stream()
+                .anyMatch(other ->
+                        matchesExceptPublishedPort(port, other) && publishedPort(port) == publishedPort(other)));
         for (JsonObject port : requested) {
-            Optional<JsonObject> match =
-                    chosen.stream().filter(other -> matchesExceptPublishedPort(port, other)).findFirst();
+            Optional<JsonObject> match = chosen.stream()
+                    .filter(other -> matchesExceptPublishedPort(port, other))
+                    .findFirst();
             if (publishedPort(port) == 0 && match.isPresent()) {
                 port.put("PublishedPort", publishedPort(match.get()));
                 chosen.remove(match.get());

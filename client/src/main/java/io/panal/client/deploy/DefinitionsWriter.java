@@ -36,7 +36,8 @@ final class DefinitionsWriter {
                 || !PreflightChecks.driver(network).equals("overlay")) {
             return defineExternal("networks", network.text("Name"));
         }
-        JsonObject written = ComposeKeyWriter.of(network, "Attachable=attachable Internal=internal EnableIPv6=enable_ipv6");
+        JsonObject written =
+                ComposeKeyWriter.of(network, "Attachable=attachable Internal=internal EnableIPv6=enable_ipv6");
         written.map().values().removeIf(Boolean.FALSE::equals);
         put(written, "driver_opts", PreflightChecks.options(network));
         put(written, "labels", withoutStack(network.strings("Labels")));

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 
 /// Converts the label with a service's dependencies to the compose key `depends_on`.
 final class DependsOnWriter {
-    private static final Dependency DEFAULT_DEPENDENCY = new Dependency(Condition.SERVICE_STARTED, Optional.of(true), false);
+    private static final Dependency DEFAULT_DEPENDENCY =
+            new Dependency(Condition.SERVICE_STARTED, Optional.of(true), false);
 
     private DependsOnWriter() {}
 
@@ -42,7 +43,9 @@ final class DependsOnWriter {
         dependencies.forEach((name, dependency) -> written.put(
                 name.substring(stack.name().length() + 1), options(dependency).map()));
         return Optional.of(
-                dependencies.values().stream().allMatch(DEFAULT_DEPENDENCY::equals) ? List.copyOf(written.keySet()) : written);
+                dependencies.values().stream().allMatch(DEFAULT_DEPENDENCY::equals)
+                        ? List.copyOf(written.keySet())
+                        : written);
     }
 
     private static boolean isExpressible(String name, Dependency dependency, RunningStack stack) {

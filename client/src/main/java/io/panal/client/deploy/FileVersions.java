@@ -71,7 +71,8 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
     }
 
     private static FileVersion resolveVersion(
-            EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> existing) throws IOException {
+            EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> existing)
+            throws IOException {
         String name = file.text("Name");
         JsonObject previous = JsonObject.empty();
         for (JsonObject object : existing.values()) {

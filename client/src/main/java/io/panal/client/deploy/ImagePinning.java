@@ -58,7 +58,8 @@ public record ImagePinning(
 
     /// Returns copies of the specs with image digests, querying registries in parallel. An unresolved image keeps
     /// the running service's digest.
-    Pinned pin(ParallelRequests requests, List<JsonObject> services, Map<String, JsonObject> currentServices) throws IOException {
+    Pinned pin(ParallelRequests requests, List<JsonObject> services, Map<String, JsonObject> currentServices)
+            throws IOException {
         List<String> imagesToResolve = services.stream()
                 .filter(spec -> needsResolution(spec, currentServices) && !built.containsKey(image(spec)))
                 .map(ImagePinning::image)
@@ -128,10 +129,12 @@ public record ImagePinning(
 
     /// Returns whether the service already runs this exact digest without a platform list. The registry's result
     /// could then only add platforms, which would replace the tasks.
-    private static boolean runsWithoutPlatforms(String image, JsonObject spec, Map<String, JsonObject> currentServices) {
+    private static boolean runsWithoutPlatforms(
+            String image, JsonObject spec, Map<String, JsonObject> currentServices) {
         return ImageNames.hasDigest(image)
                 && isRunning(image, spec, currentServices)
-                && currentServices.getOrDefault(spec.text("Name"), JsonObject.empty())
+                && currentServices
+                        .getOrDefault(spec.text("Name"), JsonObject.empty())
                         .trees("Spec.TaskTemplate.Placement.Platforms")
                         .isEmpty();
     }

@@ -57,7 +57,8 @@ final class PreflightChecks {
     /// Deploying from another node would start the service on that node, without the data written so far.
     ///
     /// @param refusals the list to which error messages are added
-    private static void checkNodePin(StackPlan.Pin pin, CurrentStack present, TargetStack target, List<String> refusals) {
+    private static void checkNodePin(
+            StackPlan.Pin pin, CurrentStack present, TargetStack target, List<String> refusals) {
         List<String> desired = target.services().stream()
                 .filter(spec -> spec.text("Name").equals(pin.service()))
                 .flatMap(spec -> spec.texts("TaskTemplate.Placement.Constraints").stream())
@@ -140,7 +141,8 @@ final class PreflightChecks {
 
     /// Validates a service spec on the daemon, omitting objects that do not exist yet. Returns the message of a
     /// 403, or else an empty string.
-    private static String fetchDenial(EngineClient engine, DeploymentStep step, List<String> pendingObjects) throws IOException {
+    private static String fetchDenial(EngineClient engine, DeploymentStep step, List<String> pendingObjects)
+            throws IOException {
         JsonObject spec = step.spec().copy();
         JsonObject task = spec.tree("TaskTemplate");
         task.put(
@@ -154,8 +156,7 @@ final class PreflightChecks {
             container.put(
                     kind.referencesField(),
                     container.trees(kind.referencesField()).stream()
-                            .filter(reference ->
-                                    !reference.text(kind.idField()).isEmpty())
+                            .filter(reference -> !reference.text(kind.idField()).isEmpty())
                             .map(JsonObject::map)
                             .toList());
         }
@@ -180,7 +181,8 @@ final class PreflightChecks {
         List<String> refusals = new ArrayList<>();
         for (JsonObject other : requests.<List<JsonObject>>runAll(List.of(all)).getFirst()) {
             String name = other.text("Spec.Name");
-            List<PortConfig> taken = present.services().containsKey(name) ? List.of() : parsePorts(other, "Endpoint.Ports");
+            List<PortConfig> taken =
+                    present.services().containsKey(name) ? List.of() : parsePorts(other, "Endpoint.Ports");
             for (DeploymentStep step : services) {
                 parsePorts(step.spec(), "EndpointSpec.Ports").stream()
                         .filter(port -> taken.stream().anyMatch(port::conflictsAcrossServices))

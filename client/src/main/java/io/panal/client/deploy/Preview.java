@@ -48,12 +48,15 @@ final class Preview {
                         + copiedPath(body).orElse(FileVersions.baseName(previous)));
                 appendDetails(
                         kind == ObjectKind.CONFIG && !hidesValues
-                                ? Differences.ofContents(decodeBase64(previous.text("Spec.Data")), decodeBase64(body.text("Data")))
+                                ? Differences.ofContents(
+                                        decodeBase64(previous.text("Spec.Data")), decodeBase64(body.text("Data")))
                                 : List.of());
             }
             case DeploymentStep.CreateObject make ->
                 appendLine("+ " + step.subject()
-                        + copiedPath(make.body()).map(path -> ": a copy of " + path).orElse(""));
+                        + copiedPath(make.body())
+                                .map(path -> ": a copy of " + path)
+                                .orElse(""));
             case DeploymentStep.Relabel _ -> appendLine("~ " + step.subject() + ": other labels");
             case DeploymentStep.Create(JsonObject spec) -> {
                 appendLine("+ " + step.subject());

@@ -83,7 +83,11 @@ final class ProjectWriter {
         addImage(spec, serviceSpec.strings("Labels").getOrDefault(StackPlan.IMAGE_LABEL, ""), service);
         putConverted(spec.trees("EndpointSpec.Ports"), service, "ports", ProjectWriter::toComposePort);
         List<JsonObject> mounts = spec.trees(CONTAINER + "Mounts");
-        putConverted(mounts.stream().filter(mount -> !mount.has(TMPFS_OPTIONS)).toList(), service, "volumes", this::toComposeMount);
+        putConverted(
+                mounts.stream().filter(mount -> !mount.has(TMPFS_OPTIONS)).toList(),
+                service,
+                "volumes",
+                this::toComposeMount);
         putConverted(
                 mounts.stream().filter(mount -> mount.has(TMPFS_OPTIONS)).toList(),
                 service,
@@ -95,7 +99,11 @@ final class ProjectWriter {
             }
         }
         for (ObjectKind kind : ObjectKind.FILES) {
-            putConverted(spec.trees(CONTAINER + kind.referencesField()), service, kind.word() + "s", file -> toComposeReference(kind, file));
+            putConverted(
+                    spec.trees(CONTAINER + kind.referencesField()),
+                    service,
+                    kind.word() + "s",
+                    file -> toComposeReference(kind, file));
         }
         addNetworks(spec, name, service);
         put(service, "labels", definitions.withoutStack(spec.strings(CONTAINER + "Labels")));
@@ -108,7 +116,8 @@ final class ProjectWriter {
         String image = spec.text(CONTAINER + "Image");
         if (!hasDigests) {
             // `service update --image` leaves the label as it was.
-            boolean isTyped = List.of(image, ImageNames.withoutDigest(image)).contains(CanonicalSpec.normalizeImage(labelledImage));
+            boolean isTyped = List.of(image, ImageNames.withoutDigest(image))
+                    .contains(CanonicalSpec.normalizeImage(labelledImage));
             service.put("image", isTyped ? labelledImage : ImageNames.withoutDigest(image));
             return;
         }
@@ -122,7 +131,8 @@ final class ProjectWriter {
     }
 
     private static void addContainer(JsonObject container, JsonObject service) {
-        putConverted(container.texts("Hosts"), service, "extra_hosts", host -> host.replaceFirst("^(\\S+) (\\S+)", "$2=$1"));
+        putConverted(
+                container.texts("Hosts"), service, "extra_hosts", host -> host.replaceFirst("^(\\S+) (\\S+)", "$2=$1"));
         for (JsonObject limit : container.trees("Ulimits")) {
             put(service, "ulimits." + limit.text("Name") + ".soft", limit.number("Soft"));
             put(service, "ulimits." + limit.text("Name") + ".hard", limit.number("Hard"));
@@ -169,8 +179,8 @@ final class ProjectWriter {
                     + port.number("TargetPort")
                     + (port.has("Protocol") ? "/" + port.text("Protocol") : "");
         }
-        JsonObject written =
-                ComposeKeyWriter.of(port, "TargetPort=target PublishedPort=published Protocol=protocol PublishMode=mode");
+        JsonObject written = ComposeKeyWriter.of(
+                port, "TargetPort=target PublishedPort=published Protocol=protocol PublishMode=mode");
         String name = port.text("Name");
         int at = name.lastIndexOf('@');
         put(written, "name", at < 0 ? name : name.substring(0, at));

@@ -19,7 +19,8 @@ public record RegistryImage(String digest, List<JsonObject> platforms) {
     ///
     /// @param headers the registry credentials, or an empty string
     /// @return empty if the image cannot be found
-    public static Optional<RegistryImage> resolve(EngineClient engine, String image, String headers) throws IOException {
+    public static Optional<RegistryImage> resolve(EngineClient engine, String image, String headers)
+            throws IOException {
         try {
             JsonObject found = engine.get(RequestPath.of(Operation.REGISTRY_INSPECT, image), headers);
             return Optional.of(new RegistryImage(found.text("Descriptor.digest"), found.trees("Platforms")));

@@ -4,10 +4,10 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.health.ProblemList;
 import io.panal.client.json.JsonObject;
-import io.panal.client.progress.ProgressDisplay;
-import io.panal.client.progress.ProgressState;
 import io.panal.client.progress.MissingTaskReasons;
+import io.panal.client.progress.ProgressDisplay;
 import io.panal.client.progress.ProgressPoller;
+import io.panal.client.progress.ProgressState;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
@@ -142,7 +142,9 @@ public final class Rollout {
         }
         if (isOver && allConverged) {
             String services = formatCount(snapshot.services().size(), "service");
-            display.printMessage("", "Stack %s runs: %s, %s.".formatted(stack, services, formatCount(snapshot.runningTasks(), "task")));
+            display.printMessage(
+                    "",
+                    "Stack %s runs: %s, %s.".formatted(stack, services, formatCount(snapshot.runningTasks(), "task")));
             problems(snapshot).forEach(session.err()::println);
             return true;
         }
@@ -184,8 +186,8 @@ public final class Rollout {
     private StackProgress fetchProgress() throws IOException {
         Map<String, JsonObject> services = new TreeMap<>(Text.NATURAL);
         Map<String, List<JsonObject>> tasks = new HashMap<>();
-        for (JsonObject service :
-                engine.list(CurrentStack.listRequest(Operation.SERVICE_LIST, stack).with("status", true))) {
+        for (JsonObject service : engine.list(
+                CurrentStack.listRequest(Operation.SERVICE_LIST, stack).with("status", true))) {
             services.put(service.text("Spec.Name"), service);
             // An interrupted deployment may have begun this update.
             if (isUpdating(service)) {
@@ -267,8 +269,8 @@ public final class Rollout {
 
     private void show(StackProgress snapshot) {
         snapshot.progress()
-                .forEach((name, state) ->
-                        show(name, state, snapshot.services().getOrDefault(name, JsonObject.empty())));
+                .forEach(
+                        (name, state) -> show(name, state, snapshot.services().getOrDefault(name, JsonObject.empty())));
         if (snapshot.services().size() > PROGRESS_LINES_MAX) {
             showIfChanged(stack, snapshot.runningTasks() + " of " + snapshot.desiredTasks() + " tasks run", true);
         }
@@ -292,7 +294,10 @@ public final class Rollout {
         String text = ProgressState.formatTaskCount(state.running(), state.desired(), service) + " run" + error;
         // Without a terminal every change is a new line, so print only results and errors.
         boolean matters = session.isTerminal() || state.isDone() || !error.isEmpty();
-        showIfChanged(name, text, matters && (displayedLines.containsKey(name) || displayedLines.size() < PROGRESS_LINES_MAX));
+        showIfChanged(
+                name,
+                text,
+                matters && (displayedLines.containsKey(name) || displayedLines.size() < PROGRESS_LINES_MAX));
     }
 
     /// Truncates an error on a terminal, where a redrawn line must not wrap. Other output keeps the whole error,

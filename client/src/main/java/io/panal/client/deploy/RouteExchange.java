@@ -34,8 +34,8 @@ final class RouteExchange {
                 .map(DeploymentStep.Update.class::cast)
                 .filter(update -> update.service().strings("Spec.Labels").containsKey(Label.HTTPS.key()))
                 .filter(update -> routeKeys(update.service().tree("Spec")).stream()
-                        .anyMatch(key ->
-                                desired.contains(key) && !routeKeys(update.spec()).contains(key)))
+                        .anyMatch(key -> desired.contains(key)
+                                && !routeKeys(update.spec()).contains(key)))
                 .toList();
     }
 

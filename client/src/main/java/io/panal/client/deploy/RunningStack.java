@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 /// @param services the services sorted by name, followed by adopted services
 /// @param secrets the secrets of the stack
 /// @param file the compose file that the dashboard stored, if any
-public record RunningStack(String name, List<JsonObject> services, List<JsonObject> secrets, Optional<StoredComposeFile> file) {
+public record RunningStack(
+        String name, List<JsonObject> services, List<JsonObject> secrets, Optional<StoredComposeFile> file) {
     /// Fetches the services, secrets and stored compose file of a stack. All are empty for an unknown stack.
     public static RunningStack read(EngineClient engine, String name) throws IOException {
         return new RunningStack(
@@ -111,7 +112,8 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
 
     /// Fetches the networks that the services use, keyed by both ID and name. Each network is inspected
     /// separately, because Docker lists `host` and `bridge` under other IDs than the services have.
-    private static Map<String, JsonObject> fetchNetworks(EngineClient engine, List<JsonObject> services) throws IOException {
+    private static Map<String, JsonObject> fetchNetworks(EngineClient engine, List<JsonObject> services)
+            throws IOException {
         List<String> targets = services.stream()
                 .flatMap(service ->
                         CanonicalSpec.of(service.tree("Spec"), Map.of()).trees("TaskTemplate.Networks").stream())

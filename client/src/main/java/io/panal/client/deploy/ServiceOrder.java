@@ -25,7 +25,9 @@ final class ServiceOrder {
             JsonObject spec = step.spec();
             ServiceExtensions extensions =
                     Settings.ofService(spec.strings("Labels")).extensions();
-            pending.put(spec.text("Name"), new PendingStep(step, extensions.dependsOn().keySet()));
+            pending.put(
+                    spec.text("Name"),
+                    new PendingStep(step, extensions.dependsOn().keySet()));
         }
     }
 
@@ -48,7 +50,8 @@ final class ServiceOrder {
     }
 
     void replace(DeploymentStep step) {
-        pending.computeIfPresent(step.spec().text("Name"), (_, previous) -> new PendingStep(step, previous.dependencies()));
+        pending.computeIfPresent(
+                step.spec().text("Name"), (_, previous) -> new PendingStep(step, previous.dependencies()));
     }
 
     /// Returns the pending steps of the services that still hold a port for which another step was rejected.

@@ -24,7 +24,8 @@ record StackChanges(
             throws IOException {
         CurrentStack present = CurrentStack.read(requests, target);
         List<String> refusals = PreflightChecks.check(present, target);
-        if (!refusals.isEmpty() || !PreflightChecks.findMissingExternals(present, target).isEmpty()) {
+        if (!refusals.isEmpty()
+                || !PreflightChecks.findMissingExternals(present, target).isEmpty()) {
             return new StackChanges(present, NONE, refusals, List.of(), Set.of());
         }
         FileVersions versions = FileVersions.read(requests, target, present);

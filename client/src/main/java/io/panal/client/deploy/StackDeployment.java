@@ -121,7 +121,8 @@ public final class StackDeployment {
     private StackChanges computeValidChanges() throws CommandFailure, IOException {
         StackChanges now = computeChangesWithRetry();
         List<String> refusals = Stream.concat(
-                        PreflightChecks.findMissingExternals(now.present(), target).stream().map(Problem::toString),
+                        PreflightChecks.findMissingExternals(now.present(), target).stream()
+                                .map(Problem::toString),
                         now.refusals().stream())
                 .toList();
         if (!refusals.isEmpty()) {
@@ -137,7 +138,9 @@ public final class StackDeployment {
                 return StackChanges.of(requests, target, pinning, prune);
             } catch (IOException failure) {
                 boolean passes = FailureKind.of(failure) != FailureKind.REFUSED;
-                if (!passes || !mayBeTransient(failure) || session.monotonicTime().compareTo(deadline) > 0) {
+                if (!passes
+                        || !mayBeTransient(failure)
+                        || session.monotonicTime().compareTo(deadline) > 0) {
                     throw failure;
                 }
                 warnOnce("Waiting", failure);
@@ -240,7 +243,8 @@ public final class StackDeployment {
                     step,
                     engine,
                     createdIds,
-                    new StepOutcome.RequestContext(header, id, target, step.spec().text("Name"))));
+                    new StepOutcome.RequestContext(
+                            header, id, target, step.spec().text("Name"))));
         }
         List<StepOutcome> outcomes = requests.runAll(works);
         for (StepOutcome outcome : outcomes) {
@@ -283,8 +287,9 @@ public final class StackDeployment {
 
     private static List<DeploymentStep> rejectedSteps(List<StepOutcome> outcomes) {
         return outcomes.stream()
-                .filter(outcome ->
-                        outcome.failureKind().filter(FailureKind.REFUSED::equals).isPresent())
+                .filter(outcome -> outcome.failureKind()
+                        .filter(FailureKind.REFUSED::equals)
+                        .isPresent())
                 .map(StepOutcome::step)
                 .toList();
     }
@@ -335,7 +340,8 @@ public final class StackDeployment {
     }
 
     /// Returns the error that another client has changed a service, with the diff between two normalized specs.
-    static CommandFailure concurrentChangeError(JsonObject service, JsonObject previous, JsonObject now, ClientSession session) {
+    static CommandFailure concurrentChangeError(
+            JsonObject service, JsonObject previous, JsonObject now, ClientSession session) {
         return CommandFailure.because(
                 "another client changed service %s at %s during this deployment:\n%s\nDeploy again to apply the compose file."
                         .formatted(

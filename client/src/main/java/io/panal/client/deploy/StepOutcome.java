@@ -36,7 +36,8 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
     /// Sends a step to the daemon, capturing a failure in the result instead of throwing.
     ///
     /// @param ids the IDs of newly created secrets and configs, by kind and name
-    static StepOutcome execute(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext context) {
+    static StepOutcome execute(
+            DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext context) {
         try {
             return new StepOutcome(step, send(step, engine, ids, context), Optional.empty());
         } catch (IOException failure) {
@@ -67,7 +68,8 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
         return failure.map(FailureKind::of);
     }
 
-    private static JsonObject send(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext context)
+    private static JsonObject send(
+            DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext context)
             throws IOException {
         String header = context.header();
         switch (step) {
@@ -89,7 +91,10 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
                 if (header.isEmpty()) {
                     query.with("registryAuthFrom", "spec");
                 }
-                return engine.post(context.addParameters(query), withReferenceIds(update.spec(), ids).map(), header);
+                return engine.post(
+                        context.addParameters(query),
+                        withReferenceIds(update.spec(), ids).map(),
+                        header);
             }
             case DeploymentStep.RemoveService(JsonObject service) ->
                 engine.delete(RequestPath.of(Operation.SERVICE_REMOVE, service.text("ID"))

@@ -26,7 +26,8 @@ public record StoredComposeFile(long number, String text, String variables, Stri
 
     /// Fetches the newest stored compose file of a stack; empty if there is none.
     public static Optional<StoredComposeFile> read(EngineClient engine, String stack) throws IOException {
-        Optional<JsonObject> newest = listConfigs(engine, stack).stream().max(Comparator.comparingLong(StoredComposeFile::numberOf));
+        Optional<JsonObject> newest =
+                listConfigs(engine, stack).stream().max(Comparator.comparingLong(StoredComposeFile::numberOf));
         if (newest.isEmpty()) {
             return Optional.empty();
         }
@@ -40,7 +41,8 @@ public record StoredComposeFile(long number, String text, String variables, Stri
     ///
     /// @return false if another client has already stored this or a higher number
     public boolean store(EngineClient engine, String stack) throws IOException {
-        String start = stack.length() <= STACK_NAME_LENGTH_MAX ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
+        String start =
+                stack.length() <= STACK_NAME_LENGTH_MAX ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
         byte[] content =
                 Json.plain(Map.of("File", text, "Variables", variables)).getBytes(StandardCharsets.UTF_8);
         List<JsonObject> previous = listConfigs(engine, stack);

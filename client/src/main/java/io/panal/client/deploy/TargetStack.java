@@ -93,8 +93,10 @@ public record TargetStack(
     private boolean shareVolume(String one, String other, Predicate<VolumeUse> filter) {
         return volumeUses(one).stream()
                 .filter(filter)
-                .anyMatch(use ->
-                        volumeUses(other).stream().filter(filter).map(VolumeUse::name).anyMatch(use.name()::equals));
+                .anyMatch(use -> volumeUses(other).stream()
+                        .filter(filter)
+                        .map(VolumeUse::name)
+                        .anyMatch(use.name()::equals));
     }
 
     List<VolumeUse> volumeUses(String service) {

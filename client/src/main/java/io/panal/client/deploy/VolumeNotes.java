@@ -39,7 +39,8 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                 && SwarmVolumes.mountedVolumeNames(previousSpec(step)).isEmpty());
         VolumeNotes notes = none();
         for (DeploymentStep step : changes.services()) {
-            VolumeUse.changedOptionsWarnings(driverOptionsByVolume(previousSpec(step)), driverOptionsByVolume(step.spec()))
+            VolumeUse.changedOptionsWarnings(
+                            driverOptionsByVolume(previousSpec(step)), driverOptionsByVolume(step.spec()))
                     .forEach(what -> notes.warn(step, what));
         }
         if (steps.isEmpty()) {
@@ -209,7 +210,9 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                 .toList();
         swarm.volumes().forEach((name, volume) -> {
             if (volume.texts("PinnedServices").contains(previous.text("Name")) && !kept.contains(name)) {
-                warn(step, "leaves its data behind: %s, and stays there".formatted(SwarmVolumes.describeLocation(volume)));
+                warn(
+                        step,
+                        "leaves its data behind: %s, and stays there".formatted(SwarmVolumes.describeLocation(volume)));
             }
         });
     }

@@ -76,7 +76,8 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
         return new EngineStreams(in, Channels.newOutputStream(channel), channel);
     }
 
-    private static EngineStreams connectTcp(DaemonAddress.Transport.Tcp tcp, DaemonAddress endpoint) throws IOException {
+    private static EngineStreams connectTcp(DaemonAddress.Transport.Tcp tcp, DaemonAddress endpoint)
+            throws IOException {
         Socket socket = new Socket();
         try {
             if (endpoint.tls().isPresent()) {
@@ -91,6 +92,7 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
             socket.close();
             throw unreachable;
         }
-        return new EngineStreams(new BufferedInputStream(socket.getInputStream(), 16_384), socket.getOutputStream(), socket);
+        return new EngineStreams(
+                new BufferedInputStream(socket.getInputStream(), 16_384), socket.getOutputStream(), socket);
     }
 }

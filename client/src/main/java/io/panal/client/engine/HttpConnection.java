@@ -104,7 +104,8 @@ public final class HttpConnection implements EngineTransport {
         }
     }
 
-    private static void writeBodyPart(OutputStream out, byte[] part, int count, boolean inChunks) throws UnsentException {
+    private static void writeBodyPart(OutputStream out, byte[] part, int count, boolean inChunks)
+            throws UnsentException {
         try {
             if (inChunks) {
                 out.write(bytes(Integer.toHexString(count) + "\r\n"));

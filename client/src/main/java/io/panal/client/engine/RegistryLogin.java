@@ -19,7 +19,8 @@ public final class RegistryLogin {
     /// Returns the `X-Registry-Auth` header line for an image's registry; anonymous if no credentials are stored.
     public static String header(Path configuration, String image) throws IOException {
         String domain = ImageNames.domain(image);
-        JsonObject login = readCredentials(configuration, domain.equals(ImageNames.DEFAULT_DOMAIN) ? DOCKER_HUB_KEY : domain);
+        JsonObject login =
+                readCredentials(configuration, domain.equals(ImageNames.DEFAULT_DOMAIN) ? DOCKER_HUB_KEY : domain);
         byte[] json = Json.compact(login.map()).getBytes(StandardCharsets.UTF_8);
         return "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
     }

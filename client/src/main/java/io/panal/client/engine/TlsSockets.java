@@ -1,8 +1,8 @@
 package io.panal.client.engine;
 
+import io.panal.kernel.crypto.ColdStartHandshake;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
-import io.panal.kernel.crypto.ColdStartHandshake;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -14,10 +14,11 @@ final class TlsSockets {
 
     private TlsSockets() {}
 
-    static Socket handshake(Socket plain, DaemonAddress.Transport.Tcp address, DaemonAddress.Tls tls) throws IOException {
+    static Socket handshake(Socket plain, DaemonAddress.Transport.Tcp address, DaemonAddress.Tls tls)
+            throws IOException {
         if (tls.verify() && !Files.exists(tls.ca())) {
-            throw new UnreachableException("Failed to initialize: unable to resolve docker endpoint: open "
-                    + tls.ca() + ": no such file or directory");
+            throw new UnreachableException("Failed to initialize: unable to resolve docker endpoint: open " + tls.ca()
+                    + ": no such file or directory");
         }
         SSLContext context = context(tls);
         return tls.verify()
@@ -30,9 +31,7 @@ final class TlsSockets {
             boolean hasKey = Files.exists(tls.certificate()) && Files.exists(tls.key());
             return TlsContexts.of(
                     hasKey ? Optional.of(TlsContexts.keys(tls.certificate(), tls.key())) : Optional.empty(),
-                    tls.verify()
-                            ? TlsContexts.trusting(Pem.certificates(tls.ca()))
-                            : TlsContexts.trustingAnyone());
+                    tls.verify() ? TlsContexts.trusting(Pem.certificates(tls.ca())) : TlsContexts.trustingAnyone());
         } catch (IOException unusable) {
             throw new UnreachableException(
                     "Failed to initialize: could not use the TLS files: " + unusable.getMessage());

@@ -82,8 +82,9 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     /// Reports an obstacle if the referenced container does not migrate.
     private void translateNamespaces(List<PlainContainer> moving, Findings findings) {
         for (String reference : original.namespaceOwners()) {
-            Optional<PlainContainer> owner =
-                    moving.stream().filter(other -> other.hasIdOrName(reference)).findFirst();
+            Optional<PlainContainer> owner = moving.stream()
+                    .filter(other -> other.hasIdOrName(reference))
+                    .findFirst();
             if (owner.isEmpty()) {
                 findings.addObstacle(
                         original.subject(),
@@ -93,7 +94,8 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
             }
             PlainContainer.NAMESPACE_MODES.stream()
                     .filter(mode -> hostConfig().text(mode).equals("container:" + reference))
-                    .forEach(mode -> hostConfig().put(mode, "container:" + owner.get().name()));
+                    .forEach(mode ->
+                            hostConfig().put(mode, "container:" + owner.get().name()));
         }
         // `inspect` shows inherited values, which a request must not have.
         if (hostConfig().text("NetworkMode").startsWith("container:")) {

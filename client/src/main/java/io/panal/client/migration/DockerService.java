@@ -159,7 +159,8 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
     JsonObject originalSpec() throws IOException {
         JsonObject spec = ChosenPorts.specWithAssignedPorts(object);
         if (isMarked()) {
-            spec.put("EndpointSpec", readMoveLabel().at("EndpointSpec")).put("UpdateConfig", readMoveLabel().at("UpdateConfig"));
+            spec.put("EndpointSpec", readMoveLabel().at("EndpointSpec"))
+                    .put("UpdateConfig", readMoveLabel().at("UpdateConfig"));
             spec.make("Labels").map().remove(LABEL);
             Placements.remove(spec, STOP_CONSTRAINT::equals);
         }

@@ -94,7 +94,8 @@ final class ImageProbes {
                     .filter(task -> !task.text("Status.State").matches("new|pending"))
                     .collect(Collectors.groupingBy(task -> task.text("ServiceID")));
             probes.entrySet()
-                    .removeIf(probe -> evaluateProbe(probe.getValue(), tasks.getOrDefault(probe.getKey(), List.of()), began));
+                    .removeIf(probe ->
+                            evaluateProbe(probe.getValue(), tasks.getOrDefault(probe.getKey(), List.of()), began));
         }
         probes.values()
                 .forEach(plan -> findings.addObstacle(

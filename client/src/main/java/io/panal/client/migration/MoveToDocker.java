@@ -47,7 +47,10 @@ public final class MoveToDocker {
     public void run() throws CommandFailure, IOException {
         MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         findings.addLosses(
-                new StackWorkloadSplitter(swarms, survey).splitPanalWorkloads(request.stacks()).findLosses(), request.isForced());
+                new StackWorkloadSplitter(swarms, survey)
+                        .splitPanalWorkloads(request.stacks())
+                        .findLosses(),
+                request.isForced());
         if (!request.isForced()) {
             survey.requireWholeGroups(request.stacks(), DockerService::isStopped, findings);
             servicesInPanal(survey, request).forEach(service -> requireUnchanged(service, survey));
@@ -77,7 +80,8 @@ public final class MoveToDocker {
             return;
         }
         findings.notes().forEach(note -> swarms.printLine("Note: " + note));
-        String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.stackNames());
+        String advice =
+                "The way back is not complete: run `panal stack move --back %s`.".formatted(request.stackNames());
         try (var _ = new InterruptHook(() -> swarms.printLine(advice))) {
             List<ReturningService> recorded = saveLocations(services);
             stop(survey, recorded);
@@ -117,7 +121,8 @@ public final class MoveToDocker {
 
     /// Returns a service's saved locations, updated from Panal's pinned volumes, and records conflicts. Panal may
     /// have moved a volume, or created a volume that Docker never had.
-    private TaskLocations locateVolumes(DockerService service, List<JsonObject> pins, MigrationSnapshot survey) throws IOException {
+    private TaskLocations locateVolumes(DockerService service, List<JsonObject> pins, MigrationSnapshot survey)
+            throws IOException {
         TaskLocations previous = TaskLocations.fromJson(service.readMoveLabel());
         List<String> named = SwarmVolumes.mountedVolumeNames(service.originalSpec());
         List<TaskLocations.NodeVolume> volumes = new ArrayList<>(previous.volumes());
@@ -217,7 +222,8 @@ public final class MoveToDocker {
         // the volume a name.
         List<TaskLocations.NodeVolume> nameless = volumes.stream()
                 .filter(held -> held.isAnonymous() && hasState(held, listing, DockerVolumes.State.FILLED))
-                .filter(held -> held.findIn(listing).filter(ListedVolume::isAnonymous).isPresent())
+                .filter(held ->
+                        held.findIn(listing).filter(ListedVolume::isAnonymous).isPresent())
                 .toList();
         List<String> failures = swarms.carry(
                 nameless.stream().map(held -> held.toPanal(listing)).toList());
@@ -237,14 +243,14 @@ public final class MoveToDocker {
         for (ReturningService next : services) {
             swarms.printLine("Starting %s in Docker".formatted(next.service().subject()));
             // With stop-first, Docker would wait for the end of the tasks that never got a node.
-            JsonObject spec = DockerService.addMoveLabel(specWithPlacement(next, docker), next.locations(), "start-first");
+            JsonObject spec =
+                    DockerService.addMoveLabel(specWithPlacement(next, docker), next.locations(), "start-first");
             started.add(next.service().isStopped() ? next.service().update(swarms.docker(), spec) : next.service());
         }
         Map<String, Long> awaited = services.stream()
                 .filter(next -> next.locations().wasRunning())
                 .collect(Collectors.toMap(
-                        next -> next.service().name(),
-                        next -> next.locations().running()));
+                        next -> next.service().name(), next -> next.locations().running()));
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.docker(), awaited, request.timeout());
         if (!reasons.isEmpty()) {
             throw new IOException(Findings.formatSection("Not all tasks run in Docker:", reasons));
@@ -262,8 +268,9 @@ public final class MoveToDocker {
         locations.nameVolumesIn(spec);
         locations.volumes().stream()
                 .filter(TaskLocations.NodeVolume::isAnonymous)
-                .forEach(held -> swarms.printLine("Note: %s: its files at %s are in the volume %s: add it to the compose file"
-                        .formatted(returning.service().subject(), held.target(), held.name())));
+                .forEach(held ->
+                        swarms.printLine("Note: %s: its files at %s are in the volume %s: add it to the compose file"
+                                .formatted(returning.service().subject(), held.target(), held.name())));
         boolean hasFiles = !locations.volumes().isEmpty()
                 || returning.service().mounts().stream().anyMatch(ServicePlan::isHostLocal);
         if (!hasFiles || returning.service().isGlobal()) {

@@ -59,7 +59,9 @@ public final class MoveToPanal {
         String reason = Findings.formatSection("The move has failed:", failures);
         // Revert automatically only if no earlier command had begun the move.
         if (plan.services().stream().anyMatch(DockerService::isStopped)
-                || MoveToDocker.servicesInPanal(plan.survey(), request).findAny().isPresent()) {
+                || MoveToDocker.servicesInPanal(plan.survey(), request)
+                        .findAny()
+                        .isPresent()) {
             throw CommandFailure.because(reason + "\n" + incompleteMessage());
         }
         swarms.printLine(reason + "\nGoing back to Docker");
@@ -89,7 +91,8 @@ public final class MoveToPanal {
         findLosses(survey).obstacles().forEach(loss -> swarms.printLine("Note: " + loss));
         stopInDocker(plan);
         startWhenStopped(plan);
-        swarms.printLine("Stopped in Docker. `panal stack move --back %s` starts it there again.".formatted(request.stackNames()));
+        swarms.printLine("Stopped in Docker. `panal stack move --back %s` starts it there again."
+                .formatted(request.stackNames()));
         if (!volumes.isEmpty()) {
             swarms.printLine(Findings.formatSection("To carry the volumes:", volumes));
         }
@@ -124,7 +127,8 @@ public final class MoveToPanal {
         Set<String> needs =
                 first.starting().stream().flatMap(ServicePlan::dependencies).collect(Collectors.toSet());
         ObjectCopier copies = ObjectCopier.plan(swarms, first.survey(), needs::contains, findings);
-        copies.steps().forEach(step -> findings.addObstacle(step.subject(), "it is not copied yet: run `panal import`"));
+        copies.steps()
+                .forEach(step -> findings.addObstacle(step.subject(), "it is not copied yet: run `panal import`"));
         findings.requireNoObstacle();
         copies.run();
         for (ServicePlan plan : first.starting()) {
@@ -161,7 +165,8 @@ public final class MoveToPanal {
         List<ServicePlan> plans = ServicePlan.of(services, survey, findings);
         var checks = new ServiceChecks(survey, findings);
         checks.checkProxies(plans, request);
-        checks.checkPinnedVolumeConflicts(plans, SwarmVolumes.list(swarms.panal()).orElse(List.of()));
+        checks.checkPinnedVolumeConflicts(
+                plans, SwarmVolumes.list(swarms.panal()).orElse(List.of()));
         for (ServicePlan plan : plans) {
             checks.check(plan, names);
             var images = new ImageCopies(swarms);
@@ -235,7 +240,8 @@ public final class MoveToPanal {
                 .toList();
     }
 
-    private List<String> carryVolumesAndCreateServices(MigrationSnapshot survey, List<ServicePlan> plans) throws CommandFailure, IOException {
+    private List<String> carryVolumesAndCreateServices(MigrationSnapshot survey, List<ServicePlan> plans)
+            throws CommandFailure, IOException {
         List<String> failures = swarms.carry(plans.stream()
                 .flatMap(plan -> plan.locations().volumes().stream())
                 .map(held -> held.toPanal(survey.volumes()))
@@ -260,7 +266,10 @@ public final class MoveToPanal {
                 .with("deployment", plan.locations().wasRunning() ? deployment : "")
                 .with("companions", String.join(",", plan.servicesSharingVolumes(survey)) + ",");
         try {
-            panal.post(path, plan.spec().map(), swarms.registryAuthHeader(plan.service().image()));
+            panal.post(
+                    path,
+                    plan.spec().map(),
+                    swarms.registryAuthHeader(plan.service().image()));
             return Optional.empty();
         } catch (RefusedException refused) {
             // After a change of the leader or a move from another manager, the service may well be there.
@@ -277,12 +286,14 @@ public final class MoveToPanal {
     private void awaitTasksAndReport(Plan plan, Map<String, Long> awaited) throws CommandFailure, IOException {
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.panal(), awaited, request.timeout());
         if (!reasons.isEmpty()) {
-            throw CommandFailure.because(Findings.formatSection("Not all tasks run in Panal:", reasons) + "\n" + incompleteMessage());
+            throw CommandFailure.because(
+                    Findings.formatSection("Not all tasks run in Panal:", reasons) + "\n" + incompleteMessage());
         }
         if (plan.services().isEmpty()) {
             throw CommandFailure.because("nothing was moved: jobs stay in Docker, because they would run again");
         }
         SwarmRoutes.printAddresses(swarms.session(), awaited::containsKey);
-        swarms.printLine("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.stackNames()));
+        swarms.printLine("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`."
+                .formatted(request.stackNames()));
     }
 }

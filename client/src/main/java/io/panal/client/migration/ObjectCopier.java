@@ -51,7 +51,9 @@ final class ObjectCopier {
     /// Plans the copies of node settings, networks, configs and secrets, without changing either swarm.
     ///
     /// @param isNeeded the filter for networks, configs and secrets, by subject such as `network proxy`
-    static ObjectCopier plan(MigrationSwarms swarms, MigrationSnapshot survey, Predicate<String> isNeeded, Findings findings) throws IOException {
+    static ObjectCopier plan(
+            MigrationSwarms swarms, MigrationSnapshot survey, Predicate<String> isNeeded, Findings findings)
+            throws IOException {
         var copies = new ObjectCopier(swarms, survey, findings);
         Inventory docker = survey.docker();
         docker.nodes().stream()
@@ -133,12 +135,16 @@ final class ObjectCopier {
 
     private void compareNetworks(String subject, JsonObject network, JsonObject panalNetwork) {
         JsonObject desired = comparableSettings(network);
-        desired.map().entrySet().removeAll(comparableSettings(panalNetwork).map().entrySet());
+        desired.map()
+                .entrySet()
+                .removeAll(comparableSettings(panalNetwork).map().entrySet());
         if (!desired.map().isEmpty() && network.text("Driver").equals("overlay")) {
             findings.addObstacle(
-                    subject, CONFLICT_MESSAGE.formatted(String.join(", ", desired.map().keySet())));
+                    subject,
+                    CONFLICT_MESSAGE.formatted(String.join(", ", desired.map().keySet())));
         } else if (!subnets(panalNetwork).containsAll(subnets(network))) {
-            findings.note(subject, "it has %s in Docker, and %s in Panal".formatted(subnets(network), subnets(panalNetwork)));
+            findings.note(
+                    subject, "it has %s in Docker, and %s in Panal".formatted(subnets(network), subnets(panalNetwork)));
         }
     }
 

@@ -100,9 +100,11 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         ProjectSurvey survey = ProjectSurvey.read(swarms);
         Set<String> projects = selectMoved(survey);
         List<String> removed = survey.docker().findRemoved(projects);
-        String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.stackNames());
+        String advice =
+                "The way back is not complete: run `panal stack move --back %s`.".formatted(request.stackNames());
         try (var _ = new InterruptHook(() -> swarms.printLine(advice))) {
-            new ProjectContainerRunner(swarms, swarms.panal(), request.timeout()).stop(survey.containersInPanal(projects));
+            new ProjectContainerRunner(swarms, swarms.panal(), request.timeout())
+                    .stop(survey.containersInPanal(projects));
             survey.carryVolumes(swarms, projects, true);
             List<PlainContainer> originals = survey.docker().originals(projects);
             var runs = new ProjectContainerRunner(swarms, swarms.docker(), request.timeout());
@@ -130,7 +132,9 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
     private void removeFromPanal(ProjectSurvey survey, Set<String> projects) throws IOException {
         new WritableLayers(swarms).removeStaging(projects);
         for (PlainContainer container : survey.containersInPanal(projects)) {
-            if (WritableLayers.readChanges(swarms.panal(), container).nonTemporaryPaths().isEmpty()) {
+            if (WritableLayers.readChanges(swarms.panal(), container)
+                    .nonTemporaryPaths()
+                    .isEmpty()) {
                 swarms.panal().delete(Operation.CONTAINER_REMOVE, container.id());
             }
         }

@@ -34,7 +34,8 @@ public final class ProjectMoveToPanal {
     ///
     /// @throws CommandFailure if the request mixes projects with other names, or names an unknown project while
     ///     Docker is no swarm manager
-    public static boolean namesProjects(MigrationSwarms swarms, MoveRequest request) throws CommandFailure, IOException {
+    public static boolean namesProjects(MigrationSwarms swarms, MoveRequest request)
+            throws CommandFailure, IOException {
         Set<String> known = new TreeSet<>(ComposeProjects.read(swarms.docker()).names());
         if (swarms.hasDockerSwarm()) {
             swarms.docker()
@@ -78,7 +79,8 @@ public final class ProjectMoveToPanal {
             new ProjectMoveToDocker(swarms, request).undo();
             throw CommandFailure.because(reason + "\nThe projects run in Docker again.");
         }
-        swarms.printLine("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.stackNames()));
+        swarms.printLine("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`."
+                .formatted(request.stackNames()));
         swarms.printLine(
                 "From now on, run `docker compose` with DOCKER_HOST=unix://%s: without it, Docker would start a second copy."
                         .formatted(ServicePlan.PANAL_SOCKET));

@@ -43,7 +43,8 @@ final class ProjectPlan {
     /// engine.
     ///
     /// @param findings the collector of obstacles and notes
-    ProjectPlan(MigrationSwarms swarms, ProjectSurvey survey, Set<String> projects, Findings findings) throws IOException {
+    ProjectPlan(MigrationSwarms swarms, ProjectSurvey survey, Set<String> projects, Findings findings)
+            throws IOException {
         this.swarms = swarms;
         this.survey = survey;
         this.findings = findings;
@@ -97,7 +98,8 @@ final class ProjectPlan {
                 Inventory.find(swarms.panal(), Operation.NETWORK_INSPECT, name).isPresent();
         if (!network.text("Driver").equals("bridge")) {
             if (!isInPanal) {
-                findings.addObstacle(subject, "only bridges move with a project: create a network of this name in Panal");
+                findings.addObstacle(
+                        subject, "only bridges move with a project: create a network of this name in Panal");
             }
             return;
         }
@@ -116,8 +118,8 @@ final class ProjectPlan {
             if (body.tree("Options").map().remove("com.docker.network.bridge.name") != null) {
                 findings.note(subject, "its bridge gets another interface name: check firewall rules");
             }
-            networksAndVolumes.add(
-                    new ObjectCopier.Step(subject, "", () -> swarms.panal().post(Operation.NETWORK_CREATE, body.map())));
+            networksAndVolumes.add(new ObjectCopier.Step(
+                    subject, "", () -> swarms.panal().post(Operation.NETWORK_CREATE, body.map())));
         }
     }
 
@@ -171,7 +173,8 @@ final class ProjectPlan {
     /// Plans a Panal volume with the same options as a Docker volume on a device or network share, which has no
     /// local files to hand over. Reports volume plugins and conflicting options as obstacles.
     private void planDeviceVolume(String subject, JsonObject volume) throws IOException {
-        Optional<JsonObject> panalVolume = Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, volume.text("Name"));
+        Optional<JsonObject> panalVolume =
+                Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, volume.text("Name"));
         if (!volume.text("Driver").equals("local")) {
             findings.addObstacle(
                     subject,
@@ -235,13 +238,14 @@ final class ProjectPlan {
         }
         for (PlainContainer panalContainer : survey.panal()) {
             boolean isOfProject = panalContainer.project().equals(original.project());
-            boolean isLeftover =
-                    !panalContainer.isRunning() && !panalContainer.label(ContainerPlan.ORIGIN_LABEL).isEmpty();
+            boolean isLeftover = !panalContainer.isRunning()
+                    && !panalContainer.label(ContainerPlan.ORIGIN_LABEL).isEmpty();
             if (isOfProject && survey.docker().hasLeftDocker(original.project())) {
                 continue;
             }
             if (isOfProject && isLeftover) {
-                findings.note(panalContainer.subject(), "the move removes the stopped copy that the way back left in Panal");
+                findings.note(
+                        panalContainer.subject(), "the move removes the stopped copy that the way back left in Panal");
             } else if (isOfProject || panalContainer.hasIdOrName(original.name())) {
                 findings.addObstacle(panalContainer.subject(), "Panal has it already: remove it there");
             }

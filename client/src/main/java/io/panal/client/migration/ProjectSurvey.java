@@ -116,8 +116,8 @@ record ProjectSurvey(
     }
 
     /// Splits the workloads of the source engine into the projects' containers and the workloads that stay behind.
-    private WorkloadSplit splitWorkloads(EngineClient engine, Set<String> projects, Map<String, String> projectByContainer)
-            throws IOException {
+    private WorkloadSplit splitWorkloads(
+            EngineClient engine, Set<String> projects, Map<String, String> projectByContainer) throws IOException {
         List<Workload> moving = new ArrayList<>();
         List<Workload> staying = new ArrayList<>();
         for (PlainContainer container : engine.isPanal() ? panal : docker.containers()) {
@@ -143,7 +143,8 @@ record ProjectSurvey(
         for (JsonObject service :
                 MigrationSwarms.isManager(engine) ? engine.list(Operation.SERVICE_LIST) : List.<JsonObject>of()) {
             if (projects.contains(DockerService.stackOf(service))
-                    || SwarmVolumes.mountedVolumeNames(service.tree("Spec")).stream().anyMatch(names::contains)) {
+                    || SwarmVolumes.mountedVolumeNames(service.tree("Spec")).stream()
+                            .anyMatch(names::contains)) {
                 findings.addObstacle(
                         "service " + service.text("Spec.Name"),
                         "it has the project's name or volumes in Panal: remove it first; `panal stack rm` keeps the volumes");

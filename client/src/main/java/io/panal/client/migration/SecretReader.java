@@ -59,7 +59,8 @@ final class SecretReader {
     /// also on Ctrl-C.
     ///
     /// @return the Base64 contents, by secret name
-    static Map<String, String> read(MigrationSwarms swarms, List<JsonObject> secrets) throws CommandFailure, IOException {
+    static Map<String, String> read(MigrationSwarms swarms, List<JsonObject> secrets)
+            throws CommandFailure, IOException {
         // A previous command that was killed may have left a reader service behind.
         new SecretReader(swarms).remove();
         Map<String, String> contents = new TreeMap<>();

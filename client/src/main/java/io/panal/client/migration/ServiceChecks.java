@@ -83,7 +83,8 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         String source = mount.text("Source");
         checkPlugin(plan.service(), "Volume", mount.text("VolumeOptions.DriverConfig.Name"));
         if (mount.text("Type").equals("cluster")) {
-            findings.addObstacle(subject, "Panal has no cluster volumes: put %s on NFS or a local volume".formatted(source));
+            findings.addObstacle(
+                    subject, "Panal has no cluster volumes: put %s on NFS or a local volume".formatted(source));
         }
         boolean isElsewhere = survey.volumes().volumes().stream()
                 .anyMatch(found -> found.name().equals(source) && found.state() == DockerVolumes.State.ELSEWHERE);

@@ -20,7 +20,8 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
 
     /// Plans the migration of Docker's services, and records notes and obstacles in `findings`. Skips jobs and
     /// already migrated services.
-    static List<ServicePlan> of(List<DockerService> services, MigrationSnapshot survey, Findings findings) throws IOException {
+    static List<ServicePlan> of(List<DockerService> services, MigrationSnapshot survey, Findings findings)
+            throws IOException {
         List<ServicePlan> plans = new ArrayList<>();
         for (DockerService service : services) {
             if (service.isJob() && service.isRunning()) {

@@ -18,14 +18,16 @@ record StackGroup(Set<String> stacks, Set<String> shared) {
     /// resources.
     ///
     /// @param resourcesOf a function that returns the networks or volumes of a service
-    static List<StackGroup> of(Collection<DockerService> services, Function<DockerService, Stream<String>> resourcesOf) {
+    static List<StackGroup> of(
+            Collection<DockerService> services, Function<DockerService, Stream<String>> resourcesOf) {
         Map<String, Set<String>> users = new TreeMap<>();
         Map<String, StackGroup> groups = new TreeMap<>();
         for (DockerService service : services) {
             groups.put(service.stack(), new StackGroup(Set.of(service.stack()), Set.of()));
-            resourcesOf.apply(service)
-                    .forEach(resource ->
-                            users.computeIfAbsent(resource, _ -> new TreeSet<>()).add(service.stack()));
+            resourcesOf
+                    .apply(service)
+                    .forEach(resource -> users.computeIfAbsent(resource, _ -> new TreeSet<>())
+                            .add(service.stack()));
         }
         users.values().removeIf(stacks -> stacks.size() == 1);
         users.forEach((resource, stacks) -> {

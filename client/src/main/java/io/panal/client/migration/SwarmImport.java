@@ -63,7 +63,8 @@ public final class SwarmImport {
                             : Findings.formatSection(
                                     "The rest is copied. Fix this, and import again:", findings.obstacles()));
         }
-        swarms.printLine(isDryRun ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
+        swarms.printLine(
+                isDryRun ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
     }
 
     static void printSection(MigrationSwarms swarms, String title, Collection<String> lines) {
@@ -82,7 +83,8 @@ public final class SwarmImport {
 
     /// Returns the migration plan's lines for each group of stacks: the `panal stack move` command, the shared
     /// resources, the volumes to hand over, and the losses.
-    private static List<String> formatMoveCommands(MigrationSwarms swarms, MigrationSnapshot survey, List<ServicePlan> plans) throws IOException {
+    private static List<String> formatMoveCommands(
+            MigrationSwarms swarms, MigrationSnapshot survey, List<ServicePlan> plans) throws IOException {
         List<String> lines = new ArrayList<>();
         for (StackGroup group : survey.stackGroups(service -> !survey.isMoved(service))) {
             lines.add("panal stack move " + String.join(" ", group.stacks()));

@@ -89,7 +89,8 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
                     .flatMap(user -> planMountedVolume(service, found, user.target(), takenNames, findings).stream())
                     .forEach(volumes::add);
         }
-        Set<String> names = new TreeSet<>(SwarmVolumes.mountedVolumeNames(service.object().tree("Spec")));
+        Set<String> names =
+                new TreeSet<>(SwarmVolumes.mountedVolumeNames(service.object().tree("Spec")));
         local.stream()
                 .filter(found -> !declaredNames.contains(found.name()) && service.mayMount(found.name()))
                 .filter(found ->
@@ -126,7 +127,8 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
     private static Optional<NodeVolume> planMountedVolume(
             DockerService service, ListedVolume found, String target, Set<String> taken, Findings findings) {
         if (!found.isAnonymous()
-                || SwarmVolumes.mountedVolumeNames(service.object().tree("Spec")).contains(found.name())) {
+                || SwarmVolumes.mountedVolumeNames(service.object().tree("Spec"))
+                        .contains(found.name())) {
             return Optional.of(toNamedVolume(found));
         }
         if (found.state() == DockerVolumes.State.EMPTY) {
@@ -150,7 +152,8 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
 
     /// Returns the non-empty copies of a named volume on all nodes. Records an obstacle if a single task's volume
     /// has several copies.
-    private static List<NodeVolume> findCopies(DockerService service, String name, List<ListedVolume> local, Findings findings) {
+    private static List<NodeVolume> findCopies(
+            DockerService service, String name, List<ListedVolume> local, Findings findings) {
         List<NodeVolume> copies = local.stream()
                 .filter(found -> found.name().equals(name) && found.state() != DockerVolumes.State.EMPTY)
                 .map(TaskLocations::toNamedVolume)
@@ -159,7 +162,8 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
             findings.addObstacle(
                     service.subject(),
                     "volume %s is on %s, and no task shows which one counts: start the service in Docker on the right node, or remove the old copies"
-                            .formatted(name, copies.stream().map(NodeVolume::node).collect(Collectors.joining(" and "))));
+                            .formatted(
+                                    name, copies.stream().map(NodeVolume::node).collect(Collectors.joining(" and "))));
         }
         return copies;
     }
@@ -204,8 +208,8 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
 
     static TaskLocations fromJson(JsonObject json) {
         List<NodeVolume> volumes = json.trees("Volumes").stream()
-                .map(held ->
-                        new NodeVolume(held.text("Node"), held.text("Name"), held.text("DockerName"), held.text("Target")))
+                .map(held -> new NodeVolume(
+                        held.text("Node"), held.text("Name"), held.text("DockerName"), held.text("Target")))
                 .toList();
         return new TaskLocations(json.texts("Nodes"), volumes, json.number("Running"));
     }

@@ -3,8 +3,8 @@ package io.panal.client.migration;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
-import io.panal.client.progress.ProgressState;
 import io.panal.client.progress.MissingTaskReasons;
+import io.panal.client.progress.ProgressState;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import java.io.IOException;
@@ -65,7 +65,8 @@ final class TaskWaits {
     ///
     /// @param counts the required number of running tasks, by service name
     /// @return the reasons why services do not run at the timeout; empty if all services run
-    static List<String> awaitRunning(MigrationSwarms swarms, EngineClient engine, Map<String, Long> counts, Duration timeout)
+    static List<String> awaitRunning(
+            MigrationSwarms swarms, EngineClient engine, Map<String, Long> counts, Duration timeout)
             throws CommandFailure, IOException {
         List<String> names = List.copyOf(counts.keySet());
         Duration began = swarms.session().monotonicTime();
@@ -74,8 +75,8 @@ final class TaskWaits {
         while (!names.isEmpty() && !swarms.hasPassed(lastIncompleteAt, MONITOR_PERIOD)) {
             swarms.pause();
             Map<JsonObject, ProgressState> states = fetchProgress(engine, names);
-            states.forEach(
-                    (service, state) -> progressLine(service, state).filter(printedLines::add).ifPresent(swarms::printLine));
+            states.forEach((service, state) ->
+                    progressLine(service, state).filter(printedLines::add).ifPresent(swarms::printLine));
             states.values().removeIf(ProgressState::isDone);
             states.entrySet()
                     .removeIf(state -> state.getValue().running()
@@ -110,7 +111,8 @@ final class TaskWaits {
                         .map(error -> "Waiting for service %s: %s".formatted(name, error));
     }
 
-    private static Map<JsonObject, ProgressState> fetchProgress(EngineClient engine, List<String> names) throws IOException {
+    private static Map<JsonObject, ProgressState> fetchProgress(EngineClient engine, List<String> names)
+            throws IOException {
         Map<String, List<JsonObject>> tasks = engine
                 .list(RequestPath.of(Operation.TASK_LIST)
                         .filters(Map.of("service", names, "_up-to-date", List.of("true"))))

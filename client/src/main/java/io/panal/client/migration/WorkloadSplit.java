@@ -59,8 +59,9 @@ record WorkloadSplit(
     /// @param isMoving whether the controller migrates or stays behind
     private void checkController(Workload controller, boolean isMoving, Findings findings) {
         List<Workload> otherSide = isMoving ? staying : moving;
-        List<Workload> targets =
-                otherSide.stream().filter(target -> controls(controller, target)).toList();
+        List<Workload> targets = otherSide.stream()
+                .filter(target -> controls(controller, target))
+                .toList();
         for (Workload target : targets) {
             findings.addObstacle(
                     target.subject(),
@@ -100,7 +101,8 @@ record WorkloadSplit(
 
     /// Returns whether any workload, migrating or not, runs the given controller program.
     private boolean isPresent(KnownController kind) {
-        return allWorkloads().anyMatch(workload -> KnownController.recognize(workload).equals(Optional.of(kind)));
+        return allWorkloads()
+                .anyMatch(workload -> KnownController.recognize(workload).equals(Optional.of(kind)));
     }
 
     private Stream<Workload> allWorkloads() {

@@ -50,7 +50,8 @@ final class GlobalJobProgress implements ServiceProgress {
     }
 
     private Map<String, JsonObject> tasksByNode(List<JsonObject> tasks) {
-        Stream<JsonObject> ours = tasks.stream().filter(task -> isOfCurrentIteration(task) && nodes.contains(task.text("NodeID")));
+        Stream<JsonObject> ours =
+                tasks.stream().filter(task -> isOfCurrentIteration(task) && nodes.contains(task.text("NodeID")));
         return TaskStateRanks.selectOnePerKey(ours, task -> task.text("NodeID"), TaskStateRanks.BY_STATE);
     }
 

@@ -18,7 +18,8 @@ final class GlobalProgress implements ServiceProgress {
 
     @Override
     public boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback) {
-        Map<String, JsonObject> byNode = TaskStateRanks.selectOnePerKey(tasks.stream(), task -> task.text("NodeID"), TaskStateRanks.BY_DESIRED_STATE);
+        Map<String, JsonObject> byNode = TaskStateRanks.selectOnePerKey(
+                tasks.stream(), task -> task.text("NodeID"), TaskStateRanks.BY_DESIRED_STATE);
         int nodes = byNode.size();
         if (!started) {
             if (nodes == 0) {

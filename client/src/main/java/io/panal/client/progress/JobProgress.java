@@ -52,7 +52,8 @@ final class JobProgress implements ServiceProgress {
 
     private void showOverallProgress(int active, int completed) {
         String done = padLeft(completed, Long.toString(totalCompletions).length());
-        display.updateBar("job progress", done + " out of " + totalCompletions + " complete", completed, totalCompletions);
+        display.updateBar(
+                "job progress", done + " out of " + totalCompletions + " complete", completed, totalCompletions);
         int digits = Long.toString(maxConcurrent).length();
         long desired = Math.min(totalCompletions - completed, maxConcurrent);
         display.updateLine("active tasks", padLeft(active, digits) + " out of " + padLeft(desired, digits) + " tasks");

@@ -108,7 +108,8 @@ public final class MissingTaskReasons {
         if (!error.isEmpty()) {
             return "%s, %s (%s)".formatted(state, error.replace('\n', ' '), since);
         }
-        List<JsonObject> failed = slotTasks.stream().filter(MissingTaskReasons::hasFailed).toList();
+        List<JsonObject> failed =
+                slotTasks.stream().filter(MissingTaskReasons::hasFailed).toList();
         if (!failed.isEmpty()) {
             JsonObject last = failed.getFirst();
             return "%s; the task before %s: %s (%s)%s"

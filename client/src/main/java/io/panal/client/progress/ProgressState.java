@@ -77,7 +77,8 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         }
         if (running >= desired) {
             // Tasks that have failed their update with 5xx keep running.
-            failure = service.strings("Spec.Labels").containsKey(Label.UPDATE_MAX_5XX.key()) ? pauseReason(service) : "";
+            failure =
+                    service.strings("Spec.Labels").containsKey(Label.UPDATE_MAX_5XX.key()) ? pauseReason(service) : "";
         }
         return new ProgressState(Math.min(running, desired), desired, lacking, failure);
     }
@@ -157,7 +158,8 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                 completed++;
             } else {
                 lacking.add(place);
-                boolean isOver = place.stream().allMatch(task -> TaskStateRanks.actualRank(task) > TaskStateRanks.COMPLETE);
+                boolean isOver =
+                        place.stream().allMatch(task -> TaskStateRanks.actualRank(task) > TaskStateRanks.COMPLETE);
                 failure = isOver ? "a task failed, and its restart policy allows no other" : failure;
             }
         }

@@ -73,7 +73,11 @@ final class TaskStateRanks {
         }
         if (includesEnded || (desiredRank(task) <= RUNNING && actualRank(task) <= RUNNING)) {
             String state = task.text("Status.State");
-            display.updateBar(name, state + " ".repeat(Math.max(0, STATE_COLUMN_WIDTH - state.length())), actualRank(task), RUNNING);
+            display.updateBar(
+                    name,
+                    state + " ".repeat(Math.max(0, STATE_COLUMN_WIDTH - state.length())),
+                    actualRank(task),
+                    RUNNING);
         }
     }
 

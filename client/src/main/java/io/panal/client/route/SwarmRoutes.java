@@ -51,7 +51,8 @@ public final class SwarmRoutes {
                 "Traffic",
                 traffic.getOrDefault(route.text("Name"), JsonObject.empty()).map()));
         return new StatusReport(
-                routes, nodes.stream().filter(node -> nodeProblem(node).isPresent()).toList());
+                routes,
+                nodes.stream().filter(node -> nodeProblem(node).isPresent()).toList());
     }
 
     /// Fetches the traffic statistics, by route name. Returns an empty map for a daemon of release 0.2.0, and

@@ -97,7 +97,8 @@ public record EditedComposeFile(String stack, String text, String variables) {
 
     /// Parses this compose file, applying the given rules of `docker stack deploy`.
     private ReadResult readProject(Set<DockerRule> rules) {
-        var request = new Request(VIRTUAL_DIRECTORY, List.of(COMPOSE_PATH), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
+        var request = new Request(
+                VIRTUAL_DIRECTORY, List.of(COMPOSE_PATH), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
         return Projects.read(request.withRules(rules), this::readVirtualFile, EXPANDED_SIZE_MAX);
     }
 
@@ -176,9 +177,10 @@ public record EditedComposeFile(String stack, String text, String variables) {
         for (String secret : secrets) {
             String content = read.environment().getOrDefault(secret, "");
             read.environment().entrySet().stream()
+                    .filter(variable -> !secrets.contains(variable.getKey())
+                            && !variable.getKey().equals(PROJECT_NAME))
                     .filter(variable ->
-                            !secrets.contains(variable.getKey()) && !variable.getKey().equals(PROJECT_NAME))
-                    .filter(variable -> !content.isEmpty() && variable.getValue().contains(content))
+                            !content.isEmpty() && variable.getValue().contains(content))
                     .findFirst()
                     .ifPresent(copy -> warnings.add(new Problem(
                             read.project().mappingAt("secrets").place(),

@@ -1,10 +1,10 @@
 package io.panal.client.stack;
 
 import io.panal.client.deploy.ImagePinning;
-import io.panal.client.deploy.StoredComposeFile;
 import io.panal.client.deploy.Rollout;
 import io.panal.client.deploy.RunningStack;
 import io.panal.client.deploy.StackDeployment;
+import io.panal.client.deploy.StoredComposeFile;
 import io.panal.client.deploy.TargetStack;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
@@ -127,7 +127,8 @@ public record StackEditing(ClientSession session) {
     ///
     /// @param changed the service names that [#apply] returned
     /// @throws CommandFailure with the reason for each task that does not run
-    public void await(AcceptedChange accepted, Set<String> changed) throws CommandFailure, IOException, InterruptedException {
+    public void await(AcceptedChange accepted, Set<String> changed)
+            throws CommandFailure, IOException, InterruptedException {
         Rollout.follow(session, accepted.plan().name(), changed, ROLLOUT_TIMEOUT);
     }
 

@@ -45,7 +45,8 @@ public final class StackRemoval {
                 session.err().println("Nothing found in stack: " + stack);
                 continue;
             }
-            List<String> kept = describeRemainingVolumes(session.engine(), stack, found.getOrDefault("service", List.of()));
+            List<String> kept =
+                    describeRemainingVolumes(session.engine(), stack, found.getOrDefault("service", List.of()));
             boolean complete = true;
             for (String kind : KINDS_IN_REMOVAL_ORDER) {
                 for (JsonObject object : found.getOrDefault(kind, List.of())) {
@@ -64,7 +65,8 @@ public final class StackRemoval {
 
     /// Returns the output lines that list the volumes left behind by a removed stack, with the commands that
     /// delete the volumes.
-    private static List<String> describeRemainingVolumes(EngineClient engine, String stack, List<JsonObject> services) throws IOException {
+    private static List<String> describeRemainingVolumes(EngineClient engine, String stack, List<JsonObject> services)
+            throws IOException {
         Optional<List<JsonObject>> volumes = SwarmVolumes.list(engine);
         if (volumes.isEmpty()) {
             return List.of();

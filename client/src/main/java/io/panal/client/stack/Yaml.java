@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Serializes a compose project as YAML that has the same meaning in YAML 1.1 and 1.2.
 public final class Yaml {
     /// Matches the strings whose characters need no quotes.
-    private static final Pattern UNQUOTED_STRING = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@+=-]*(?::[A-Za-z0-9_./@+=-]+)*");
+    private static final Pattern UNQUOTED_STRING =
+            Pattern.compile("[A-Za-z/][A-Za-z0-9_./@+=-]*(?::[A-Za-z0-9_./@+=-]+)*");
 
     /// Matches the originally unquoted scalars that are safe to write unquoted again. After variable
     /// interpolation, such a scalar may contain any character.
@@ -133,6 +134,9 @@ public final class Yaml {
     }
 
     private static String quoteIfNeeded(String text) {
-        return UNQUOTED_STRING.matcher(text).matches() && !NON_STRING_SCALAR.matcher(text).matches() ? text : Json.plain(text);
+        return UNQUOTED_STRING.matcher(text).matches()
+                        && !NON_STRING_SCALAR.matcher(text).matches()
+                ? text
+                : Json.plain(text);
     }
 }

@@ -40,7 +40,8 @@ public final class DockerVolumes {
     /// @param nodeId the node's id; empty, like the hostname, if the daemon is not a manager and lists only the
     ///     local server
     /// @param obstacle the reason why the volume could not be handed over even if unused; empty if there is none
-    public record ListedVolume(String nodeId, String hostname, String name, State state, String obstacle, List<User> users) {
+    public record ListedVolume(
+            String nodeId, String hostname, String name, State state, String obstacle, List<User> users) {
         /// Returns whether the name consists of 64 hex digits, as Docker generates for an anonymous volume.
         public boolean isAnonymous() {
             return name.matches("[0-9a-f]{64}");

@@ -50,9 +50,10 @@ class ProgressStateTest {
             {"ReplicatedJob": {"TotalCompletions": 0}} | ``                                 | 0 | 0 | true  | false
             """)
     void aServiceIsDoneWhenAllDesiredTasksRunOrHaveFinished(
-            String mode, String tasks, long running, long desired, boolean isDone, boolean hasFailed) throws IOException {
-        JsonObject service =
-                parseJson("{\"Spec\": {\"Mode\": %s}, \"JobStatus\": {\"JobIteration\": {\"Index\": 1}}}".formatted(mode));
+            String mode, String tasks, long running, long desired, boolean isDone, boolean hasFailed)
+            throws IOException {
+        JsonObject service = parseJson(
+                "{\"Spec\": {\"Mode\": %s}, \"JobStatus\": {\"JobIteration\": {\"Index\": 1}}}".formatted(mode));
 
         ProgressState progress = ProgressState.of(service, tasks(tasks), Set.of("a", "b"));
 
@@ -69,8 +70,8 @@ class ProgressStateTest {
             other                   | paused    | 1 a running running   | ''
             other                   | paused    | 1 a shutdown rejected | paused: reason
             """)
-    void aPausedUpdateFailsIfTasksAreMissingOrA5xxLimitIsSet(
-            String label, String state, String tasks, String failure) throws IOException {
+    void aPausedUpdateFailsIfTasksAreMissingOrA5xxLimitIsSet(String label, String state, String tasks, String failure)
+            throws IOException {
         JsonObject service = parseJson("""
                 {"Spec": {"Labels": {"%s": "10%%"}}, "UpdateStatus": {"State": "%s", "Message": "reason"}}
                 """.formatted(label, state));

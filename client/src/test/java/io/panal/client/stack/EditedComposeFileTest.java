@@ -41,7 +41,8 @@ class EditedComposeFileTest {
     void theServersFilesAndVariablesAreRefused(String text, String reason, @TempDir Path server) throws IOException {
         Path marker = Files.writeString(server.resolve("marker"), "services: {b: {image: marked}}");
 
-        var planned = new EditedComposeFile("shop", "\n" + text.replace("MARKER", marker.toString()), "").plan(EMPTY_STACK);
+        var planned =
+                new EditedComposeFile("shop", "\n" + text.replace("MARKER", marker.toString()), "").plan(EMPTY_STACK);
 
         assertThat(planned.plan()).isEmpty();
         assertThat(planned.problems())
@@ -67,14 +68,16 @@ class EditedComposeFileTest {
                 .collect(Collectors.joining(", "));
         String word = "x".repeat(50_000);
 
-        var planned = new EditedComposeFile("shop", text.replace("MANY", many).replace("TEXT", word), "LONG=" + word).plan(EMPTY_STACK);
+        var planned = new EditedComposeFile("shop", text.replace("MANY", many).replace("TEXT", word), "LONG=" + word)
+                .plan(EMPTY_STACK);
 
         assertThat(planned.problems()).anyMatch(note -> note.text().contains("too large for the page"));
     }
 
     @Test
     void aRangeOfFiveThousandPortsIsAccepted() {
-        var planned = new EditedComposeFile("shop", "services: {a: {image: x, ports: ['5000-9999:5000-9999']}}", "").plan(EMPTY_STACK);
+        var planned = new EditedComposeFile("shop", "services: {a: {image: x, ports: ['5000-9999:5000-9999']}}", "")
+                .plan(EMPTY_STACK);
 
         assertThat(planned.plan()).isPresent();
     }
@@ -95,8 +98,9 @@ class EditedComposeFileTest {
 
     @Test
     void variablesAreOnlyThoseOfThePage() {
-        var planned =
-                new EditedComposeFile("shop", "services: {a: {image: x, environment: [PATH, 'A=<$PATH$B>']}}", "B=b").plan(EMPTY_STACK);
+        var planned = new EditedComposeFile(
+                        "shop", "services: {a: {image: x, environment: [PATH, 'A=<$PATH$B>']}}", "B=b")
+                .plan(EMPTY_STACK);
 
         assertThat(planned.plan().orElseThrow().services().toString())
                 .contains("A=<b>")
@@ -123,7 +127,8 @@ class EditedComposeFileTest {
 
     @Test
     void theServerDecryptsNothing() {
-        var file = new EditedComposeFile("shop", "services: {web: {image: web}}", "A=ENC[AES256_GCM,data:EA==,type:str]");
+        var file =
+                new EditedComposeFile("shop", "services: {web: {image: web}}", "A=ENC[AES256_GCM,data:EA==,type:str]");
 
         assertThat(file.plan(EMPTY_STACK).problems().toString()).contains("only `panal stack deploy` decrypts");
     }

@@ -56,7 +56,8 @@ final class ConsistencyChecks {
 
     private void checkObject(String kind, Mapping object, Place place, KeyPath trail) {
         switch (kind) {
-            case "configs", "secrets" -> requireAtMostOneKey(object, List.of("file", "content", "environment"), place, trail);
+            case "configs", "secrets" ->
+                requireAtMostOneKey(object, List.of("file", "content", "environment"), place, trail);
             case "services" -> checkService(object, place, trail);
             case "jobs" -> {
                 checkService(object, place, trail);

@@ -32,7 +32,9 @@ final class DependencyCycleCheck {
         this.findings = findings;
         this.project = project;
         this.isPlain = project.mappingAt("jobs").entries().isEmpty()
-                && all.keySet().stream().map(services::mappingAt).allMatch(DependencyCycleCheck::hasOnlyPlainDependencies);
+                && all.keySet().stream()
+                        .map(services::mappingAt)
+                        .allMatch(DependencyCycleCheck::hasOnlyPlainDependencies);
     }
 
     /// Returns whether a service's `depends_on` uses no condition other than `service_started`.
@@ -57,7 +59,8 @@ final class DependencyCycleCheck {
         SequencedMap<String, Mapping.Entry> independent = new LinkedHashMap<>(services.entries());
         independent.replaceAll((name, entry) ->
                 new Mapping.Entry(entry.place(), services.mappingAt(name).without("depends_on")));
-        return project.with("services", new Mapping(project.mappingAt("services").place(), independent));
+        return project.with(
+                "services", new Mapping(project.mappingAt("services").place(), independent));
     }
 
     /// Searches the dependencies of a service depth-first, and reports the first cycle. Uses an explicit stack

@@ -81,7 +81,8 @@ final class DockerServices {
                     Mapping service = result.mappingAt("services").mappingAt(name);
                     var identity = new KeyShape.MergeRule.ByKeys(List.of("published", "source"));
                     var kept = new Sequence(service.place(), TreeOverlay.deduplicate(identity, service.items(key)));
-                    result = result.with("services", result.mappingAt("services").with(name, service.with(key, kept)));
+                    result =
+                            result.with("services", result.mappingAt("services").with(name, service.with(key, kept)));
                 }
             }
         }
@@ -100,7 +101,8 @@ final class DockerServices {
             Tree changed = switch (entry.value()) {
                 case Mapping below when steps.length > 1 -> rewrite(below, steps[1], change);
                 case Scalar scalar
-                when steps.length == 1 && !scalar.isNull() -> Scalar.ofString(scalar.place(), change.apply(key, scalar));
+                when steps.length == 1 && !scalar.isNull() ->
+                    Scalar.ofString(scalar.place(), change.apply(key, scalar));
                 case Tree other -> other;
             };
             return new Mapping.Entry(entry.place(), changed);

@@ -59,7 +59,8 @@ final class EnvironmentFile {
             parseStatement();
         }
         if (totalValueLength > TOTAL_VALUE_LENGTH_MAX) {
-            reportError("the values have more than %,d characters after variables are replaced".formatted(TOTAL_VALUE_LENGTH_MAX));
+            reportError("the values have more than %,d characters after variables are replaced"
+                    .formatted(TOTAL_VALUE_LENGTH_MAX));
         }
         earlier.putAll(variables);
     }
@@ -123,7 +124,10 @@ final class EnvironmentFile {
             char character = text.charAt(position);
             line += character == '\n' ? 1 : 0;
             if (character == '\\' && position + 1 < text.length()) {
-                value.append(quote == '"' ? unescapeInDoubleQuotes(text.charAt(++position)) : unescapeInSingleQuotes(text.charAt(++position)));
+                value.append(
+                        quote == '"'
+                                ? unescapeInDoubleQuotes(text.charAt(++position))
+                                : unescapeInSingleQuotes(text.charAt(++position)));
             } else {
                 value.append(character);
             }

@@ -17,7 +17,8 @@ final class ExtendsResolver {
     private static final int CHAIN_LENGTH_MAX = 100;
 
     /// The loader and cache of the files that `extends` refers to, so that each file is read only once.
-    private record FileCache(Function<String, Document> source, Map<String, ExtendsResolver> known, ProjectSizeBudget growth) {}
+    private record FileCache(
+            Function<String, Document> source, Map<String, ExtendsResolver> known, ProjectSizeBudget growth) {}
 
     private final String path;
     private final Document document;
@@ -39,7 +40,11 @@ final class ExtendsResolver {
     ///
     /// @param loader a function that loads another file by path
     static Mapping resolve(
-            String path, Document document, Function<String, Document> loader, Diagnostics findings, ProjectSizeBudget growth) {
+            String path,
+            Document document,
+            Function<String, Document> loader,
+            Diagnostics findings,
+            ProjectSizeBudget growth) {
         FileCache files = new FileCache(loader, new LinkedHashMap<>(), growth);
         ExtendsResolver file = new ExtendsResolver(path, document, files, findings);
         files.known().put(path, file);

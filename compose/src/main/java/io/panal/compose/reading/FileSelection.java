@@ -93,6 +93,7 @@ record FileSelection(List<String> files, ReadContext surroundings) {
         List<String> files = named.isEmpty() && !isDisabled && texts.exists(defaultFile)
                 ? List.of(defaultFile)
                 : named.stream().map(here::resolvePath).toList();
-        return texts.loadEnvironmentFiles(files, surroundings, new Place(files.isEmpty() ? defaultFile : files.getFirst(), 1, 1), KeyPath.of());
+        return texts.loadEnvironmentFiles(
+                files, surroundings, new Place(files.isEmpty() ? defaultFile : files.getFirst(), 1, 1), KeyPath.of());
     }
 }

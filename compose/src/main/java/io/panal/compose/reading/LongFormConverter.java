@@ -134,7 +134,8 @@ final class LongFormConverter {
             } else if (name.startsWith("x-")) {
                 converted.put(name, entry.getValue());
             } else {
-                String nearest = Suggestions.forComposeMessage(name, section.keys().sequencedKeySet());
+                String nearest =
+                        Suggestions.forComposeMessage(name, section.keys().sequencedKeySet());
                 findings.addError(place, trail.at(name), "is not a key of the specification" + nearest);
             }
         }

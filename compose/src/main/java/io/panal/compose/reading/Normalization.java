@@ -35,8 +35,10 @@ final class Normalization {
             return tree;
         }
         return switch (shape.longForm()) {
-            case KeyShape.Section section when tree instanceof Mapping mapping -> normalizeSection(section, mapping, trail);
-            case KeyShape.Names(KeyShape value) when tree instanceof Mapping mapping -> normalizeMap(value, mapping, trail);
+            case KeyShape.Section section
+            when tree instanceof Mapping mapping -> normalizeSection(section, mapping, trail);
+            case KeyShape.Names(KeyShape value)
+            when tree instanceof Mapping mapping -> normalizeMap(value, mapping, trail);
             case KeyShape.Section _, KeyShape.Names _ -> tree;
             case KeyShape.Value _, KeyShape.Items _, KeyShape.Anything _, KeyShape.WithShortForm _ -> tree;
         };
@@ -52,7 +54,8 @@ final class Normalization {
             complete.put(
                     entry.getKey(),
                     new Mapping.Entry(
-                            entry.getValue().place(), normalize(value, entry.getValue().value(), trail.at(entry.getKey()))));
+                            entry.getValue().place(),
+                            normalize(value, entry.getValue().value(), trail.at(entry.getKey()))));
         }
         return new Mapping(mapping.place(), complete);
     }
@@ -80,7 +83,8 @@ final class Normalization {
             } else if (!isUnset(key, value)) {
                 complete.put(
                         entry.getKey(),
-                        new Mapping.Entry(entry.getValue().place(), normalize(key.shape(), value, trail.at(entry.getKey()))));
+                        new Mapping.Entry(
+                                entry.getValue().place(), normalize(key.shape(), value, trail.at(entry.getKey()))));
             }
         }
         for (SpecificationKey key : section.keys().values()) {

@@ -65,7 +65,8 @@ final class ProjectLoader {
         Mapping model = Mapping.empty(new Place(paths.getFirst(), 1, 1));
         for (String path : paths) {
             if (++fileCount > FILES_MAX) {
-                findings.addError(referrer, KeyPath.of("include"), "more than %,d files are included".formatted(FILES_MAX));
+                findings.addError(
+                        referrer, KeyPath.of("include"), "more than %,d files are included".formatted(FILES_MAX));
                 return model;
             }
             Document document = readLongForm(path, surroundings, referrer);
@@ -111,7 +112,8 @@ final class ProjectLoader {
             if (!growth.tryCharge(replaced)) {
                 break;
             }
-            Tree written = new LongFormConverter(surroundings, findings).convert(Specification.PROJECT, replaced, KeyPath.of());
+            Tree written = new LongFormConverter(surroundings, findings)
+                    .convert(Specification.PROJECT, replaced, KeyPath.of());
             if (written instanceof Mapping mapping) {
                 all = merge(document.applyResets(all, List.of()), mapping);
             }

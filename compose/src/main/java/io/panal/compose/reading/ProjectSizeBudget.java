@@ -51,7 +51,10 @@ final class ProjectSizeBudget {
         }
         charge(COST_PER_VALUE, tree.place());
         switch (tree) {
-            case Scalar scalar -> charge(costOf(scalar.text()) + (isPort ? COST_PER_PORT * widestPortRange(scalar.text()) : 0), tree.place());
+            case Scalar scalar ->
+                charge(
+                        costOf(scalar.text()) + (isPort ? COST_PER_PORT * widestPortRange(scalar.text()) : 0),
+                        tree.place());
             case Sequence sequence -> sequence.items().forEach(item -> charge(item, isPort));
             case Mapping mapping ->
                 mapping.entries().forEach((key, entry) -> {

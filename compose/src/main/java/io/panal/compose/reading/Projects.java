@@ -69,7 +69,8 @@ public final class Projects {
     /// sections.
     public static List<String> differingKeys(Mapping one, Mapping other) {
         List<String> paths = new ArrayList<>();
-        TOP_LEVEL_KEY_ORDER.forEach(section -> addDifferingKeys(one.mappingAt(section), other.mappingAt(section), KeyPath.of(section), paths));
+        TOP_LEVEL_KEY_ORDER.forEach(section ->
+                addDifferingKeys(one.mappingAt(section), other.mappingAt(section), KeyPath.of(section), paths));
         return paths;
     }
 
@@ -94,7 +95,8 @@ public final class Projects {
         }
         ReadContext surroundings = selection.surroundings();
         Profiles profiles = new Profiles(activeProfiles(surroundings));
-        ProjectLoader models = new ProjectLoader(texts, findings, sizeBudget, new ServiceFiles(texts, findings, sizeBudget, profiles));
+        ProjectLoader models =
+                new ProjectLoader(texts, findings, sizeBudget, new ServiceFiles(texts, findings, sizeBudget, profiles));
         String name = resolveProjectName(selection, models);
         ReadContext named = surroundings.withProjectName(PROJECT_NAME_VARIABLE, name);
         Place start = new Place(selection.files().getFirst(), 1, 1);
@@ -102,7 +104,8 @@ public final class Projects {
         if (findings.hasProblems() || !sizeBudget.tryCharge(model)) {
             return Optional.empty();
         }
-        Mapping project = withNameAndSortedKeys(new ImpliedParts(name).addTo(profiles.removeDisabled(model)), Scalar.ofString(start, name));
+        Mapping project = withNameAndSortedKeys(
+                new ImpliedParts(name).addTo(profiles.removeDisabled(model)), Scalar.ofString(start, name));
         new ReferenceChecks(project, model, findings).check();
         project = new DependencyCycleCheck(project, findings).resolve();
         new ConsistencyChecks(project, findings).check();
@@ -163,7 +166,9 @@ public final class Projects {
         List<Tree> names = new ArrayList<>();
         for (String file : selection.files()) {
             for (Document document : models.rawDocuments(file, new Place(file, 1, 1), KeyPath.of())) {
-                document.tree().at("name").ifPresent(name -> names.add(substitution.interpolate(name, KeyPath.of("name"))));
+                document.tree()
+                        .at("name")
+                        .ifPresent(name -> names.add(substitution.interpolate(name, KeyPath.of("name"))));
             }
         }
         return names.isEmpty() || !(names.getLast() instanceof Scalar name) || name.isNull()

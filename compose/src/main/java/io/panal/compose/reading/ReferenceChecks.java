@@ -53,7 +53,8 @@ final class ReferenceChecks {
                     && unfilteredProject.mappingAt("jobs").at(name).isEmpty();
             boolean isPlain = dependencies.mappingAt(name).text("condition").equals(Optional.of("service_started"));
             if (!isOutside || !isPlain) {
-                requireDefined(name, "services", entry.place(), trail.at("depends_on").at(name));
+                requireDefined(
+                        name, "services", entry.place(), trail.at("depends_on").at(name));
             }
         });
     }
@@ -106,13 +107,15 @@ final class ReferenceChecks {
         }
         List<Tree> profiles = unfilteredProject.mappingAt(kind).mappingAt(name).items("profiles");
         if (!profiles.isEmpty() && profiles.getFirst() instanceof Scalar profile) {
-            findings.addError(place, trail, "`%s` is only included with `--profile %s`".formatted(name, profile.text()));
+            findings.addError(
+                    place, trail, "`%s` is only included with `--profile %s`".formatted(name, profile.text()));
             return;
         }
         String path = "; the path of a folder begins with `/`, `./` or `../`";
         boolean isPath = kind.equals("volumes") && name.contains("/");
-        String help =
-                isPath ? path : Suggestions.forComposeMessage(name, objects.entries().sequencedKeySet());
+        String help = isPath
+                ? path
+                : Suggestions.forComposeMessage(name, objects.entries().sequencedKeySet());
         findings.addError(place, trail, "`%s` is not defined in `%s`%s".formatted(name, kind, help));
     }
 }

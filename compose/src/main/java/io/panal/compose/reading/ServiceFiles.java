@@ -32,10 +32,12 @@ final class ServiceFiles {
             SequencedMap<String, Mapping.Entry> services =
                     new LinkedHashMap<>(project.mappingAt(kind).entries());
             services.replaceAll((name, entry) -> entry.value() instanceof Mapping service && profiles.isEnabled(service)
-                    ? new Mapping.Entry(entry.place(), inlineServiceFiles(service, surroundings, KeyPath.of(kind, name)))
+                    ? new Mapping.Entry(
+                            entry.place(), inlineServiceFiles(service, surroundings, KeyPath.of(kind, name)))
                     : entry);
             if (!services.isEmpty()) {
-                resolved = resolved.with(kind, new Mapping(project.mappingAt(kind).place(), services));
+                resolved =
+                        resolved.with(kind, new Mapping(project.mappingAt(kind).place(), services));
             }
         }
         return resolved;
@@ -58,12 +60,16 @@ final class ServiceFiles {
                                 new EnvironmentFile(path.text(), text, _ -> Optional.empty(), findings).addTo(labels));
             }
         }
-        Mapping read = withDefaultEntries(withDefaultEntries(Mapping.empty(service.place()), "environment", variables), "labels", labels);
+        Mapping read = withDefaultEntries(
+                withDefaultEntries(Mapping.empty(service.place()), "environment", variables), "labels", labels);
         Mapping resolved = service.without("env_file").without("label_file");
-        return sizeBudget.tryCharge(read) ? withDefaultEntries(withDefaultEntries(resolved, "environment", variables), "labels", labels) : resolved;
+        return sizeBudget.tryCharge(read)
+                ? withDefaultEntries(withDefaultEntries(resolved, "environment", variables), "labels", labels)
+                : resolved;
     }
 
-    private void loadEnvFile(Mapping file, SequencedMap<String, String> variables, ReadContext surroundings, KeyPath trail) {
+    private void loadEnvFile(
+            Mapping file, SequencedMap<String, String> variables, ReadContext surroundings, KeyPath trail) {
         String path = file.text("path").orElse("");
         boolean isOptional = file.text("required").filter("false"::equals).isPresent();
         if (isOptional && !texts.exists(path)) {
@@ -74,7 +80,8 @@ final class ServiceFiles {
                 .filter(text -> sizeBudget.tryCharge(Scalar.ofString(file.place(), text)))
                 .flatMap(text -> isKept
                         ? Optional.of(new EnvironmentFile(path, text, surroundings::variable, findings))
-                        : texts.openEnvironmentFile(new TextFileReader.RawFile(path, text, file.place(), trail), surroundings));
+                        : texts.openEnvironmentFile(
+                                new TextFileReader.RawFile(path, text, file.place(), trail), surroundings));
         // Docker decrypts nothing, so an encrypted file has only one meaning.
         boolean isLiteral = surroundings.isEnabled(DockerRule.LITERAL_ENV_FILE)
                 && read.filter(EnvironmentFile::isDecrypted).isEmpty();

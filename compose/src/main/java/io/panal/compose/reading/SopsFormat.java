@@ -36,7 +36,8 @@ public enum SopsFormat {
             return Optional.empty();
         }
         if (containsPattern(text, "\\A\\s*+\\{") && containsPattern(text, "\"sops\"\\s*+:\\s*+\\{")) {
-            boolean hasOnlyData = containsPattern(text, "\\A\\s*+\\{\\s*+\"data\"\\s*+:\\s*+\"[^\"]*+\"\\s*+,\\s*+\"sops\"");
+            boolean hasOnlyData =
+                    containsPattern(text, "\\A\\s*+\\{\\s*+\"data\"\\s*+:\\s*+\"[^\"]*+\"\\s*+,\\s*+\"sops\"");
             return Optional.of(hasOnlyData ? BINARY : JSON);
         }
         if (containsPattern(text, "^sops:")) {
@@ -46,7 +47,9 @@ public enum SopsFormat {
             return Optional.of(INI);
         }
         // Any variable counts, so that a file which has lost its last lines does not pass as plain text.
-        return containsPattern(text, "^[\\w.-]++=" + Pattern.quote(CIPHERTEXT_PREFIX)) ? Optional.of(DOTENV) : Optional.empty();
+        return containsPattern(text, "^[\\w.-]++=" + Pattern.quote(CIPHERTEXT_PREFIX))
+                ? Optional.of(DOTENV)
+                : Optional.empty();
     }
 
     /// Returns this format as the value for sops's `--input-type`.

@@ -102,7 +102,8 @@ final class Substitution {
             @Override
             public void onMissing(String name) {
                 if (reportedUnsetVariables.add(name)) {
-                    findings.addWarning(place, trail, "the variable `%s` is not set; it counts as empty".formatted(name));
+                    findings.addWarning(
+                            place, trail, "the variable `%s` is not set; it counts as empty".formatted(name));
                 }
             }
         };

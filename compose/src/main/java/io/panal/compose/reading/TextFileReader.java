@@ -38,7 +38,8 @@ final class TextFileReader {
 
     /// Returns the context with the variables of environment files added. Later files override earlier files, and
     /// existing variables override all files.
-    ReadContext loadEnvironmentFiles(List<String> environmentFiles, ReadContext surroundings, Place referrer, KeyPath trail) {
+    ReadContext loadEnvironmentFiles(
+            List<String> environmentFiles, ReadContext surroundings, Place referrer, KeyPath trail) {
         SequencedMap<String, String> variables = new LinkedHashMap<>();
         for (String file : environmentFiles) {
             readAsStored(file, referrer, trail)
@@ -66,7 +67,9 @@ final class TextFileReader {
                 : files.decrypt(bytes, format.get());
         if (plain instanceof FileSource.Result.Unreadable(String reason)) {
             findings.addError(
-                    file.referrer(), file.trail(), "`%s` is encrypted with sops, and %s".formatted(file.path(), reason));
+                    file.referrer(),
+                    file.trail(),
+                    "`%s` is encrypted with sops, and %s".formatted(file.path(), reason));
             return Optional.empty();
         }
         return textOrReportError(file.path(), plain, file.referrer(), file.trail())
@@ -110,7 +113,9 @@ final class TextFileReader {
                         trail,
                         "`%s` has %,d MB; the limit is %d MB"
                                 .formatted(
-                                        path, bytes / BYTES_IN_MEGABYTE, FileSource.FILE_BYTES_MAX / BYTES_IN_MEGABYTE));
+                                        path,
+                                        bytes / BYTES_IN_MEGABYTE,
+                                        FileSource.FILE_BYTES_MAX / BYTES_IN_MEGABYTE));
             case FileSource.Result.Unreadable(String reason) ->
                 reportError(referrer, trail, "could not read `%s`: %s".formatted(path, reason));
         };

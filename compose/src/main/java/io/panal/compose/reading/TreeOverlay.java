@@ -108,7 +108,8 @@ final class TreeOverlay {
             return later;
         }
         SequencedMap<String, Mapping.Entry> joined = new LinkedHashMap<>(first.entries());
-        second.entries().forEach((name, entry) -> joined.merge(name, entry, (old, over) -> mergeEntries(value, old, over)));
+        second.entries()
+                .forEach((name, entry) -> joined.merge(name, entry, (old, over) -> mergeEntries(value, old, over)));
         return new Mapping(first.place(), joined);
     }
 

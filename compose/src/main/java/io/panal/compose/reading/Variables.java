@@ -85,7 +85,8 @@ final class Variables {
                 result.append('$');
             }
             if (result.length() > RESULT_LENGTH_MAX) {
-                throw new Failure("has more than %,d characters after variables are replaced".formatted(RESULT_LENGTH_MAX));
+                throw new Failure(
+                        "has more than %,d characters after variables are replaced".formatted(RESULT_LENGTH_MAX));
             }
         }
         return result.append(text, at, text.length()).toString();
@@ -152,7 +153,8 @@ final class Variables {
     }
 
     private static boolean isNameCharacter(char character, boolean isFirst) {
-        boolean isLetter = (character >= 'a' && character <= 'z') || (character >= 'A' && character <= 'Z') || character == '_';
+        boolean isLetter =
+                (character >= 'a' && character <= 'z') || (character >= 'A' && character <= 'Z') || character == '_';
         return isLetter || (!isFirst && character >= '0' && character <= '9');
     }
 

@@ -113,7 +113,9 @@ final class YamlDocuments {
         if (++depth > NESTING_DEPTH_MAX) {
             throw failure(event, "values are nested deeper than %d levels".formatted(NESTING_DEPTH_MAX));
         }
-        ParsedNode part = event instanceof ScalarEvent scalar ? parseScalar(scalar) : parseCollection((CollectionStartEvent) event);
+        ParsedNode part = event instanceof ScalarEvent scalar
+                ? parseScalar(scalar)
+                : parseCollection((CollectionStartEvent) event);
         depth--;
         if (part.valueCount() > VALUES_MAX) {
             throw failure(event, "there are more than %,d values, with aliases written out".formatted(VALUES_MAX));
@@ -137,7 +139,8 @@ final class YamlDocuments {
 
     private ParsedNode parseCollection(CollectionStartEvent event) {
         ParsedNode content = event.getEventId() == Event.ID.MappingStart ? parseMapping(event) : parseSequence(event);
-        return new ParsedNode(content.tree(), content.valueCount(), content.resetPaths(), parseMergeTag(event, event.getTag()));
+        return new ParsedNode(
+                content.tree(), content.valueCount(), content.resetPaths(), parseMergeTag(event, event.getTag()));
     }
 
     private ParsedNode parseSequence(Event start) {

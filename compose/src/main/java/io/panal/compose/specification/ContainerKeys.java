@@ -8,7 +8,6 @@ import static io.panal.compose.specification.Shapes.DECIMAL;
 import static io.panal.compose.specification.Shapes.DURATION;
 import static io.panal.compose.specification.Shapes.EXTRA_HOSTS;
 import static io.panal.compose.specification.Shapes.INTEGER;
-import static io.panal.compose.specification.Shapes.ULIMITS;
 import static io.panal.compose.specification.Shapes.MODE;
 import static io.panal.compose.specification.Shapes.ONE_OR_MORE;
 import static io.panal.compose.specification.Shapes.PAIRS;
@@ -16,10 +15,11 @@ import static io.panal.compose.specification.Shapes.PATH;
 import static io.panal.compose.specification.Shapes.PATHS;
 import static io.panal.compose.specification.Shapes.TEXT;
 import static io.panal.compose.specification.Shapes.TEXTS;
+import static io.panal.compose.specification.Shapes.ULIMITS;
 import static io.panal.compose.specification.Shapes.VARIABLES;
 import static io.panal.compose.specification.Shapes.items;
-import static io.panal.compose.specification.Shapes.referencesWith;
 import static io.panal.compose.specification.Shapes.oneOf;
+import static io.panal.compose.specification.Shapes.referencesWith;
 import static io.panal.compose.specification.Shapes.section;
 import static io.panal.compose.specification.Shapes.uniqueItems;
 import static io.panal.compose.specification.SpecificationKey.key;
@@ -48,7 +48,9 @@ final class ContainerKeys {
             key("device_write_bps", BLOCK_IO_RATES),
             key("device_write_iops", BLOCK_IO_RATES),
             key("weight", INTEGER),
-            key("weight_device", items(section("blkio_weight", requiredKey("path", TEXT), requiredKey("weight", INTEGER)))));
+            key(
+                    "weight_device",
+                    items(section("blkio_weight", requiredKey("path", TEXT), requiredKey("weight", INTEGER)))));
 
     /// The schema of a request for devices by capability, as used in `gpus` and `deploy`.
     static final Section DEVICE_REQUEST = section(
@@ -187,7 +189,9 @@ final class ContainerKeys {
             key("stop_signal", TEXT),
             key("stop_grace_period", DURATION),
             key("logging", LOGGING),
-            key("models", referencesWith(section("model of a service", key("endpoint_var", TEXT), key("model_var", TEXT)))),
+            key(
+                    "models",
+                    referencesWith(section("model of a service", key("endpoint_var", TEXT), key("model_var", TEXT)))),
             key("platform", TEXT),
             key(
                     "pull_policy",

@@ -45,8 +45,8 @@ final class DeployKeys {
             key("preferences", items(section("preference", key("spread", TEXT)))),
             key("max_replicas_per_node", INTEGER));
 
-    private static final KeyShape RESTART_CONDITION =
-            new KeyShape.WithShortForm(new ShortForm("any", DeployKeys::normalizeRestartCondition), oneOf("none", "on-failure", "any"));
+    private static final KeyShape RESTART_CONDITION = new KeyShape.WithShortForm(
+            new ShortForm("any", DeployKeys::normalizeRestartCondition), oneOf("none", "on-failure", "any"));
 
     static final Section DEPLOY = section(
             "deploy",

@@ -68,7 +68,8 @@ final class PortForm {
             reporter.error(input.place(), "`%s` is not a port from 0 to 65535".formatted(wrong));
             return List.of();
         }
-        if (target.get().length() != publishedRange.get().length() && target.get().length() > 1) {
+        if (target.get().length() != publishedRange.get().length()
+                && target.get().length() > 1) {
             reporter.error(
                     input.place(),
                     "the ranges `%s` and `%s` differ in length".formatted(published, ports.substring(colon + 1)));

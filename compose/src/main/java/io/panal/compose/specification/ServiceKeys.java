@@ -7,16 +7,16 @@ import static io.panal.compose.specification.Shapes.COMMAND;
 import static io.panal.compose.specification.Shapes.DURATION;
 import static io.panal.compose.specification.Shapes.EXTRA_HOSTS;
 import static io.panal.compose.specification.Shapes.INTEGER;
-import static io.panal.compose.specification.Shapes.ULIMITS;
 import static io.panal.compose.specification.Shapes.ONE_OR_MORE;
 import static io.panal.compose.specification.Shapes.PAIRS;
 import static io.panal.compose.specification.Shapes.PATH;
 import static io.panal.compose.specification.Shapes.TEXT;
 import static io.panal.compose.specification.Shapes.TEXTS;
+import static io.panal.compose.specification.Shapes.ULIMITS;
 import static io.panal.compose.specification.Shapes.VARIABLES;
 import static io.panal.compose.specification.Shapes.items;
-import static io.panal.compose.specification.Shapes.referencesWith;
 import static io.panal.compose.specification.Shapes.oneOf;
+import static io.panal.compose.specification.Shapes.referencesWith;
 import static io.panal.compose.specification.Shapes.section;
 import static io.panal.compose.specification.Shapes.uniqueItems;
 import static io.panal.compose.specification.Shapes.value;
@@ -46,7 +46,10 @@ final class ServiceKeys {
                     key("labels", PAIRS),
                     key("additional_contexts", new WithShortForm(ShortForms.PAIRS, new Names(value(ValueKind.SOURCE)))),
                     key("secrets", ContainerKeys.fileReferences("/run/secrets/{source}")),
-                    key("ssh", new WithShortForm(ShortForms.SINGLE_ITEM, new WithShortForm(ShortForms.PAIRS, new Names(TEXT)))),
+                    key(
+                            "ssh",
+                            new WithShortForm(
+                                    ShortForms.SINGLE_ITEM, new WithShortForm(ShortForms.PAIRS, new Names(TEXT)))),
                     key("cache_from", TEXTS),
                     key("cache_to", TEXTS),
                     key("no_cache", BOOLEAN),

@@ -4,8 +4,8 @@ import io.panal.compose.specification.KeyShape.Items;
 import io.panal.compose.specification.KeyShape.MergeRule;
 import io.panal.compose.specification.KeyShape.Names;
 import io.panal.compose.specification.KeyShape.Section;
-import io.panal.compose.specification.KeyShape.WithShortForm;
 import io.panal.compose.specification.KeyShape.Value;
+import io.panal.compose.specification.KeyShape.WithShortForm;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,8 @@ final class Shapes {
 
     /// The schema of a command with arguments. A later file replaces the whole command, because a mixture of two
     /// commands would make no sense.
-    static final KeyShape COMMAND = new WithShortForm(ShortForms.COMMAND_LINE, new Items(TEXT, new MergeRule.Replaced()));
+    static final KeyShape COMMAND =
+            new WithShortForm(ShortForms.COMMAND_LINE, new Items(TEXT, new MergeRule.Replaced()));
 
     /// The schema of a string map with user-defined keys, such as labels, which may be written as a list of
     /// `NAME=VALUE`.
@@ -46,7 +47,10 @@ final class Shapes {
 
     static final KeyShape ULIMITS = new Names(new WithShortForm(
             ShortForms.ULIMIT,
-            section("ulimit", SpecificationKey.requiredKey("soft", INTEGER), SpecificationKey.requiredKey("hard", INTEGER))));
+            section(
+                    "ulimit",
+                    SpecificationKey.requiredKey("soft", INTEGER),
+                    SpecificationKey.requiredKey("hard", INTEGER))));
 
     private Shapes() {}
 

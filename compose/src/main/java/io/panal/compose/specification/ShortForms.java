@@ -1,8 +1,8 @@
 package io.panal.compose.specification;
 
 import io.panal.compose.specification.KeyShape.Section;
-import io.panal.compose.specification.ShortForm.Reporter;
 import io.panal.compose.specification.ShortForm.Expander;
+import io.panal.compose.specification.ShortForm.Reporter;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
@@ -121,7 +121,8 @@ final class ShortForms {
         SequencedMap<String, Mapping.Entry> pairs = new LinkedHashMap<>();
         for (Tree item : sequence.items()) {
             if (item instanceof Mapping) {
-                complaint.error(item.place(), "must be a text: write `- NAME=VALUE`, or `NAME: VALUE` without the hyphen");
+                complaint.error(
+                        item.place(), "must be a text: write `- NAME=VALUE`, or `NAME: VALUE` without the hyphen");
                 return Optional.empty();
             }
             Optional<String> text = requireString(item, complaint);

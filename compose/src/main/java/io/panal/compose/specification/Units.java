@@ -26,10 +26,11 @@ public final class Units {
     static Optional<BigDecimal> parseDecimal(String text) {
         boolean isNegative = text.startsWith("-");
         String digits = isNegative ? text.substring(1) : text;
-        boolean isNumber = digits.chars().allMatch(character -> (character >= '0' && character <= '9') || character == '.')
-                && digits.chars().filter(character -> character == '.').count() <= 1
-                && digits.length() > (digits.contains(".") ? 1 : 0)
-                && digits.length() < 40;
+        boolean isNumber =
+                digits.chars().allMatch(character -> (character >= '0' && character <= '9') || character == '.')
+                        && digits.chars().filter(character -> character == '.').count() <= 1
+                        && digits.length() > (digits.contains(".") ? 1 : 0)
+                        && digits.length() < 40;
         return isNumber ? Optional.of(new BigDecimal(isNegative ? "-" + digits : digits)) : Optional.empty();
     }
 }

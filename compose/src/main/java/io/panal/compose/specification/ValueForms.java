@@ -29,7 +29,8 @@ public final class ValueForms {
             case DECIMAL -> plainScalarAt(input, Units.parseDecimal(text).map(_ -> text));
             case BYTES -> plainScalarAt(input, Units.parseBytes(text).map(String::valueOf));
             case DURATION ->
-                plainScalarAt(input, Units.parseDuration(text).map(Duration::toNanos).map(Durations::format));
+                plainScalarAt(
+                        input, Units.parseDuration(text).map(Duration::toNanos).map(Durations::format));
             case MODE -> parseFileMode(input).map(mode -> Scalar.ofString(input.place(), "0%o".formatted(mode)));
             case PORT -> plainScalarAt(input, normalizeInteger(text).filter(ValueForms::isPort));
         };
@@ -37,7 +38,9 @@ public final class ValueForms {
 
     /// Returns whether the string is a boolean only in YAML 1.1 and older, such as `yes`.
     public static boolean isLegacyBoolean(String text) {
-        return normalizeBoolean(text).filter(canonical -> !canonical.equalsIgnoreCase(text)).isPresent();
+        return normalizeBoolean(text)
+                .filter(canonical -> !canonical.equalsIgnoreCase(text))
+                .isPresent();
     }
 
     /// Returns whether a file mode such as `644` was probably meant as octal, although YAML parses the number as
@@ -79,7 +82,9 @@ public final class ValueForms {
         boolean isInteger = text.length() < 19
                 && !text.isEmpty()
                 && !text.equals("-")
-                && text.chars().skip(text.startsWith("-") ? 1 : 0).allMatch(character -> character >= '0' && character <= '9');
+                && text.chars()
+                        .skip(text.startsWith("-") ? 1 : 0)
+                        .allMatch(character -> character >= '0' && character <= '9');
         return isInteger ? Optional.of(String.valueOf(Long.parseLong(text))) : Optional.empty();
     }
 

@@ -49,7 +49,8 @@ final class BindMounts {
             return Optional.of(planAbsoluteMount(mount));
         }
         if (project.client().exists(source(mount))
-                || (createsHostPath(mount) && findOverlappingWritableMount(mount).isPresent())) {
+                || (createsHostPath(mount)
+                        && findOverlappingWritableMount(mount).isPresent())) {
             tryCopy(mount).ifPresent(obstacle -> pinToNode(mount, obstacle));
         } else {
             mount.reportError("source", "%s does not exist: create it, or correct the path".formatted(source(mount)));
@@ -64,7 +65,8 @@ final class BindMounts {
         // The short syntax implies `create_host_path`, but Docker Swarm ignores that. The path may be on an
         // unmounted network share, where a new directory would become an empty database.
         boolean isExplicit = !mount.part("bind").place("create_host_path").equals(mount.place("source"));
-        boolean isCreatedAndWritable = createsHostPath(mount) && findOverlappingWritableMount(mount).isPresent();
+        boolean isCreatedAndWritable =
+                createsHostPath(mount) && findOverlappingWritableMount(mount).isPresent();
         boolean isOnOneNode = constraints().stream().anyMatch(BindMounts::namesOneNode);
         if (isCreatedAndWritable && !isOnOneNode && !isGlobal() && !SystemPaths.isSystemPath(source(mount))) {
             mount.warn(
@@ -100,7 +102,8 @@ final class BindMounts {
             case Files.NotCopyable(String unfit) -> Optional.of(unfit);
             case Files.Whole(PackedFiles files) -> addCopy(mount, files);
         };
-        return reason.map(text -> new CopyFailure(text, "mount less, or put the files into the image or a named volume"));
+        return reason.map(
+                text -> new CopyFailure(text, "mount less, or put the files into the image or a named volume"));
     }
 
     /// Adds the files to the plan as a config or secret, unless the size limit is exceeded.
@@ -115,7 +118,8 @@ final class BindMounts {
         }
         if (files.root().kind() == PackedFiles.Kind.DIRECTORY && files.entries().size() == 1) {
             mount.warn(
-                    "source", "%s is empty, and tasks see new files only after a deployment".formatted(relativeSource(mount)));
+                    "source",
+                    "%s is empty, and tasks see new files only after a deployment".formatted(relativeSource(mount)));
         }
         if (files.entries().stream()
                         .anyMatch(entry -> SopsFormat.of(entry.content()).isPresent())
@@ -146,7 +150,8 @@ final class BindMounts {
     /// Only warns if the service's own constraints exclude that node. Reports an error if no node has the files,
     /// or if the node cannot run all tasks.
     private void pinToNode(ProjectPart mount, CopyFailure obstacle) {
-        String cause = "%s cannot be copied to the nodes, because %s".formatted(relativeSource(mount), obstacle.reason());
+        String cause =
+                "%s cannot be copied to the nodes, because %s".formatted(relativeSource(mount), obstacle.reason());
         String advice = "%s; for a path that the nodes have, write an absolute one".formatted(obstacle.advice());
         switch (project.client().findSharingNode(source(mount))) {
             case Sharing.NotChecked _ ->
@@ -183,7 +188,10 @@ final class BindMounts {
         boolean hasData = findOverlappingWritableMount(mount).isPresent();
         if (pin.isEmpty() || hasData) {
             pin = Optional.of(new StackPlan.Pin(
-                    serviceName, constraint, hasData ? Optional.of(target(mount)) : Optional.empty(), mount.place("source")));
+                    serviceName,
+                    constraint,
+                    hasData ? Optional.of(target(mount)) : Optional.empty(),
+                    mount.place("source")));
         }
     }
 
@@ -192,11 +200,13 @@ final class BindMounts {
     private Optional<String> findPlacementConflict(Sharing.WithNode shared) {
         ProjectPart deploy = service.part("deploy");
         List<Constraint> constraints = constraints();
-        long maxPerNode = deploy.part("placement").number("max_replicas_per_node").orElse(0L);
+        long maxPerNode =
+                deploy.part("placement").number("max_replicas_per_node").orElse(0L);
         long replicas =
                 deploy.number("replicas").or(() -> service.number("scale")).orElse(1L);
         if (maxPerNode > 0 && replicas > maxPerNode) {
-            return Optional.of("`max_replicas_per_node` allows only %d of %d tasks there".formatted(maxPerNode, replicas));
+            return Optional.of(
+                    "`max_replicas_per_node` allows only %d of %d tasks there".formatted(maxPerNode, replicas));
         }
         return shared.others().stream()
                 .filter(other -> isGlobal() && Constraint.allMatch(constraints, other))

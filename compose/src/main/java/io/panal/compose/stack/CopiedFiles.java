@@ -48,8 +48,9 @@ final class CopiedFiles {
                 top.kind() == PackedFiles.Kind.FILE && top.content().length > 0 && !PackedFiles.isPacked(top.content());
         return isPlain
                 ? top.content()
-                : new PackedFiles(
-                                files.entries().stream().map(CopiedFiles::normalizeOwnership).toList())
+                : new PackedFiles(files.entries().stream()
+                                .map(CopiedFiles::normalizeOwnership)
+                                .toList())
                         .serialize();
     }
 

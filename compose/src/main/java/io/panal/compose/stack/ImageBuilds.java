@@ -14,7 +14,8 @@ import java.util.TreeMap;
 final class ImageBuilds {
     /// The `build` keys that are ignored with a warning. These keys affect the build's speed or published
     /// metadata, not the image's content.
-    private static final List<String> IGNORED_KEYS = List.of("cache_from", "cache_to", "provenance", "sbom", "isolation");
+    private static final List<String> IGNORED_KEYS =
+            List.of("cache_from", "cache_to", "provenance", "sbom", "isolation");
 
     private static final List<String> UNSUPPORTED_KEYS =
             List.of("secrets", "ssh", "additional_contexts", "no_cache_filter", "entitlements", "ulimits");
@@ -72,7 +73,8 @@ final class ImageBuilds {
 
     private static void checkFiles(ImageBuild build, ProjectPart section, ClientHost client) {
         if (build.isRemote()) {
-            build.inline().ifPresent(_ -> section.reportError("dockerfile_inline", "it needs a `context` on this host"));
+            build.inline()
+                    .ifPresent(_ -> section.reportError("dockerfile_inline", "it needs a `context` on this host"));
         } else if (!client.exists(build.context())) {
             section.reportError("context", "%s does not exist: correct the path".formatted(build.context()));
         } else if (build.inline().isEmpty() && !client.exists(build.dockerfilePath())) {

@@ -39,7 +39,8 @@ final class ManagerRules {
                 .ifPresent(reason -> project.root().part(kind).reportError(name, reason));
     }
 
-    private static Optional<String> findVolumeLabelConflict(ServiceSpec spec, Map<String, List<VolumeUse>> usesByVolume) {
+    private static Optional<String> findVolumeLabelConflict(
+            ServiceSpec spec, Map<String, List<VolumeUse>> usesByVolume) {
         for (VolumeUse use : StackPlan.volumes(spec)) {
             List<VolumeUse> uses = usesByVolume.computeIfAbsent(
                     use.name().replace(StackPlan.UNKNOWN_ID, spec.name()), _ -> new ArrayList<>());

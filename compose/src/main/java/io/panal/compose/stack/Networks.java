@@ -83,15 +83,18 @@ final class Networks {
                         part.text("gateway").orElse(""),
                         part.stringMap("aux_addresses")))
                 .toList();
-        return Optional.of(
-                new Ipam(ipam.text("driver").orElse(""), readValidatedOptions(ipam, "options", OptionKeys.IPAM_OF_SWARM), subnets));
+        return Optional.of(new Ipam(
+                ipam.text("driver").orElse(""),
+                readValidatedOptions(ipam, "options", OptionKeys.IPAM_OF_SWARM),
+                subnets));
     }
 
     /// Returns a service's network attachments with DNS aliases, sorted by network, and marks the networks as
     /// used.
     ///
     /// @param extraAliases the additional DNS names of the service
-    static List<NetworkTarget> planAttachments(ProjectPart part, Project project, String service, Set<String> extraAliases) {
+    static List<NetworkTarget> planAttachments(
+            ProjectPart part, Project project, String service, Set<String> extraAliases) {
         List<String> names = new ArrayList<>(extraAliases);
         names.add(service);
         List<NetworkTarget> targets = new ArrayList<>();

@@ -96,8 +96,8 @@ final class PlannedServices {
         definitions.keySet().stream()
                 .filter(other ->
                         !other.equals(name) && project.serviceName(other).equals(project.serviceName(name)))
-                .forEach(other ->
-                        part.reportError("it would have the same name in the swarm as %s: rename one".formatted(other)));
+                .forEach(other -> part.reportError(
+                        "it would have the same name in the swarm as %s: rename one".formatted(other)));
         boolean completes = awaitedToComplete.contains(name) || jobs.contains(name);
         Mode mode = DeploySection.mode(part, completes);
         ProjectPart deploy = part.part("deploy");
@@ -154,7 +154,9 @@ final class PlannedServices {
                     "Panal has no log driver \"%s\", and no plugins: use %s or none"
                             .formatted(driver, String.join(", ", Drivers.LOG_DRIVERS)));
         }
-        return part.has("logging") ? Optional.of(new LogDriver(driver, logging.stringMap("options"))) : Optional.empty();
+        return part.has("logging")
+                ? Optional.of(new LogDriver(driver, logging.stringMap("options")))
+                : Optional.empty();
     }
 
     private static EndpointSpec endpoint(ProjectPart part) {

@@ -50,7 +50,9 @@ final class Privileges {
             case "seccomp" -> seccomp = loadSeccompProfile(value);
             case "apparmor" -> appArmor = appArmor(value);
             case "label" -> selinux = selinux(value);
-            default -> reportUnsupported(option, "use no-new-privileges, seccomp=FILE, seccomp=unconfined or apparmor=unconfined");
+            default ->
+                reportUnsupported(
+                        option, "use no-new-privileges, seccomp=FILE, seccomp=unconfined or apparmor=unconfined");
         }
     }
 
@@ -74,7 +76,8 @@ final class Privileges {
             case UNCONFINED -> Optional.of(new Profile("disabled", ""));
             case "docker-default" -> Optional.of(new Profile("default", ""));
             default -> {
-                reportUnsupported("apparmor=" + value, "use apparmor=unconfined, or remove it to use the default profile");
+                reportUnsupported(
+                        "apparmor=" + value, "use apparmor=unconfined, or remove it to use the default profile");
                 yield Optional.empty();
             }
         };

@@ -76,7 +76,8 @@ final class ProjectObjects {
         Map<String, Place> all = new TreeMap<>(undeclaredExternals);
         used.stream()
                 .filter(name -> isExternal(definition(name)))
-                .forEach(name -> all.put(fullName(name), definition(name).mapping().place()));
+                .forEach(name ->
+                        all.put(fullName(name), definition(name).mapping().place()));
         return all.entrySet().stream()
                 .map(entry -> new ExternalObject(objectKind, entry.getKey(), entry.getValue()))
                 .toList();

@@ -151,8 +151,8 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
     SequencedMap<String, String> stringMap(String key) {
         SequencedMap<String, String> pairs = new LinkedHashMap<>();
         values(key)
-                .forEach((name, tree) ->
-                        requireScalar(tree, pathOf(key) + "." + name).ifPresent(scalar -> pairs.put(name, scalar.text())));
+                .forEach((name, tree) -> requireScalar(tree, pathOf(key) + "." + name)
+                        .ifPresent(scalar -> pairs.put(name, scalar.text())));
         return pairs;
     }
 
@@ -169,7 +169,8 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
     ProjectPart part(String key) {
         return value(key)
                 .flatMap(tree -> requireMapping(tree, pathOf(key)))
-                .orElseGet(() -> new ProjectPart(new Mapping(place(key), new LinkedHashMap<>()), pathOf(key), findings));
+                .orElseGet(
+                        () -> new ProjectPart(new Mapping(place(key), new LinkedHashMap<>()), pathOf(key), findings));
     }
 
     /// Returns the mappings in the list at `key`; an empty list if the key is missing.

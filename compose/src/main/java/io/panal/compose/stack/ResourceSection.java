@@ -42,9 +42,10 @@ final class ResourceSection {
         long cpus = readWithLegacyKey(limits, "cpus", "cpus", ProjectPart::nanoCpus)
                 .or(this::nanoCpusFromQuota)
                 .orElse(0L);
-        long memory = readWithLegacyKey(limits, "memory", "mem_limit", ProjectPart::size).orElse(0L);
-        long processes =
-                readWithLegacyKey(limits, "pids", "pids_limit", ProjectPart::number).orElse(0L);
+        long memory = readWithLegacyKey(limits, "memory", "mem_limit", ProjectPart::size)
+                .orElse(0L);
+        long processes = readWithLegacyKey(limits, "pids", "pids_limit", ProjectPart::number)
+                .orElse(0L);
         return new Limit(cpus, memory, Math.max(0, processes));
     }
 
@@ -95,7 +96,8 @@ final class ResourceSection {
         Optional<T> value = reader.apply(section, key);
         Optional<T> legacyValue = reader.apply(service, legacyKey);
         if (value.isPresent() && legacyValue.isPresent() && !value.equals(legacyValue)) {
-            service.reportError(legacyKey, "it differs from `%s.%s`: remove one of them".formatted(section.path(), key));
+            service.reportError(
+                    legacyKey, "it differs from `%s.%s`: remove one of them".formatted(section.path(), key));
         }
         return value.or(() -> legacyValue);
     }

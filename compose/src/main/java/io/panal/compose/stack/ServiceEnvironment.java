@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 /// swarm cannot expand.
 final class ServiceEnvironment {
     /// Matches a `{{` that does not start a swarm template on `.Service`, `.Node` or `.Task`.
-    private static final Pattern FOREIGN_TEMPLATE_START = Pattern.compile("\\{\\{(?!-?\\s*(?:index\\s+)?\\.(?:Service|Node|Task)\\b)");
+    private static final Pattern FOREIGN_TEMPLATE_START =
+            Pattern.compile("\\{\\{(?!-?\\s*(?:index\\s+)?\\.(?:Service|Node|Task)\\b)");
     /// The regex replacement for a Go template that expands to a literal `{{`.
     private static final String ESCAPED_BRACES = Matcher.quoteReplacement("{{\"{{\"}}");
 
@@ -18,10 +19,11 @@ final class ServiceEnvironment {
     /// Returns the service's environment as sorted `NAME=value` strings. A swarm template, such as
     /// `{{.Node.Hostname}}`, is left unchanged.
     static List<String> plan(ProjectPart service, Project project) {
-        var template =
-                TaskTemplate.forValidation(project.withStackLabel(service.part("deploy").stringMap("labels")));
+        var template = TaskTemplate.forValidation(
+                project.withStackLabel(service.part("deploy").stringMap("labels")));
         return service.assignments("environment").stream()
-                .map(variable -> template.expand(variable).isPresent() ? variable : escapeForeignTemplates(variable, service))
+                .map(variable ->
+                        template.expand(variable).isPresent() ? variable : escapeForeignTemplates(variable, service))
                 .sorted()
                 .toList();
     }

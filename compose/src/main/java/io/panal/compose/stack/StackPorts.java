@@ -92,7 +92,8 @@ final class StackPorts {
         List<PortConfig> ports = new ArrayList<>();
         for (int i = 0; i < published.length(); i++) {
             int targetPort = Math.min(target.first() + i, target.last());
-            ports.add(new PortConfig(name, protocol(part), targetPort, isDynamic ? 0 : published.first() + i, mode(part)));
+            ports.add(new PortConfig(
+                    name, protocol(part), targetPort, isDynamic ? 0 : published.first() + i, mode(part)));
         }
         return ports;
     }

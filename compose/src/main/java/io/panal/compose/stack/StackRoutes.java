@@ -34,8 +34,8 @@ final class StackRoutes {
             String label = setting.key();
             labels.computeIfPresent(
                     label,
-                    (_, secret) ->
-                            project.resolveSecretInLabel(secret, service.part("deploy").part("labels"), label));
+                    (_, secret) -> project.resolveSecretInLabel(
+                            secret, service.part("deploy").part("labels"), label));
         }
         addRoutesFromExtension(service, labels);
     }
@@ -75,7 +75,8 @@ final class StackRoutes {
             for (Route route : claim.isOfTraefik() ? List.<Route>of() : claim.routes()) {
                 String owner = owners.putIfAbsent(route.name(), name);
                 if (owner != null) {
-                    services.part(name).reportError("service %s already has the route %s".formatted(owner, route.name()));
+                    services.part(name)
+                            .reportError("service %s already has the route %s".formatted(owner, route.name()));
                 }
             }
         });

@@ -70,8 +70,7 @@ final class TaskContainers {
     private static List<String> command(ProjectPart service) {
         List<String> words = service.texts("command");
         if (words.isEmpty() && service.has("command") && !service.has("entrypoint")) {
-            service.warn(
-                    "command", "an empty command runs the image's command: to prevent this, set `entrypoint` too");
+            service.warn("command", "an empty command runs the image's command: to prevent this, set `entrypoint` too");
         }
         return words;
     }

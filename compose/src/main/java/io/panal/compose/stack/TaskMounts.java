@@ -36,7 +36,8 @@ final class TaskMounts {
             case "volume" -> planVolumeMount(part, project);
             case "tmpfs" -> Optional.of(TmpfsMounts.ofVolume(part));
             case String other -> {
-                part.reportError("type", "services have no mounts of type %s: use bind, volume or tmpfs".formatted(other));
+                part.reportError(
+                        "type", "services have no mounts of type %s: use bind, volume or tmpfs".formatted(other));
                 yield Optional.empty();
             }
         };

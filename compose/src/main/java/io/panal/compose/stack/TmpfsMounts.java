@@ -24,7 +24,9 @@ final class TmpfsMounts {
 
     /// Returns a mount for each string in the service's `tmpfs` key.
     static List<Mount> plan(ProjectPart service) {
-        return service.texts("tmpfs").stream().map(text -> parseMount(text, service)).toList();
+        return service.texts("tmpfs").stream()
+                .map(text -> parseMount(text, service))
+                .toList();
     }
 
     private static Mount parseMount(String text, ProjectPart service) {
@@ -39,9 +41,12 @@ final class TmpfsMounts {
             switch (pair[0]) {
                 case "", "rw" -> {}
                 case "ro" -> readOnly = true;
-                case "size" -> size = Units.parseBytes(pair[pair.length - 1]).orElseGet(() -> reportInvalidOption(service, option));
+                case "size" ->
+                    size = Units.parseBytes(pair[pair.length - 1])
+                            .orElseGet(() -> reportInvalidOption(service, option));
                 case "mode" ->
-                    mode = ProjectPart.parseOctal(pair[pair.length - 1]).orElseGet(() -> (int) reportInvalidOption(service, option));
+                    mode = ProjectPart.parseOctal(pair[pair.length - 1])
+                            .orElseGet(() -> (int) reportInvalidOption(service, option));
                 default -> others.add(List.of(pair));
             }
         }
@@ -50,7 +55,8 @@ final class TmpfsMounts {
     }
 
     private static long reportInvalidOption(ProjectPart service, String option) {
-        service.reportError("tmpfs", "\"%s\" has no valid value: write it like /run:size=64m,mode=1777".formatted(option));
+        service.reportError(
+                "tmpfs", "\"%s\" has no valid value: write it like /run:size=64m,mode=1777".formatted(option));
         return 0;
     }
 

@@ -74,7 +74,8 @@ public final class Treatments {
         if (hasNestedKeys(prefix + "*")) {
             return prefix + "*";
         }
-        boolean isOfService = prefix.equals(JOB_PREFIX) && !BY_PATH.containsKey(prefix + name) && !hasNestedKeys(prefix + name);
+        boolean isOfService =
+                prefix.equals(JOB_PREFIX) && !BY_PATH.containsKey(prefix + name) && !hasNestedKeys(prefix + name);
         return (isOfService ? SERVICE_PREFIX : prefix) + name;
     }
 

@@ -43,7 +43,8 @@ record Case(
             String[] parts = java.nio.file.Files.readString(path).split("(?m)^== ", -1);
             for (String part : List.of(parts).subList(1, parts.length)) {
                 String section = part.substring(0, part.indexOf('\n'));
-                (RESULT_SECTIONS.contains(section) ? expected : files).put(section, part.substring(part.indexOf('\n') + 1));
+                (RESULT_SECTIONS.contains(section) ? expected : files)
+                        .put(section, part.substring(part.indexOf('\n') + 1));
             }
             List<String> arguments = parts[0].lines()
                     .filter(line -> line.startsWith("$ "))

@@ -53,7 +53,8 @@ final class YamlText {
 
     private void add(Tree tree) {
         switch (tree) {
-            case Scalar scalar -> events.add(scalarEvent(scalar.isNull() ? "null" : escapeDollars(scalar.text()), style(scalar)));
+            case Scalar scalar ->
+                events.add(scalarEvent(scalar.isNull() ? "null" : escapeDollars(scalar.text()), style(scalar)));
             case Sequence sequence -> {
                 FlowStyle style = sequence.items().isEmpty() ? FlowStyle.FLOW : FlowStyle.BLOCK;
                 events.add(new SequenceStartEvent(Optional.empty(), Optional.empty(), true, style));

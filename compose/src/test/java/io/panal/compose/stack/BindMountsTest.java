@@ -92,7 +92,8 @@ class BindMountsTest {
             false | /srv/data:/c:ro    | deploy: {mode: global} | /srv/data                              | CreateMountpoint
             false | /var/run/docker.sock:/s, /etc/timezone:/t:ro | `` | "ReadOnly":true,"BindOptions":{} | each node
             """)
-    void aBindMountIsCopiedPinnedOrRejected(boolean isNode, String volume, String extraKeys, String expected, String unexpected) {
+    void aBindMountIsCopiedPinnedOrRejected(
+            boolean isNode, String volume, String extraKeys, String expected, String unexpected) {
         assertThat(planWithVolume(isNode, volume, extraKeys)).contains(expected).doesNotContain(unexpected);
     }
 }

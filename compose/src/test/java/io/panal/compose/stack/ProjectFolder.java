@@ -22,8 +22,8 @@ record ProjectFolder(Path path, Map<String, String> changed, Map<String, String>
 
     /// Plans the stack of one compose file, and takes the stack's name from the file.
     Planning plan(String file) {
-        return plan(
-                new Request(PROJECT_PATH, List.of(file), List.of(), List.of(), Optional.empty(), new TreeMap<>(environment)));
+        return plan(new Request(
+                PROJECT_PATH, List.of(file), List.of(), List.of(), Optional.empty(), new TreeMap<>(environment)));
     }
 
     Planning plan(String name, String... files) {
@@ -55,7 +55,8 @@ record ProjectFolder(Path path, Map<String, String> changed, Map<String, String>
 
     @Override
     public Result read(String filePath, int atMostBytes) {
-        String name = filePath.startsWith(PROJECT_PATH + "/") ? filePath.substring(PROJECT_PATH.length() + 1) : filePath;
+        String name =
+                filePath.startsWith(PROJECT_PATH + "/") ? filePath.substring(PROJECT_PATH.length() + 1) : filePath;
         String text = changed.get(name);
         if (text != null) {
             return new Result.Content(text.getBytes(StandardCharsets.UTF_8));

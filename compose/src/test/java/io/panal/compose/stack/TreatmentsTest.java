@@ -70,7 +70,8 @@ class TreatmentsTest {
         String whole = describeWithRemarks(plan(ACCEPTED_KEYS_FILE, text));
 
         assertThat(whole).doesNotStartWith("refused");
-        assertThat(KeyPosition.findAll(text, treatment.path()).map(line -> describeWithRemarks(plan(ACCEPTED_KEYS_FILE, line.removeFrom(text)))))
+        assertThat(KeyPosition.findAll(text, treatment.path())
+                        .map(line -> describeWithRemarks(plan(ACCEPTED_KEYS_FILE, line.removeFrom(text)))))
                 .as("plans of %s, each without a %s", ACCEPTED_KEYS_FILE, treatment.path())
                 .anyMatch(without -> !without.equals(whole));
     }
@@ -84,7 +85,8 @@ class TreatmentsTest {
     void thePlanIsTheSameWithoutAnIgnoredKey(Treatment treatment) throws IOException {
         String text = Files.readString(FOLDER.resolve(ACCEPTED_KEYS_FILE));
 
-        assertThat(KeyPosition.findAll(text, treatment.path()).map(line -> describe(plan(ACCEPTED_KEYS_FILE, line.removeFrom(text)))))
+        assertThat(KeyPosition.findAll(text, treatment.path())
+                        .map(line -> describe(plan(ACCEPTED_KEYS_FILE, line.removeFrom(text)))))
                 .isNotEmpty()
                 .containsOnly(describe(plan(ACCEPTED_KEYS_FILE, text)));
     }
@@ -116,7 +118,8 @@ class TreatmentsTest {
     }
 
     private static List<String> expectedLinesAndMessages(String text, Kind kind) {
-        return treatmentsOfKind(kind).map(treatment -> KeyPosition.findAll(text, treatment.path().replace(".others", ".hostname"))
+        return treatmentsOfKind(kind)
+                .map(treatment -> KeyPosition.findAll(text, treatment.path().replace(".others", ".hostname"))
                                 .findFirst()
                                 .map(line -> line.number() + " ")
                                 .orElse("missing: ")

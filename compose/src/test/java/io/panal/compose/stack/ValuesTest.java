@@ -182,7 +182,8 @@ class ValuesTest {
                   migrate: {image: x, restart: %s}
                 """;
 
-        assertThat(servicesJson(plan(yaml.formatted("on-failure"), Map.of()))).contains("\"Mode\":{\"ReplicatedJob\":{}}");
+        assertThat(servicesJson(plan(yaml.formatted("on-failure"), Map.of())))
+                .contains("\"Mode\":{\"ReplicatedJob\":{}}");
         assertThat(plan(yaml.formatted("always"), Map.of())).isInstanceOf(Planning.Refused.class);
     }
 
@@ -314,7 +315,8 @@ class ValuesTest {
 
         assertThat(servicesJson(plan(yaml.formatted("placement: {constraints: [node.role==manager]}"), Map.of())))
                 .contains("node.role==manager", "ReplicatedJob");
-        assertThat(servicesJson(plan(yaml.formatted("mode: global-job"), Map.of()))).contains("GlobalJob");
+        assertThat(servicesJson(plan(yaml.formatted("mode: global-job"), Map.of())))
+                .contains("GlobalJob");
         assertThat(plan(yaml.formatted("mode: global"), Map.of()).toString()).contains("replicated-job or global-job");
     }
 }

@@ -7,8 +7,8 @@ import io.panal.core.Actor;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Histogram;
 import io.panal.kernel.time.HostClock;
-import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.StallMonitor;
+import io.panal.kernel.time.Stopwatch;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +70,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     private final Thread thread;
     /// The stall monitor's entry for the time from an event's arrival until the thread dequeues an event. The
     /// thread may also stall between two events.
-    private final AtomicReference<Optional<StallMonitor.TrackedOperation>> dequeueWatch = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<StallMonitor.TrackedOperation>> dequeueWatch =
+            new AtomicReference<>(Optional.empty());
 
     private final AtomicLong finishedEvents = new AtomicLong();
     private volatile boolean isWaiting;
@@ -108,8 +109,18 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     /// Creates an unstarted loop for an actor that only measures delays. The actor's time is the monotonic time
     /// since the start, which changes of the host's clock do not affect.
     public ActorLoop(
-            String name, Actor<E, F> actor, Supplier<E> wakeUpEvent, Consumer<F> effectExecutor, Consumer<String> onFatalError) {
-        this(name, actor, new ClockEvents<>(wakeUpEvent, _ -> wakeUpEvent.get()), HostClock.steady(), effectExecutor, onFatalError);
+            String name,
+            Actor<E, F> actor,
+            Supplier<E> wakeUpEvent,
+            Consumer<F> effectExecutor,
+            Consumer<String> onFatalError) {
+        this(
+                name,
+                actor,
+                new ClockEvents<>(wakeUpEvent, _ -> wakeUpEvent.get()),
+                HostClock.steady(),
+                effectExecutor,
+                onFatalError);
     }
 
     private ActorLoop(
@@ -182,7 +193,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
 
     private void enqueue(QueuedEvent<E> queued) {
         if (thread.isAlive() && dequeueWatch.get().isEmpty()) {
-            dequeueWatch.getAndSet(Optional.of(StallMonitor.beginFor(thread, "a turn", SLOW_EVENT_THRESHOLD)))
+            dequeueWatch
+                    .getAndSet(Optional.of(StallMonitor.beginFor(thread, "a turn", SLOW_EVENT_THRESHOLD)))
                     .ifPresent(StallMonitor.TrackedOperation::close);
             if (hasEnded.get()) {
                 closeDequeueWatch();
@@ -191,7 +203,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         if (!hasEnded.get() && !mailbox.offer(queued) && hasEnded.compareAndSet(false, true)) {
             // The actor must not continue after a lost event.
             thread.interrupt();
-            onFatalError.accept("%s: %d events wait for this actor, which does not keep up".formatted(name, EVENTS_MAX));
+            onFatalError.accept(
+                    "%s: %d events wait for this actor, which does not keep up".formatted(name, EVENTS_MAX));
         }
     }
 

@@ -76,8 +76,7 @@ public final class CertificateAuthority {
         }
     }
 
-    private static void addCaExtensions(X509v3CertificateBuilder builder, SubjectKeyIdentifier key)
-            throws IOException {
+    private static void addCaExtensions(X509v3CertificateBuilder builder, SubjectKeyIdentifier key) throws IOException {
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(1));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
         builder.addExtension(Extension.subjectKeyIdentifier, false, key);
@@ -102,7 +101,8 @@ public final class CertificateAuthority {
                     subjectOf(next),
                     next.getPublicKey(),
                     now,
-                    capAtRootExpiry(now, Duration.between(now, next.getNotAfter().toInstant())));
+                    capAtRootExpiry(
+                            now, Duration.between(now, next.getNotAfter().toInstant())));
             addCaExtensions(builder, keyId(next));
             builder.addExtension(
                     Extension.authorityKeyIdentifier,
@@ -121,7 +121,8 @@ public final class CertificateAuthority {
         try {
             var request = new JcaPKCS10CertificationRequestBuilder(subjectOf(certificate), certificate.getPublicKey())
                     .addAttribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, extensions.generate())
-                    .build(new JcaContentSignerBuilder(Credentials.signatureAlgorithmFor(key.getAlgorithm())).build(key));
+                    .build(new JcaContentSignerBuilder(Credentials.signatureAlgorithmFor(key.getAlgorithm()))
+                            .build(key));
             return Pem.text("CERTIFICATE REQUEST", request.getEncoded());
         } catch (OperatorCreationException e) {
             throw new IllegalStateException("the next root cannot sign", e);

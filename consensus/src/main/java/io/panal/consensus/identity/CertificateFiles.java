@@ -42,7 +42,9 @@ public final class CertificateFiles {
     /// atomic rename replaces key and certificate together.
     public synchronized void save(Credentials credentials) throws IOException {
         write(rootsFile(), credentials.rootsText());
-        String keys = encryptIfLocked(credentials.keyText() + Pem.text(DISK_KEY_PEM_TYPE, diskKey().toBytes())) + credentials.chainText();
+        String keys = encryptIfLocked(credentials.keyText()
+                        + Pem.text(DISK_KEY_PEM_TYPE, diskKey().toBytes()))
+                + credentials.chainText();
         write(keyFile(), keys + checksumBlock(keys));
         write(certificateFile(), credentials.chainText());
     }
@@ -63,7 +65,8 @@ public final class CertificateFiles {
     /// @throws IOException if the checksum is wrong
     private Optional<String> readKeyFile() throws IOException {
         Optional<String> text = read(keyFile());
-        int end = text.map(all -> all.indexOf("-----BEGIN " + CHECKSUM_PEM_TYPE)).orElse(-1);
+        int end =
+                text.map(all -> all.indexOf("-----BEGIN " + CHECKSUM_PEM_TYPE)).orElse(-1);
         if (end < 0) {
             return text;
         }
@@ -98,7 +101,8 @@ public final class CertificateFiles {
 
     private String encryptIfLocked(String keys) {
         return unlockKey
-                .map(key -> Pem.text(SEALED_KEYS_PEM_TYPE, key.seal(keys.getBytes(StandardCharsets.US_ASCII), ASSOCIATED_DATA)))
+                .map(key -> Pem.text(
+                        SEALED_KEYS_PEM_TYPE, key.seal(keys.getBytes(StandardCharsets.US_ASCII), ASSOCIATED_DATA)))
                 .orElse(keys);
     }
 
@@ -140,7 +144,8 @@ public final class CertificateFiles {
         Optional<String> text = readKeyFile();
         return unlockKey.isEmpty()
                 && text.isPresent()
-                && !parseFile(keyFile(), () -> Pem.blocks(text.get(), SEALED_KEYS_PEM_TYPE)).isEmpty();
+                && !parseFile(keyFile(), () -> Pem.blocks(text.get(), SEALED_KEYS_PEM_TYPE))
+                        .isEmpty();
     }
 
     /// Verifies an unlock key against the key file, and keeps the key for later reads and writes.
@@ -178,7 +183,8 @@ public final class CertificateFiles {
             return new Credentials(Pem.key(keys), Pem.certificates(text.get()), roots);
         });
         if (!areRootsIntact(roots, credentials.chain())) {
-            throw new IOException(rootsFile().path() + " is damaged: it contains no certificate with a valid signature");
+            throw new IOException(
+                    rootsFile().path() + " is damaged: it contains no certificate with a valid signature");
         }
         if (credentials.chain().isEmpty() || !credentials.keyMatchesCertificate()) {
             throw new IOException(keyFile().path() + " is damaged: its key and certificate do not belong together");

@@ -54,7 +54,9 @@ final class CfsslClient {
         if (response.statusCode() != 200 || !body.path("success").asBoolean(false)) {
             String reason = Printable.line(body.at("/errors/0/message").asString(""));
             throw new IOException("it refused with status %d: %s"
-                    .formatted(response.statusCode(), reason.substring(0, Math.min(reason.length(), QUOTED_ERROR_LENGTH_MAX))));
+                    .formatted(
+                            response.statusCode(),
+                            reason.substring(0, Math.min(reason.length(), QUOTED_ERROR_LENGTH_MAX))));
         }
         return Pem.certificates(body.at("/result/certificate").asString("")).stream()
                 .findFirst()

@@ -52,13 +52,15 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
     /// chain is signed by a root. Ignores validity dates.
     public static boolean chainsToRoot(List<X509Certificate> chain, List<X509Certificate> roots) {
         for (int i = 1; i < chain.size(); i++) {
-            if (chain.get(i).getBasicConstraints() < 0 || !CertificateFiles.isIssuedBy(chain.get(i - 1), chain.get(i))) {
+            if (chain.get(i).getBasicConstraints() < 0
+                    || !CertificateFiles.isIssuedBy(chain.get(i - 1), chain.get(i))) {
                 return false;
             }
         }
         // After a rotation, the chain may end with the current root, cross-signed by the previous root.
         return chain.stream()
-                .anyMatch(certificate -> roots.stream().anyMatch(root -> CertificateFiles.isIssuedBy(certificate, root)));
+                .anyMatch(
+                        certificate -> roots.stream().anyMatch(root -> CertificateFiles.isIssuedBy(certificate, root)));
     }
 
     /// Returns the node's own certificate, the first of the chain.

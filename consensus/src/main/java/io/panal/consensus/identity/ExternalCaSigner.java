@@ -60,8 +60,8 @@ public final class ExternalCaSigner {
         List<String> hosts = List.of(name.role().unit(), name.nodeId());
         var names = List.of(Map.of("O", name.clusterId(), "OU", name.role().unit()));
         Map<String, Object> subject = Map.of("CN", name.nodeId(), "names", names);
-        X509Certificate issued =
-                requestCertificate(Map.of("certificate_request", request, "subject", subject, "hosts", hosts), key, response -> {
+        X509Certificate issued = requestCertificate(
+                Map.of("certificate_request", request, "subject", subject, "hosts", hosts), key, response -> {
                     checkNames(response, name, hosts);
                     checkUsage(response);
                 });
@@ -106,7 +106,8 @@ public final class ExternalCaSigner {
 
     /// Sends the signing request to each server in turn, with an equal share of the remaining timeout, and returns
     /// the first valid certificate.
-    private X509Certificate requestCertificate(Map<String, Object> request, PublicKey key, CertificateValidator validator) throws IOException {
+    private X509Certificate requestCertificate(
+            Map<String, Object> request, PublicKey key, CertificateValidator validator) throws IOException {
         long end = System.nanoTime() + TOTAL_TIMEOUT.toNanos();
         var failures = new ArrayList<String>();
         for (String url : urls) {
@@ -139,9 +140,7 @@ public final class ExternalCaSigner {
         Instant now = Instant.now();
         // With a certificate past half of the lifetime, a node would renew immediately, in an endless loop.
         require(
-                life.compareTo(VALIDITY_MIN) >= 0
-                        && !now.isBefore(from)
-                        && now.isBefore(from.plus(life.dividedBy(2))),
+                life.compareTo(VALIDITY_MIN) >= 0 && !now.isBefore(from) && now.isBefore(from.plus(life.dividedBy(2))),
                 "is valid from %s until %s: check the clocks, and set an expiry of at least 2h".formatted(from, until));
     }
 

@@ -101,7 +101,8 @@ public record SigningRequest(PublicKey publicKey) {
                 return Optional.empty();
             }
             var request = new JcaPKCS10CertificationRequest(blocks.getFirst());
-            if (!ACCEPTED_SIGNATURE_ALGORITHMS.contains(request.getSignatureAlgorithm().getAlgorithm())
+            if (!ACCEPTED_SIGNATURE_ALGORITHMS.contains(
+                            request.getSignatureAlgorithm().getAlgorithm())
                     || !isAcceptedKey(request.getSubjectPublicKeyInfo())) {
                 return Optional.empty();
             }
@@ -120,7 +121,8 @@ public record SigningRequest(PublicKey publicKey) {
     private static boolean isAcceptedKey(SubjectPublicKeyInfo key) throws IOException {
         ASN1ObjectIdentifier kind = key.getAlgorithm().getAlgorithm();
         if (kind.equals(X9ObjectIdentifiers.id_ecPublicKey)) {
-            return key.getAlgorithm().getParameters() instanceof ASN1ObjectIdentifier curve && ACCEPTED_CURVES.contains(curve);
+            return key.getAlgorithm().getParameters() instanceof ASN1ObjectIdentifier curve
+                    && ACCEPTED_CURVES.contains(curve);
         }
         if (!kind.equals(PKCSObjectIdentifiers.rsaEncryption)) {
             return false;

@@ -95,7 +95,8 @@ final class CallAuthorization implements ServerInterceptor {
         private final Supplier<Optional<Status>> refusal;
         private boolean refused;
 
-        ReauthorizingListener(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, Supplier<Optional<Status>> refusal) {
+        ReauthorizingListener(
+                ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, Supplier<Optional<Status>> refusal) {
             super(listener);
             this.call = call;
             this.refusal = refusal;

@@ -59,7 +59,8 @@ public final class CertificateRequests {
     /// @param manager the manager's `host:port`
     /// @param key the key of this attempt; a retry with the same key is idempotent and yields the same node
     /// @param nodeDescription the description of this node, in a format that `core` defines
-    public static CertificateResult join(String manager, KeyPair key, JoinToken token, String nodeDescription, Duration timeout)
+    public static CertificateResult join(
+            String manager, KeyPair key, JoinToken token, String nodeDescription, Duration timeout)
             throws InterruptedException {
         return enroll(manager, key, token, List.of(nodeDescription), timeout);
     }
@@ -74,7 +75,8 @@ public final class CertificateRequests {
 
     /// Verifies the manager's root against the join token, then sends the token, a CSR and the extra fields to
     /// obtain a certificate.
-    private static CertificateResult enroll(String manager, KeyPair key, JoinToken token, List<String> fields, Duration limit)
+    private static CertificateResult enroll(
+            String manager, KeyPair key, JoinToken token, List<String> fields, Duration limit)
             throws InterruptedException {
         byte[] request = LinkProtocol.serialize(out -> {
             LinkProtocol.writeText(out, token.toString());
@@ -96,7 +98,8 @@ public final class CertificateRequests {
 
     /// Requests a certificate for a new key, authenticated by the node's current certificate. The new certificate
     /// may state another role.
-    public static CertificateResult renew(String manager, Identity identity, Duration timeout) throws InterruptedException {
+    public static CertificateResult renew(String manager, Identity identity, Duration timeout)
+            throws InterruptedException {
         KeyPair key = SigningRequest.newKey();
         byte[] request = LinkProtocol.serialize(out -> LinkProtocol.writeText(out, SigningRequest.createPem(key)));
         return requestWithRetries(
@@ -109,7 +112,8 @@ public final class CertificateRequests {
 
     /// Downloads a manager's root certificates, and returns the root that matches the join token, if any.
     private static Optional<X509Certificate> fetchPinnedRoot(String address, JoinToken token) throws IOException {
-        byte[] response = callAndShutDown(LinkClient.channel(address, PinnedTrust.trustAnyServer()), LinkProtocol.ROOTS, new byte[0]);
+        byte[] response = callAndShutDown(
+                LinkClient.channel(address, PinnedTrust.trustAnyServer()), LinkProtocol.ROOTS, new byte[0]);
         List<X509Certificate> roots = Pem.certificates(LinkProtocol.readText(LinkProtocol.reader(response)));
         return roots.stream().filter(token::pins).findFirst();
     }
@@ -126,7 +130,8 @@ public final class CertificateRequests {
     }
 
     /// Retries a certificate request until a final response or the timeout, following redirects to the leader.
-    private static CertificateResult requestWithRetries(String manager, Duration timeout, KeyPair key, CertificateCall call) throws InterruptedException {
+    private static CertificateResult requestWithRetries(
+            String manager, Duration timeout, KeyPair key, CertificateCall call) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         String address = manager;
         String description;

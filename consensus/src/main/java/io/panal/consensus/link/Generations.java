@@ -67,8 +67,9 @@ public final class Generations {
         if (signer.isEmpty()) {
             return new byte[0];
         }
-        Optional<CachedProof> known =
-                cachedProof.filter(proven -> proven.generation == generation).filter(proven -> proven.root == signer.get());
+        Optional<CachedProof> known = cachedProof
+                .filter(proven -> proven.generation == generation)
+                .filter(proven -> proven.root == signer.get());
         if (known.isPresent()) {
             return known.get().proof;
         }
@@ -91,6 +92,9 @@ public final class Generations {
 
     private boolean hasValidSignature(String statement, byte[] proof) {
         return identity.credentials().isSignedByRoot(statement, proof)
-                || substituteSigner.get().filter(key -> key.hasSigned(statement, proof)).isPresent();
+                || substituteSigner
+                        .get()
+                        .filter(key -> key.hasSigned(statement, proof))
+                        .isPresent();
     }
 }

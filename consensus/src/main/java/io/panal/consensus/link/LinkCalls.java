@@ -100,7 +100,9 @@ final class LinkCalls {
         String address = LinkProtocol.readText(in);
         byte[] request = LinkProtocol.readBytes(in);
         Optional<byte[]> refusal = validateJoinRequest(request);
-        return refusal.isPresent() ? refusal.get() : processJoinRequest(address, request).encode();
+        return refusal.isPresent()
+                ? refusal.get()
+                : processJoinRequest(address, request).encode();
     }
 
     private AdmissionResponse processJoinRequest(String address, byte[] request) throws IOException {
@@ -211,7 +213,8 @@ final class LinkCalls {
             throw new IOException("a node can only join as itself");
         }
         Consensus member = requireConsensus();
-        return toJoinResponse(member, services.onVoteRequested(joiner, in.readInt())).encode();
+        return toJoinResponse(member, services.onVoteRequested(joiner, in.readInt()))
+                .encode();
     }
 
     private static AdmissionResponse toJoinResponse(Consensus member, ChangeResult outcome) {

@@ -78,7 +78,10 @@ final class LinkClient {
     /// swarm.
     static ManagedChannel channel(String address, Identity identity) {
         return channel(
-                address, GrpcSslContexts.forClient().keyManager(identity.keyManager()).trustManager(identity.trustManagersOnly()));
+                address,
+                GrpcSslContexts.forClient()
+                        .keyManager(identity.keyManager())
+                        .trustManager(identity.trustManagersOnly()));
     }
 
     /// Opens a TLS channel without a client certificate, for a node that has not joined yet.
@@ -143,7 +146,8 @@ final class LinkClient {
     }
 
     /// Makes a blocking unary call, and returns the response together with the name in the server's certificate.
-    static Response callWithServerName(Channel channel, String name, byte[] request, Duration limit) throws IOException {
+    static Response callWithServerName(Channel channel, String name, byte[] request, Duration limit)
+            throws IOException {
         var options = CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
         ClientCall<byte[], byte[]> call = channel.newCall(method(name, MethodDescriptor.MethodType.UNARY), options);
         try {

@@ -121,7 +121,8 @@ public final class LinkServer implements PortServices, AutoCloseable {
                 .addMethod(unary(LinkProtocol.ANNOUNCE), handler(withPeerName(calls::announce)))
                 .addMethod(stream(LinkProtocol.SESSION), ServerCalls.asyncBidiStreamingCall(out -> {
                     Caller caller = CallAuthorization.CALLER.get();
-                    return startStreamHandler(out, stream -> sessions.run(requirePeerName(caller), caller.remoteAddress(), stream));
+                    return startStreamHandler(
+                            out, stream -> sessions.run(requirePeerName(caller), caller.remoteAddress(), stream));
                 }))
                 .addMethod(stream(LinkProtocol.STREAM), ServerCalls.asyncBidiStreamingCall(out -> {
                     Caller caller = CallAuthorization.CALLER.get();

@@ -114,7 +114,8 @@ public final class ManagerLinks implements AutoCloseable {
     /// Requests from the leader the information that [Consensus#join] needs to join the Raft log.
     ///
     /// @throws IOException if the manager refuses or cannot be reached in time, with a message for the user
-    public JoiningInformation fetchJoiningInformation(String manager, Duration limit) throws IOException, InterruptedException {
+    public JoiningInformation fetchJoiningInformation(String manager, Duration limit)
+            throws IOException, InterruptedException {
         String granted = requestWithRetries(manager, LinkProtocol.INTRODUCE, () -> new byte[0], Deadline.after(limit))
                 .chain();
         return JoiningInformation.decode(Base64.getDecoder().decode(granted));
@@ -145,7 +146,8 @@ public final class ManagerLinks implements AutoCloseable {
     }
 
     /// Retries a call until the leader grants or rejects the request or the deadline passes, following redirects.
-    private AdmissionResponse.Granted requestWithRetries(String manager, String name, RequestFactory request, Deadline end)
+    private AdmissionResponse.Granted requestWithRetries(
+            String manager, String name, RequestFactory request, Deadline end)
             throws IOException, InterruptedException {
         String address = manager;
         String description;
@@ -288,8 +290,11 @@ public final class ManagerLinks implements AutoCloseable {
                     .formatted(Math.max(localGeneration, peerGeneration), Math.min(localGeneration, peerGeneration)));
         }
         // Another node may respond at a member's address.
-        boolean isMember =
-                response.serverName().map(NodeName::nodeId).filter(nodeId::equals).isPresent() && consensus.isMember(nodeId);
+        boolean isMember = response.serverName()
+                        .map(NodeName::nodeId)
+                        .filter(nodeId::equals)
+                        .isPresent()
+                && consensus.isMember(nodeId);
         if (peerGeneration == localGeneration && isMember) {
             addresses.forEach(consensus::updateAddressFromPeer);
             membership.ifPresent(peerMembers -> consensus.onPeerMembership(nodeId, peerMembers));

@@ -93,8 +93,8 @@ final class MessageMemory extends ServerStreamTracer.Factory {
                     : BYTES_PER_NODE;
             if (change > 0 && nodeBytes > nodeBytesMax) {
                 throw Status.RESOURCE_EXHAUSTED
-                        .withDescription(
-                                "the open calls of node %s hold more than %d KiB".formatted(nodeId.get(), nodeBytesMax >> 10))
+                        .withDescription("the open calls of node %s hold more than %d KiB"
+                                .formatted(nodeId.get(), nodeBytesMax >> 10))
                         .asRuntimeException();
             }
         }

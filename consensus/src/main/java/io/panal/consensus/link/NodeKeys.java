@@ -67,17 +67,20 @@ public final class NodeKeys {
     /// @throws IOException if no certificate with that role was issued
     public void renewCertificate(String manager, NodeRole role) throws IOException, InterruptedException {
         switch (CertificateRequests.renew(manager, identity, Duration.ZERO)) {
-            case CertificateResult.Admitted(Credentials credentials) when credentials.name().role() == role -> install(credentials);
+            case CertificateResult.Admitted(Credentials credentials)
+            when credentials.name().role() == role -> install(credentials);
             case CertificateResult.Admitted _ -> throw new IOException("the leader has another role for it");
             case CertificateResult.Refused(String reason) -> throw new IOException(reason);
             case CertificateResult.TimedOut(String reason, boolean _) -> throw new IOException(reason);
-            case CertificateResult.OtherSwarm _, CertificateResult.OtherProgram _ -> throw new IOException(manager + " is no manager");
+            case CertificateResult.OtherSwarm _, CertificateResult.OtherProgram _ ->
+                throw new IOException(manager + " is no manager");
         }
     }
 
     /// Replaces the trusted root CA certificates, given as PEM, and keeps the node's key and certificate.
     public void replaceRoots(String roots) throws IOException {
-        install(Credentials.of(identity.credentials().key(), identity.credentials().chainText(), roots));
+        install(Credentials.of(
+                identity.credentials().key(), identity.credentials().chainText(), roots));
     }
 
     /// Rewrites the node's credential files without the autolock encryption.

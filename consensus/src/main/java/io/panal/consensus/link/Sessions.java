@@ -53,7 +53,9 @@ final class Sessions {
     /// too many.
     void run(NodeName peer, String remoteAddress, ServerStream stream) {
         NodeQuota share = quotasByNodeId.merge(
-                peer.nodeId(), new NodeQuota(1, new ReentrantLock(), new AtomicLong()), (known, _) -> known.withAddedSessions(1));
+                peer.nodeId(),
+                new NodeQuota(1, new ReentrantLock(), new AtomicLong()),
+                (known, _) -> known.withAddedSessions(1));
         try {
             if (share.sessions() > SESSIONS_PER_NODE) {
                 stream.abort("this node has %d sessions already".formatted(SESSIONS_PER_NODE));
@@ -68,7 +70,8 @@ final class Sessions {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            quotasByNodeId.computeIfPresent(peer.nodeId(), (_, known) -> known.sessions() == 1 ? null : known.withAddedSessions(-1));
+            quotasByNodeId.computeIfPresent(
+                    peer.nodeId(), (_, known) -> known.sessions() == 1 ? null : known.withAddedSessions(-1));
         }
     }
 
@@ -214,7 +217,8 @@ final class Sessions {
                 return openedStream;
             } catch (TimeoutException _) {
                 future.cancel(false);
-                throw new IOException("node " + peer.nodeId() + " has not responded for " + STREAM_OPEN_TIMEOUT_SECONDS + " s");
+                throw new IOException(
+                        "node " + peer.nodeId() + " has not responded for " + STREAM_OPEN_TIMEOUT_SECONDS + " s");
             } catch (ExecutionException e) {
                 throw new IllegalStateException("a stream's response could not be delivered", e);
             } finally {

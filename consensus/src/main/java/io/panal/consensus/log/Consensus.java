@@ -205,7 +205,8 @@ public final class Consensus implements AutoCloseable {
         static final StartMode RESTART = new StartMode(false, Set.of());
     }
 
-    private Consensus(ConsensusSettings settings, KeyRing keys, StateAndListener hosted, SecurePort port, StartMode startMode)
+    private Consensus(
+            ConsensusSettings settings, KeyRing keys, StateAndListener hosted, SecurePort port, StartMode startMode)
             throws IOException {
         RatisProcessDefaults.ensureInitialized();
         this.settings = settings;
@@ -355,7 +356,9 @@ public final class Consensus implements AutoCloseable {
     /// Sends the commit index to the followers at once, for a follower that is waiting. By default the index is
     /// sent with the next entry, or after 10 ms.
     public void announceCommits() {
-        division().ifPresent(division -> piggybacking.flushUpTo(division.getRaftLog().getLastCommittedIndex()));
+        division()
+                .ifPresent(
+                        division -> piggybacking.flushUpTo(division.getRaftLog().getLastCommittedIndex()));
     }
 
     /// Adds a Raft member, which votes after catching up with the log. Idempotent; blocks for up to a minute.
@@ -546,7 +549,9 @@ public final class Consensus implements AutoCloseable {
 
     /// Returns the leader's log appenders for the nodes that are being added.
     Stream<? extends LogAppender> joinerSenders() {
-        return piggybacking.senders().filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()));
+        return piggybacking
+                .senders()
+                .filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()));
     }
 
     /// Makes Ratis 3.3.0 check the timeout of each unresponsive node that is being added. Otherwise Ratis may
@@ -654,7 +659,9 @@ public final class Consensus implements AutoCloseable {
         LogAdmission.LocalMembers known = localMembership();
         if (known.nodes().contains(new Id<Node>(nodeId))) {
             access.onPeerMembership(peerMembers);
-            if (known.includesSelf() && peerMembers.index() > known.index() && !peerMembers.members().contains(self.toString())) {
+            if (known.includesSelf()
+                    && peerMembers.index() > known.index()
+                    && !peerMembers.members().contains(self.toString())) {
                 watch.onRemoved();
             }
         }
@@ -667,7 +674,9 @@ public final class Consensus implements AutoCloseable {
     }
 
     private LogAdmission.LocalMembers localMembership() {
-        return division().map(division -> MemberList.localMembership(division, leader())).orElse(MemberList.NO_MEMBERS);
+        return division()
+                .map(division -> MemberList.localMembership(division, leader()))
+                .orElse(MemberList.NO_MEMBERS);
     }
 
     /// Authorizes the Raft calls that arrive on the shared port, and reports the calls to [Elections] and the

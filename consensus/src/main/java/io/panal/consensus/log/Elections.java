@@ -58,7 +58,11 @@ final class Elections implements AutoCloseable {
         this.address = address;
         var candidacy = new Candidacy(new Id<>(nodeId));
         loop = new ActorLoop<>(
-                "elections", candidacy, Candidacy.Woken::new, effect -> effectExecutor.execute(() -> perform(effect)), onFailure);
+                "elections",
+                candidacy,
+                Candidacy.Woken::new,
+                effect -> effectExecutor.execute(() -> perform(effect)),
+                onFailure);
     }
 
     void start() {

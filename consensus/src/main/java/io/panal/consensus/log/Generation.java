@@ -96,6 +96,7 @@ record Generation(long number) {
     }
 
     Path directory(ConsensusSettings settings) {
-        return settings.logDirectory().resolve(group(settings.clusterId()).getUuid().toString());
+        return settings.logDirectory()
+                .resolve(group(settings.clusterId()).getUuid().toString());
     }
 }

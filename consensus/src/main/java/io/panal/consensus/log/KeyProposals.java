@@ -74,8 +74,8 @@ final class KeyProposals {
             return;
         }
         DataKeys keys = ring.keys();
-        boolean isKnown =
-                allMembersHaveNewestKey(division) && joinerKeyIds.stream().allMatch(known -> KeyRotation.mayJoin(known, keys.newestId()));
+        boolean isKnown = allMembersHaveNewestKey(division)
+                && joinerKeyIds.stream().allMatch(known -> KeyRotation.mayJoin(known, keys.newestId()));
         var present = new KeyRotation.Keys(keys.newestId(), keys.activeId(), keys.settledId(), keys.purpose(), isKnown);
         KeyRotation.next(present, desiredPurpose).ifPresent(step -> {
             switch (step) {

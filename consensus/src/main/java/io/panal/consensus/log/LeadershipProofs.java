@@ -51,7 +51,8 @@ final class LeadershipProofs {
 
     private synchronized CompletableFuture<Boolean> send(CompletableFuture<Boolean> proof) {
         inFlightProof = proof;
-        submissions.send(Proposal.barrier(), outcome -> onBarrierResult(proof, outcome instanceof Submission.Committed));
+        submissions.send(
+                Proposal.barrier(), outcome -> onBarrierResult(proof, outcome instanceof Submission.Committed));
         return proof;
     }
 

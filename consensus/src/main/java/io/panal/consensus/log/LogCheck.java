@@ -34,7 +34,8 @@ final class LogCheck {
     /// @throws DamagedLogException for the first file that is damaged or missing
     static void verify(ConsensusSettings settings) throws IOException {
         for (Path path : List.of(settings.dataKeysFile(), settings.memberIdFile(), settings.generationFile())) {
-            if (load(path).isEmpty() && (path.equals(settings.dataKeysFile()) || path.equals(settings.memberIdFile()))) {
+            if (load(path).isEmpty()
+                    && (path.equals(settings.dataKeysFile()) || path.equals(settings.memberIdFile()))) {
                 throw new DamagedLogException(path, "it is missing");
             }
         }
@@ -44,7 +45,8 @@ final class LogCheck {
                         .count()
                 > 1) {
             throw new DamagedLogException(
-                    settings.logDirectory(), "it contains two logs, as when a backup is unpacked over the directory swarm");
+                    settings.logDirectory(),
+                    "it contains two logs, as when a backup is unpacked over the directory swarm");
         }
         Path group = Generation.load(settings).directory(settings);
         Path current = group.resolve("current");

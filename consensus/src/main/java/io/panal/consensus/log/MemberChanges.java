@@ -75,7 +75,8 @@ final class MemberChanges {
     // leader changes. A new voter counts only once it has received the log.
     ChangeResult add(Member joiner, int newestKey) throws InterruptedException {
         return execute(
-                MembershipChange.forAddition(MemberId.parse(joiner.id())), Optional.of(new Joiner(toRaftPeer(joiner), newestKey)));
+                MembershipChange.forAddition(MemberId.parse(joiner.id())),
+                Optional.of(new Joiner(toRaftPeer(joiner), newestKey)));
     }
 
     ChangeResult remove(String nodeId) throws InterruptedException {
@@ -91,7 +92,8 @@ final class MemberChanges {
         while (true) {
             switch (change.on(event, Instant.EPOCH.plus(since.elapsed())).getFirst()) {
                 case MembershipChange.ListMembers _ -> event = readMembership();
-                case MembershipChange.Replace(var present, var desired) -> event = compareAndSetMembers(present, desired, joining);
+                case MembershipChange.Replace(var present, var desired) ->
+                    event = compareAndSetMembers(present, desired, joining);
                 case MembershipChange.Pause(Duration pause) -> {
                     Thread.sleep(pause);
                     event = new MembershipChange.PauseEnded();
@@ -117,8 +119,8 @@ final class MemberChanges {
                         Optional.ofNullable(info.getLeaderId()).map(id -> new Id<>(Member.nodeOf(id.toString()))));
     }
 
-    private MembershipChange.Event compareAndSetMembers(List<MemberId> present, List<MemberId> desired, Optional<Joiner> joining)
-            throws InterruptedException {
+    private MembershipChange.Event compareAndSetMembers(
+            List<MemberId> present, List<MemberId> desired, Optional<Joiner> joining) throws InterruptedException {
         var known = new ArrayList<>(configuration().getCurrentPeers(RaftPeerRole.FOLLOWER));
         List<RaftPeer> replaced = selectPeers(present, known);
         joining.map(Joiner::peer).ifPresent(known::add);

@@ -34,8 +34,9 @@ final class MemberFiles {
 
     static Optional<Membership.LogId> readLogId(Path directory) {
         try {
-            long generation =
-                    readString(directory.resolve("generation")).map(Long::parseLong).orElse(1L);
+            long generation = readString(directory.resolve("generation"))
+                    .map(Long::parseLong)
+                    .orElse(1L);
             return readString(directory.resolve("member")).map(member -> new Membership.LogId(member, generation));
         } catch (IOException reportedWhenOpened) {
             return Optional.empty();

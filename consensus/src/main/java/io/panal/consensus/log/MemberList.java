@@ -19,7 +19,8 @@ import org.apache.ratis.server.RaftServer;
 /// Reads the Raft members and their status from Ratis's local state.
 final class MemberList {
     /// The empty membership of a member that has no log.
-    static final LogAdmission.LocalMembers NO_MEMBERS = new LogAdmission.LocalMembers(-1, Set.of(), false, 0, Optional.empty());
+    static final LogAdmission.LocalMembers NO_MEMBERS =
+            new LogAdmission.LocalMembers(-1, Set.of(), false, 0, Optional.empty());
 
     private MemberList() {}
 
@@ -64,7 +65,8 @@ final class MemberList {
                         .map(Member::id)
                         .toList());
         boolean isSettled = settled.isPresent();
-        Set<Id<Node>> responsiveNodes = new TreeSet<>(Set.of(node(division.getId().toString())));
+        Set<Id<Node>> responsiveNodes =
+                new TreeSet<>(Set.of(node(division.getId().toString())));
         for (RaftProtos.ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
             String name = follower.getId().getId().toStringUtf8();
             isSettled &= names.contains(name);

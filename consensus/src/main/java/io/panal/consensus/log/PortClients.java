@@ -139,7 +139,8 @@ final class PortClients {
         void unregister() {
             synchronized (PortClients.this) {
                 share.close();
-                node.ifPresent(known -> connectionCountsByNodeId.computeIfPresent(known, (_, open) -> open == 1 ? null : open - 1));
+                node.ifPresent(known ->
+                        connectionCountsByNodeId.computeIfPresent(known, (_, open) -> open == 1 ? null : open - 1));
                 node = Optional.empty();
             }
         }

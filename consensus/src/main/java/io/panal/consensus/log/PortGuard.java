@@ -113,7 +113,8 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
                 return;
             }
             var limit = here.executor()
-                    .schedule(() -> closeAfterTimeLimit(here), UNTRUSTED_LIFETIME_MAX.toMillis(), TimeUnit.MILLISECONDS);
+                    .schedule(
+                            () -> closeAfterTimeLimit(here), UNTRUSTED_LIFETIME_MAX.toMillis(), TimeUnit.MILLISECONDS);
             // The timer would keep a closed connection's buffers in memory, and thousands of nodes may be trying.
             var _ = here.channel().closeFuture().addListener(_ -> limit.cancel(false));
             here.fireChannelActive();
@@ -155,7 +156,8 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
                         : Optional.empty();
                 if (node.isPresent()) {
                     isUntrusted = false;
-                    if (client.filter(registration -> registration.assignToNode(node.get())).isEmpty()) {
+                    if (client.filter(registration -> registration.assignToNode(node.get()))
+                            .isEmpty()) {
                         closeConnection(here);
                     }
                 }

@@ -73,7 +73,8 @@ final class RatisInternals {
     }
 
     /// Drops the senders of removed members, or fails a pending addition whose sender has ended.
-    private static void reconcileSenders(RaftServer.Division division, Object leader) throws ReflectiveOperationException {
+    private static void reconcileSenders(RaftServer.Division division, Object leader)
+            throws ReflectiveOperationException {
         Field field = leader.getClass().getDeclaredField("stagingState");
         field.setAccessible(true);
         Object addition = field.get(leader);

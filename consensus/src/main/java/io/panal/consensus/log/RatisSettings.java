@@ -28,8 +28,10 @@ final class RatisSettings {
     static RaftProperties properties(ConsensusSettings settings) {
         var properties = new RaftProperties();
         SecureRpc.selectAsRpcType(properties);
-        RaftServerConfigKeys.setStorageDir(properties, List.of(settings.logDirectory().toFile()));
-        RaftServerConfigKeys.setRemovedGroupsDir(properties, settings.removedGroupsDirectory().toFile());
+        RaftServerConfigKeys.setStorageDir(
+                properties, List.of(settings.logDirectory().toFile()));
+        RaftServerConfigKeys.setRemovedGroupsDir(
+                properties, settings.removedGroupsDirectory().toFile());
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(STAGING_SECONDS, TimeUnit.SECONDS));
         configureElections(properties);
         configureLog(properties);

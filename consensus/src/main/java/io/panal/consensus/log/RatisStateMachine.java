@@ -107,7 +107,8 @@ final class RatisStateMachine extends BaseStateMachine {
         super.initialize(server, group, place);
         storage.init(place);
         SnapshotDraft.deleteAll(place.getStorageDir().getStateMachineDir().toPath());
-        incomingSnapshotDirectory = Optional.of(place.getStorageDir().getTmpDir().toPath());
+        incomingSnapshotDirectory =
+                Optional.of(place.getStorageDir().getTmpDir().toPath());
         deletePartialSnapshots();
         getLifeCycle().startAndTransition(this::loadLatestSnapshot);
     }
@@ -135,7 +136,8 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
             TermIndex last = getLastAppliedTermIndex();
-            keysForIncomingSnapshot = Optional.of(KeyStep.collectKeys(log, last == null ? 0 : last.getIndex() + 1, keys.keys()));
+            keysForIncomingSnapshot =
+                    Optional.of(KeyStep.collectKeys(log, last == null ? 0 : last.getIndex() + 1, keys.keys()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read entries that a snapshot replaces", e);
         }

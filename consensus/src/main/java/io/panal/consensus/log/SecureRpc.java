@@ -62,7 +62,9 @@ final class SecureRpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
-            return parameters.getNonNull(PIGGYBACKING_PARAMETER, CommitPiggybacking.class).createSender(leader, state, follower);
+            return parameters
+                    .getNonNull(PIGGYBACKING_PARAMETER, CommitPiggybacking.class)
+                    .createSender(leader, state, follower);
         }
 
         @Override
@@ -70,7 +72,8 @@ final class SecureRpc implements RpcType {
             return GrpcServicesImpl.newBuilder()
                     .setServer(server)
                     .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
-                    .setServerSslContextForClient(RatisTls.client(parameters.getNonNull(IDENTITY_PARAMETER, Identity.class)))
+                    .setServerSslContextForClient(
+                            RatisTls.client(parameters.getNonNull(IDENTITY_PARAMETER, Identity.class)))
                     .build();
         }
     }

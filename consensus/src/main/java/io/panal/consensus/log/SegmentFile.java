@@ -114,8 +114,8 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
     }
 
     private TermIndex parseEntry(byte[] bytes, Frame frame, long expected) throws IOException {
-        var entry =
-                LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, frame.content(), frame.checksumOffset() - frame.content()));
+        var entry = LogEntryProto.parseFrom(
+                ByteBuffer.wrap(bytes, frame.content(), frame.checksumOffset() - frame.content()));
         if (entry.getIndex() != expected) {
             throw new DamagedLogException(path, "it has entry %d in place of %d".formatted(entry.getIndex(), expected));
         }

@@ -116,8 +116,8 @@ final class Snapshots {
     }
 
     private void snapshotAndPurge(long entriesToKeep) throws IOException {
-        RaftClientReply reply = server.snapshotManagement(
-                SnapshotManagementRequest.newCreate(client, self, group, CallId.getAndIncrement(), SNAPSHOT_TIMEOUT_MILLIS, 1));
+        RaftClientReply reply = server.snapshotManagement(SnapshotManagementRequest.newCreate(
+                client, self, group, CallId.getAndIncrement(), SNAPSHOT_TIMEOUT_MILLIS, 1));
         if (!reply.isSuccess()) {
             throw new IOException(String.valueOf(reply.getException()));
         }

@@ -37,9 +37,11 @@ class CertificateAuthorityTest {
     private final Instant now = Instant.now();
     private final CertificateAuthority ca = CertificateAuthority.create(now);
 
-    private Credentials credentials(CertificateAuthority signer, String node, NodeRole role, String cluster) throws IOException {
+    private Credentials credentials(CertificateAuthority signer, String node, NodeRole role, String cluster)
+            throws IOException {
         KeyPair key = SigningRequest.newKey();
-        SigningRequest request = SigningRequest.parse(SigningRequest.createPem(key)).orElseThrow();
+        SigningRequest request =
+                SigningRequest.parse(SigningRequest.createPem(key)).orElseThrow();
         X509Certificate certificate =
                 signer.issue(request, new NodeName(node, role, cluster), now, CertificateAuthority.NODE_VALIDITY);
         return Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), signer.certificateText());
@@ -56,8 +58,7 @@ class CertificateAuthorityTest {
     @Test
     void aCaCanBeRestoredFromPem() throws Exception {
         CertificateAuthority again = CertificateAuthority.read(ca.certificateText(), ca.keyText());
-        Credentials credentials =
-                credentials(again, "n", NodeRole.MANAGER, "c").withRoots(List.of(ca.certificate()));
+        Credentials credentials = credentials(again, "n", NodeRole.MANAGER, "c").withRoots(List.of(ca.certificate()));
         var chain = credentials.chain().toArray(X509Certificate[]::new);
         new Identity(credentials).trustManagersOnly().checkServerTrusted(chain, "UNKNOWN");
     }
@@ -90,7 +91,8 @@ class CertificateAuthorityTest {
                 .build(signer)
                 .getEncoded();
 
-        assertThat(SigningRequest.parse(Pem.text("CERTIFICATE REQUEST", request)).isPresent())
+        assertThat(SigningRequest.parse(Pem.text("CERTIFICATE REQUEST", request))
+                        .isPresent())
                 .isEqualTo(isTaken);
     }
 
@@ -123,9 +125,9 @@ class CertificateAuthorityTest {
     void onlyStatementsOfATrustedRootAreAccepted() throws IOException {
         Credentials node = credentials(ca, "n", NodeRole.MANAGER, "c");
         assertThat(node.isSignedByRoot("it is so", ca.sign("it is so"))).isTrue();
-        assertThat(node.isSignedByRoot("it is not so", ca.sign("it is so")))
-                .isFalse();
-        assertThat(node.isSignedByRoot("it is so", CertificateAuthority.create(now).sign("it is so")))
+        assertThat(node.isSignedByRoot("it is not so", ca.sign("it is so"))).isFalse();
+        assertThat(node.isSignedByRoot(
+                        "it is so", CertificateAuthority.create(now).sign("it is so")))
                 .isFalse();
         assertThat(node.isSignedByRoot("it is so", new byte[0])).isFalse();
     }

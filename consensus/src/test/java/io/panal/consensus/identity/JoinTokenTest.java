@@ -18,7 +18,8 @@ class JoinTokenTest {
         assertThat(token.toString()).matches("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}");
         assertThat(JoinToken.parse(" " + token + "\n")).contains(token);
         assertThat(token.pins(ca.certificate())).isTrue();
-        assertThat(token.pins(CertificateAuthority.create(Instant.now()).certificate())).isFalse();
+        assertThat(token.pins(CertificateAuthority.create(Instant.now()).certificate()))
+                .isFalse();
     }
 
     @Test

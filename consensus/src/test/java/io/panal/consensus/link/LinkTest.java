@@ -80,7 +80,8 @@ class LinkTest {
     @BeforeEach
     void startManager() throws Exception {
         firstManager = new ManagerFixture("m1");
-        firstManager.consensus = Consensus.bootstrap(firstManager.settings(), firstManager.stateAndListener(), firstManager.port());
+        firstManager.consensus =
+                Consensus.bootstrap(firstManager.settings(), firstManager.stateAndListener(), firstManager.port());
         firstManager.links.serve(firstManager.consensus);
         await("the first leader", firstManager.consensus::isLeader);
     }
@@ -113,8 +114,7 @@ class LinkTest {
                 new NodeName(id, role, CLUSTER),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
-        return new Identity(
-                Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
+        return new Identity(Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
     }
 
     /// A manager with a real link server and Raft log, and with fake services that record events. A follower
@@ -359,7 +359,8 @@ class LinkTest {
     }
 
     private Identity joinWorker() throws InterruptedException {
-        return switch (CertificateRequests.join(firstManager.address(), SigningRequest.newKey(), workerToken, "", TIMEOUT)) {
+        return switch (CertificateRequests.join(
+                firstManager.address(), SigningRequest.newKey(), workerToken, "", TIMEOUT)) {
             case CertificateRequests.CertificateResult.Admitted(Credentials credentials) -> new Identity(credentials);
             case CertificateRequests.CertificateResult.Refused(String reason) -> throw new AssertionError(reason);
             case CertificateRequests.CertificateResult other -> throw new AssertionError(other);
@@ -405,7 +406,8 @@ class LinkTest {
         var calls = new ManagerLinks(manager.identity);
         closeables.add(calls);
         JoiningInformation introduction = calls.fetchJoiningInformation(firstManager.address(), TIMEOUT);
-        manager.consensus = Consensus.join(manager.settings(), introduction, manager.stateAndListener(), manager.port());
+        manager.consensus =
+                Consensus.join(manager.settings(), introduction, manager.stateAndListener(), manager.port());
         manager.links.serve(manager.consensus);
         beforeJoin.run();
         calls.join(firstManager.address(), manager.consensus, Duration.ofSeconds(30));
@@ -420,7 +422,8 @@ class LinkTest {
                 .setFullMethodName("docker.swarmkit.v1.CA/GetRootCACertificate")
                 .build();
 
-        assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(channel, swarmkitMethod, CallOptions.DEFAULT, new byte[0]))
+        assertThatThrownBy(
+                        () -> ClientCalls.blockingUnaryCall(channel, swarmkitMethod, CallOptions.DEFAULT, new byte[0]))
                 .hasMessageContaining("this is a swarm of Panal, which Docker's daemon cannot join");
     }
 
@@ -430,10 +433,11 @@ class LinkTest {
 
         var otherSecret = JoinToken.create(ca.certificate(), new SecureRandom());
         assertThat(CertificateRequests.join(firstManager.address(), SigningRequest.newKey(), otherSecret, "", TIMEOUT))
-                .isEqualTo(
-                        new CertificateRequests.CertificateResult.Refused("A valid join token is necessary to join this cluster"));
+                .isEqualTo(new CertificateRequests.CertificateResult.Refused(
+                        "A valid join token is necessary to join this cluster"));
 
-        var otherSwarm = JoinToken.create(CertificateAuthority.create(Instant.now()).certificate(), new SecureRandom());
+        var otherSwarm =
+                JoinToken.create(CertificateAuthority.create(Instant.now()).certificate(), new SecureRandom());
         assertThat(CertificateRequests.join(firstManager.address(), SigningRequest.newKey(), otherSwarm, "", TIMEOUT))
                 .isEqualTo(new CertificateRequests.CertificateResult.OtherSwarm());
 
@@ -479,7 +483,8 @@ class LinkTest {
     @Test
     void aRenewedCertificateMayHaveAnotherRole() throws Exception {
         Identity worker = joinWorker();
-        CertificateRequests.CertificateResult renewed = CertificateRequests.renew(firstManager.address(), worker, TIMEOUT);
+        CertificateRequests.CertificateResult renewed =
+                CertificateRequests.renew(firstManager.address(), worker, TIMEOUT);
         assertThat(renewed)
                 .isInstanceOfSatisfying(
                         CertificateRequests.CertificateResult.Admitted.class,
@@ -493,7 +498,9 @@ class LinkTest {
     void aNodeDialsTheMappedAddressOfAManager() throws Exception {
         String advertised = "203.0.113.9:2377";
         RecordingAgent agent = connect(
-                joinWorker(), List.of(advertised), address -> address.equals(advertised) ? firstManager.address() : address);
+                joinWorker(),
+                List.of(advertised),
+                address -> address.equals(advertised) ? firstManager.address() : address);
 
         await("the session", () -> agent.events.contains("connected " + advertised));
     }
@@ -530,12 +537,17 @@ class LinkTest {
         firstManager.sessions.getFirst().close("test");
         await(
                 "the second session",
-                () -> firstManager.events.stream().filter("opened worker1"::equals).count() == 2);
-        worker.replace(((CertificateRequests.CertificateResult.Admitted) CertificateRequests.renew(firstManager.address(), worker, TIMEOUT))
+                () -> firstManager.events.stream()
+                                .filter("opened worker1"::equals)
+                                .count()
+                        == 2);
+        worker.replace(((CertificateRequests.CertificateResult.Admitted)
+                        CertificateRequests.renew(firstManager.address(), worker, TIMEOUT))
                 .credentials());
         await(
                 "a session with the new certificate",
-                () -> firstManager.sessions.stream().anyMatch(session -> session.peer().role() == NodeRole.MANAGER));
+                () -> firstManager.sessions.stream()
+                        .anyMatch(session -> session.peer().role() == NodeRole.MANAGER));
         assertThat(firstManager.events).contains("closed worker1");
     }
 
@@ -666,7 +678,8 @@ class LinkTest {
     @Test
     void aSecondManagerJoinsAndRedirectsToTheLeader() throws Exception {
         ManagerFixture second = joinManager("m2");
-        assertThat(firstManager.consensus.submit(firstManager.term, bytes("x"))).isInstanceOf(Submission.Committed.class);
+        assertThat(firstManager.consensus.submit(firstManager.term, bytes("x")))
+                .isInstanceOf(Submission.Committed.class);
         await("the entry", () -> second.entries.equals(List.of("x")));
 
         var calls = new ManagerLinks(second.identity);
@@ -703,7 +716,8 @@ class LinkTest {
 
     @Test
     void aJoiningManagerObtainsADataKeyCreatedDuringItsJoin() throws Exception {
-        assertThat(firstManager.consensus.submit(firstManager.term, bytes("x"))).isInstanceOf(Submission.Committed.class);
+        assertThat(firstManager.consensus.submit(firstManager.term, bytes("x")))
+                .isInstanceOf(Submission.Committed.class);
         List<Integer> keysAtIntroduction = new ArrayList<>();
 
         ManagerFixture second = joinManager("m2", () -> {
@@ -753,9 +767,11 @@ class LinkTest {
         assertThat(forwardWithRetry(calls, firstManager.address())).isPresent();
         firstManager.consensus.close();
         for (int i = 0; i < 8; i++) {
-            assertThat(calls.forward(firstManager.address(), bytes("q"), TIMEOUT)).isEmpty();
+            assertThat(calls.forward(firstManager.address(), bytes("q"), TIMEOUT))
+                    .isEmpty();
         }
-        firstManager.consensus = Consensus.restart(firstManager.settings(), firstManager.stateAndListener(), firstManager.port());
+        firstManager.consensus =
+                Consensus.restart(firstManager.settings(), firstManager.stateAndListener(), firstManager.port());
         await("the lead", firstManager.consensus::isLeader);
         assertThat(forwardWithRetry(calls, firstManager.address())).isPresent();
     }
@@ -777,7 +793,8 @@ class LinkTest {
                 "the news at the leader",
                 () -> firstManager.consensus.members().stream()
                         .anyMatch(member -> member.address().equals(second.address())));
-        assertThat(firstManager.consensus.submit(firstManager.term, bytes("moved"))).isInstanceOf(Submission.Committed.class);
+        assertThat(firstManager.consensus.submit(firstManager.term, bytes("moved")))
+                .isInstanceOf(Submission.Committed.class);
         await("the entry", () -> second.entries.contains("moved"));
     }
 }

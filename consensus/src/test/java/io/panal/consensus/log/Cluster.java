@@ -213,7 +213,8 @@ final class Cluster implements AutoCloseable {
         for (MemberUnderTest other : members.values()) {
             Consensus peer = other.consensus;
             if (peer != null && other != recipient) {
-                peer.membership().ifPresent(membership -> recipient.consensus.onPeerMembership(other.nodeId, membership));
+                peer.membership()
+                        .ifPresent(membership -> recipient.consensus.onPeerMembership(other.nodeId, membership));
             }
         }
     }
@@ -225,8 +226,7 @@ final class Cluster implements AutoCloseable {
                 new NodeName(id, role, CLUSTER),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
-        return new Identity(
-                Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
+        return new Identity(Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
     }
 
     MemberUnderTest bootstrap(String name) throws IOException {
@@ -239,8 +239,8 @@ final class Cluster implements AutoCloseable {
     MemberUnderTest join(String name) throws IOException, InterruptedException {
         MemberUnderTest node = createNode(name, NodeRole.MANAGER);
         MemberUnderTest leader = awaitLeader();
-        node.consensus =
-                Consensus.join(node.settings(), leader.consensus.joiningInformation(), node.newStateAndListener(), node.securePort());
+        node.consensus = Consensus.join(
+                node.settings(), leader.consensus.joiningInformation(), node.newStateAndListener(), node.securePort());
         ChangeResult change = leader.consensus.addMember(node.consensus.self(), node.consensus.newestKey());
         if (!(change instanceof ChangeResult.Done)) {
             throw new IllegalStateException("not added: " + change);

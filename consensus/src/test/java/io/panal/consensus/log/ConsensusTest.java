@@ -230,7 +230,8 @@ class ConsensusTest {
 
         Consensus.erase(b.directory);
         MemberUnderTest leader = cluster.awaitLeader();
-        b.consensus = Consensus.join(b.settings(), leader.consensus.joiningInformation(), b.newStateAndListener(), b.securePort());
+        b.consensus = Consensus.join(
+                b.settings(), leader.consensus.joiningInformation(), b.newStateAndListener(), b.securePort());
         assertThat(leader.consensus.addMember(b.consensus.self(), b.consensus.newestKey()))
                 .isEqualTo(new ChangeResult.Done());
         Cluster.await("the entries", () -> b.state.all().equals(List.of("after")));
@@ -365,7 +366,8 @@ class ConsensusTest {
         MemberUnderTest node = cluster.createNode("a", NodeRole.MANAGER);
         try (var socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), node.port));
-            assertThatThrownBy(() -> Consensus.bootstrap(node.settings(), node.newStateAndListener(), node.securePort()))
+            assertThatThrownBy(
+                            () -> Consensus.bootstrap(node.settings(), node.newStateAndListener(), node.securePort()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(node.port + " cannot be opened");
         }
@@ -380,8 +382,8 @@ class ConsensusTest {
             var node = new MemberUnderTest("intruder", directory.resolve("intruder"), intruder);
             node.port = Cluster.freePort();
             Consensus.erase(node.directory);
-            node.consensus =
-                    Consensus.join(node.settings(), a.consensus.joiningInformation(), node.newStateAndListener(), node.securePort());
+            node.consensus = Consensus.join(
+                    node.settings(), a.consensus.joiningInformation(), node.newStateAndListener(), node.securePort());
             try {
                 var change = new FutureTask<>(
                         () -> a.consensus.addMember(node.consensus.self(), node.consensus.newestKey()));
@@ -401,7 +403,8 @@ class ConsensusTest {
         MemberUnderTest b = cluster.createNode("b", NodeRole.MANAGER);
         b.port = a.port;
 
-        assertThatThrownBy(() -> Consensus.join(b.settings(), a.consensus.joiningInformation(), b.newStateAndListener(), b.securePort()))
+        assertThatThrownBy(() -> Consensus.join(
+                        b.settings(), a.consensus.joiningInformation(), b.newStateAndListener(), b.securePort()))
                 .hasMessageContaining("cannot be opened");
         assertThat(b.directory).doesNotExist();
     }

@@ -294,8 +294,11 @@ class DamageTest {
         MemberUnderTest second = cluster.join("b");
         cluster.write("before");
         cluster.stop(second);
-        second.consensus =
-                Consensus.join(second.settings(), first.consensus.joiningInformation(), second.newStateAndListener(), second.securePort());
+        second.consensus = Consensus.join(
+                second.settings(),
+                first.consensus.joiningInformation(),
+                second.newStateAndListener(),
+                second.securePort());
 
         assertThat(first.consensus.submit(first.term, new byte[1])).isNotInstanceOf(Submission.Committed.class);
         assertThat(second.state.all()).isEmpty();
@@ -306,7 +309,10 @@ class DamageTest {
         writeAndCompactEntries();
         MemberUnderTest joining = cluster.createNode("b", NodeRole.MANAGER);
         joining.consensus = Consensus.join(
-                joining.settings(), first.consensus.joiningInformation(), joining.newStateAndListener(), joining.securePort());
+                joining.settings(),
+                first.consensus.joiningInformation(),
+                joining.newStateAndListener(),
+                joining.securePort());
         var storage = joining.consensus.division().orElseThrow().getRaftStorage();
         Path failed = storage.getStorageDir().getTmpDir().toPath().resolve("snapshot-earlier");
         Files.writeString(Files.createDirectories(failed).resolve("snapshot.1_7.corrupt"), "x");

@@ -193,7 +193,8 @@ class KeyRotationTest {
     void aKeyIsNotUsedWhileANodeWithoutItJoins() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
         MemberUnderTest late = cluster.createNode("b", NodeRole.MANAGER);
-        late.consensus = Consensus.join(late.settings(), a.consensus.joiningInformation(), late.newStateAndListener(), late.securePort());
+        late.consensus = Consensus.join(
+                late.settings(), a.consensus.joiningInformation(), late.newStateAndListener(), late.securePort());
         var unreachable = new Member(late.consensus.self().id(), "127.0.0.1:" + Cluster.freePort());
         var change = new FutureTask<>(() -> a.consensus.addMember(unreachable, late.consensus.newestKey()));
         Thread.ofVirtual().start(change);

@@ -62,7 +62,8 @@ class PortClientsTest {
     @Test
     void connectionsOfNodesDoNotCountForTheirAddress() {
         for (int i = 0; i < 10 * PortClients.HANDSHAKE_BURST; i++) {
-            assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node" + i)).isTrue();
+            assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node" + i))
+                    .isTrue();
         }
         assertThat(closed).isEmpty();
     }
@@ -75,12 +76,15 @@ class PortClientsTest {
             assertThat(client.assignToNode("node1")).isTrue();
             open.add(client);
         }
-        assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node1")).isFalse();
-        assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node2")).isTrue();
+        assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node1"))
+                .isFalse();
+        assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node2"))
+                .isTrue();
 
         open.getFirst().unregister();
 
-        assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node1")).isTrue();
+        assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node1"))
+                .isTrue();
     }
 
     @Test

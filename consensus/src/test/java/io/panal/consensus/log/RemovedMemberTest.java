@@ -127,7 +127,8 @@ class RemovedMemberTest {
     @Test
     void addingAMemberCanBeRetriedAfterItsLogAppenderFails() throws Exception {
         MemberUnderTest late = cluster.createNode("y", NodeRole.MANAGER);
-        late.consensus = Consensus.join(late.settings(), a.consensus.joiningInformation(), late.newStateAndListener(), late.securePort());
+        late.consensus = Consensus.join(
+                late.settings(), a.consensus.joiningInformation(), late.newStateAndListener(), late.securePort());
         Member member = late.consensus.self();
         int key = late.consensus.newestKey();
         cluster.stop(late);
@@ -137,7 +138,10 @@ class RemovedMemberTest {
         cluster.write("meanwhile");
 
         // Ratis does this when a sender has thrown.
-        a.consensus.joinerSenders().toList().forEach(sender -> sender.getLeaderState().restart(sender));
+        a.consensus
+                .joinerSenders()
+                .toList()
+                .forEach(sender -> sender.getLeaderState().restart(sender));
         late.restart();
         var _ = addition.get();
         assertThat(a.consensus.addMember(member, key)).isEqualTo(new ChangeResult.Done());
@@ -298,8 +302,9 @@ class RemovedMemberTest {
                     .setServerRequest(requestHeader)
                     .setLeaderLastEntry(last)
                     .build()));
-            assertPermissionDenied(() -> asking.readIndex(
-                    ReadIndexRequestProto.newBuilder().setServerRequest(requestHeader).build()));
+            assertPermissionDenied(() -> asking.readIndex(ReadIndexRequestProto.newBuilder()
+                    .setServerRequest(requestHeader)
+                    .build()));
 
             var entries = new Responses<AppendEntriesReplyProto>();
             stub().appendEntries(entries).onNext(appendEntriesRequest(FUTURE_TERM));

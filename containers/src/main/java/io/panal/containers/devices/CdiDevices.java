@@ -29,7 +29,8 @@ public final class CdiDevices {
             new GpuVendor(
                     "nvidia",
                     "install nvidia-container-toolkit, and run: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml"),
-            new GpuVendor("amd", "install amd-container-toolkit, and run: amd-ctk cdi generate --output=/etc/cdi/amd.json"));
+            new GpuVendor(
+                    "amd", "install amd-container-toolkit, and run: amd-ctk cdi generate --output=/etc/cdi/amd.json"));
     /// The capabilities that a GPU request may name. Every GPU in a CDI file is assumed to have all capabilities.
     private static final Set<String> GPU_CAPABILITIES =
             Set.of("gpu", "nvidia", "amd", "compute", "compat32", "graphics", "utility", "video", "display");
@@ -96,7 +97,10 @@ public final class CdiDevices {
     private Set<String> resolveDeviceNames(List<CdiRequest> requests, Catalog catalog) throws IOException {
         Set<String> requested = new LinkedHashSet<>();
         for (CdiRequest request : requests) {
-            requested.addAll(request.driver().equals(CDI_DRIVER) ? explicitDeviceNames(request) : resolveGpuNames(request, catalog));
+            requested.addAll(
+                    request.driver().equals(CDI_DRIVER)
+                            ? explicitDeviceNames(request)
+                            : resolveGpuNames(request, catalog));
         }
         List<String> missing = requested.stream()
                 .filter(name -> !catalog.devices().containsKey(name))
@@ -145,8 +149,8 @@ public final class CdiDevices {
         List<GpuVendor> fitting = GPU_VENDORS.stream()
                 .filter(gpus -> List.of("", gpus.vendor()).contains(request.driver()))
                 .toList();
-        boolean isForGpus =
-                request.capabilities().stream().anyMatch(set -> set.contains("gpu") && GPU_CAPABILITIES.containsAll(set));
+        boolean isForGpus = request.capabilities().stream()
+                .anyMatch(set -> set.contains("gpu") && GPU_CAPABILITIES.containsAll(set));
         if (fitting.isEmpty() || !isForGpus) {
             throw new IOException(refusal);
         }
@@ -154,7 +158,8 @@ public final class CdiDevices {
             throw new IOException("cannot set both Count and DeviceIDs on device request");
         }
         Optional<GpuVendor> found = fitting.stream()
-                .filter(gpus -> catalog.devices().keySet().stream().anyMatch(name -> name.startsWith(gpus.kind() + "=")))
+                .filter(gpus ->
+                        catalog.devices().keySet().stream().anyMatch(name -> name.startsWith(gpus.kind() + "=")))
                 .findFirst();
         if (found.isEmpty()) {
             throw new IOException("%s: no file in %s describes %s: %s"

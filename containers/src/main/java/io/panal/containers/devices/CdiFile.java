@@ -29,7 +29,8 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
             List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "1.0.0");
     private static final Set<String> FIELDS = Set.of("cdiVersion", "kind", "annotations", "devices", "containerEdits");
     private static final Set<String> DEVICE_FIELDS = Set.of("name", "annotations", "containerEdits");
-    private static final String KIND_PATTERN = "[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?/[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?";
+    private static final String KIND_PATTERN =
+            "[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?/[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?";
     private static final String DEVICE_NAME_PATTERN = "[a-zA-Z0-9]([a-zA-Z0-9_.:-]*[a-zA-Z0-9])?";
 
     /// Parses and validates a CDI specification file.

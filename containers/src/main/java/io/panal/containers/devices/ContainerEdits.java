@@ -170,7 +170,10 @@ record ContainerEdits(JsonNode tree) {
             }
         }
         ObjectNode linux = specification.withObjectProperty("linux");
-        replace(linux.withArrayProperty("devices"), existingDevice -> text(existingDevice, "path").equals(text(requested, "path")), device);
+        replace(
+                linux.withArrayProperty("devices"),
+                existingDevice -> text(existingDevice, "path").equals(text(requested, "path")),
+                device);
         if (text(device, "type").matches("[bc]")) {
             String access = text(requested, "permissions");
             linux.withObjectProperty("resources")

@@ -12,7 +12,8 @@ public record Freezer(Path directory) {
     /// Returns the freezer for a cgroup path, in the unified hierarchy or else in the `freezer` hierarchy of
     /// cgroup v1.
     public static Freezer of(String group) {
-        Path root = Files.exists(CGROUP_ROOT.resolve("cgroup.controllers")) ? CGROUP_ROOT : CGROUP_ROOT.resolve("freezer");
+        Path root =
+                Files.exists(CGROUP_ROOT.resolve("cgroup.controllers")) ? CGROUP_ROOT : CGROUP_ROOT.resolve("freezer");
         return new Freezer(Path.of(root.toString(), group));
     }
 

@@ -296,8 +296,7 @@ public final class TaskFences implements AutoCloseable {
         NodeLeases.Lease lease = leases.all().get(task.get());
         if (lease != null) {
             if (!Files.isDirectory(Freezer.of(settings.cgroup(plan)).directory())) {
-                throw ContainersException.failure(
-                        "a fence needs cgroup v2, or the freezer of version 1");
+                throw ContainersException.failure("a fence needs cgroup v2, or the freezer of version 1");
             }
             addToGuard(plan, guardOf(task.get()));
             apply(task.get(), lease);

@@ -46,7 +46,8 @@ public final class Receivers {
                 case "gelf" ->
                     options.getOrDefault("gelf-address", "").isEmpty()
                             ? Optional.of("gelf-address is a required parameter")
-                            : findAddressError(ReceiverConnection.Address.parse(options.getOrDefault("gelf-address", ""), 12201));
+                            : findAddressError(
+                                    ReceiverConnection.Address.parse(options.getOrDefault("gelf-address", ""), 12201));
                 case "fluentd" -> findAddressError(fluentdAddress(options));
                 default -> Optional.empty();
             };

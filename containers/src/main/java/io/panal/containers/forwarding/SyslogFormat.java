@@ -63,7 +63,8 @@ record SyslogFormat(String format, int facility, String host, String tag) {
         long pid = ProcessHandle.current().pid();
         return switch (format) {
             case "rfc3164" ->
-                "<%d>%s %s %s[%d]: %s\n".formatted(priority, RFC_3164_TIMESTAMP.format(line.time()), host, tag, pid, line.text());
+                "<%d>%s %s %s[%d]: %s\n"
+                        .formatted(priority, RFC_3164_TIMESTAMP.format(line.time()), host, tag, pid, line.text());
             case "rfc5424", "rfc5424micro" ->
                 "<%d>1 %s %s %s %d %s - %s\n"
                         .formatted(
@@ -74,7 +75,9 @@ record SyslogFormat(String format, int facility, String host, String tag) {
                                 pid,
                                 tag,
                                 line.text());
-            default -> "<%d>%s %s[%d]: %s\n".formatted(priority, RFC_3164_TIMESTAMP.format(line.time()), tag, pid, line.text());
+            default ->
+                "<%d>%s %s[%d]: %s\n"
+                        .formatted(priority, RFC_3164_TIMESTAMP.format(line.time()), tag, pid, line.text());
         };
     }
 }

@@ -62,7 +62,8 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
                         places.put(FileNames.clean(entry.name()), new Location(smallBytes, size, "", stored));
                         smallBytes += reader.content().transferTo(small);
                     }
-                    case SYMBOLIC_LINK -> places.put(FileNames.clean(entry.name()), Location.linkTo(resolveSymlinkTarget(entry)));
+                    case SYMBOLIC_LINK ->
+                        places.put(FileNames.clean(entry.name()), Location.linkTo(resolveSymlinkTarget(entry)));
                     case HARD_LINK ->
                         places.put(FileNames.clean(entry.name()), Location.linkTo(FileNames.clean(entry.link())));
                     case DIRECTORY, CHARACTER_DEVICE, BLOCK_DEVICE, PIPE -> {

@@ -121,7 +121,8 @@ public final class ArchiveLoad {
         return array.valueStream().map(text -> text.asString("")).toList();
     }
 
-    private LoadedImage importWithNewManifest(byte[] configuration, List<String> paths, List<Reference> tags) throws IOException {
+    private LoadedImage importWithNewManifest(byte[] configuration, List<String> paths, List<Reference> tags)
+            throws IOException {
         JsonNode diffIds =
                 ConfigurationDocument.read(configuration).path("rootfs").path("diff_ids");
         if (diffIds.size() != paths.size()) {
@@ -131,10 +132,11 @@ public final class ArchiveLoad {
         try (ImageImport imageImport = store.beginImport()) {
             List<ImageLayer> layers = new ArrayList<>();
             for (int i = 0; i < paths.size(); i++) {
-                layers.add(
-                        importLayer(imageImport, paths.get(i), Optional.of(diffIds.path(i).asString(""))));
+                layers.add(importLayer(
+                        imageImport, paths.get(i), Optional.of(diffIds.path(i).asString(""))));
             }
-            return new LoadedImage(imageImport.createImage(layers, configuration, namesToAdd(configuration, tags)), tags);
+            return new LoadedImage(
+                    imageImport.createImage(layers, configuration, namesToAdd(configuration, tags)), tags);
         }
     }
 
@@ -199,7 +201,8 @@ public final class ArchiveLoad {
     /// digest.
     private List<String> namesToAdd(byte[] configuration, List<Reference> tags) throws IOException {
         String id = Digest.of(configuration).toString();
-        return namesToAdd(tags, Optional.empty(), image -> image.configuration().id().equals(id));
+        return namesToAdd(
+                tags, Optional.empty(), image -> image.configuration().id().equals(id));
     }
 
     /// Returns the store names to add: the tags that the image still lacks, or a generated name for a new untagged

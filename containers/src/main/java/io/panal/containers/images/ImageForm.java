@@ -46,7 +46,8 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
         Map<String, String> chosen = new TreeMap<>();
         for (Optional<Platform> requested : List.of(Optional.<Platform>empty(), platform)) {
             annotations.stream()
-                    .filter(annotation -> annotation.place() == place && annotation.platform().equals(requested))
+                    .filter(annotation ->
+                            annotation.place() == place && annotation.platform().equals(requested))
                     .forEach(annotation -> chosen.put(annotation.name(), annotation.value()));
         }
         return chosen;
@@ -73,7 +74,8 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
                         manifest -> applyToManifest(manifest, image.getKey())));
             }
             return isIndexed
-                    ? imageImport.createIndex(members, List.of(name), index -> applyToIndex(index, List.copyOf(images.keySet())))
+                    ? imageImport.createIndex(
+                            members, List.of(name), index -> applyToIndex(index, List.copyOf(images.keySet())))
                     : members.getFirst();
         }
     }

@@ -35,8 +35,9 @@ import java.util.function.Consumer;
 /// Names in the store are fully qualified: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`.
 public final class LocalImages {
     private static final System.Logger LOG = System.getLogger(LocalImages.class.getName());
-    private static final String LOADED_IMAGE_ADVICE = "if you have loaded this image, its archive did not contain that digest, as "
-            + "those of Docker's classic store never do: give the image a tag, and name it without the digest";
+    private static final String LOADED_IMAGE_ADVICE =
+            "if you have loaded this image, its archive did not contain that digest, as "
+                    + "those of Docker's classic store never do: give the image a tag, and name it without the digest";
 
     private final ImageStore store;
     private final StoreSink sink;
@@ -120,7 +121,8 @@ public final class LocalImages {
         boolean index = new String(document, StandardCharsets.UTF_8).contains("\"manifests\"");
         String fallback = index ? MediaType.OCI_INDEX : MediaType.OCI_MANIFEST;
         try {
-            return new Descriptor(declaredType.isEmpty() ? fallback : declaredType, Digest.parse(image.digest()), document.length);
+            return new Descriptor(
+                    declaredType.isEmpty() ? fallback : declaredType, Digest.parse(image.digest()), document.length);
         } catch (InvalidReferenceException broken) {
             throw new IOException("the image's digest is unreadable: " + image.digest(), broken);
         }
@@ -131,7 +133,8 @@ public final class LocalImages {
     public Descriptor push(
             Reference name, StoredImage image, RegistryCredentials credentials, Consumer<PullProgress> progress)
             throws IOException {
-        return pushUnchanged(name, mustPushUnchanged(name, image) ? image : compressForPush(name, image), credentials, progress);
+        return pushUnchanged(
+                name, mustPushUnchanged(name, image) ? image : compressForPush(name, image), credentials, progress);
     }
 
     /// Returns whether recompressing the image would lose annotations, other platforms, or a digest that the
@@ -178,7 +181,8 @@ public final class LocalImages {
         try (ImageImport imageImport = store.beginImport()) {
             List<StoredImage> members = new ArrayList<>();
             for (StoredImage image : images) {
-                members.add(imageImport.createImage(store.layers(image), store.readConfigurationJson(image), List.of()));
+                members.add(
+                        imageImport.createImage(store.layers(image), store.readConfigurationJson(image), List.of()));
             }
             return imageImport.createIndex(members, List.of(name), _ -> {});
         }

@@ -125,7 +125,8 @@ final class ContainerCreator {
 
     /// Runs work on a platform thread if the plan has mounts, because an unresponsive network mount would block
     /// one of the few carriers of virtual threads.
-    private static <T> T runOffCarrierThread(ContainerPlan plan, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    private static <T> T runOffCarrierThread(ContainerPlan plan, NetworkNamespace.NamespaceAction<T> work)
+            throws IOException {
         return plan.mounts().isEmpty() ? work.run() : SingleUseThread.run(work);
     }
 

@@ -114,7 +114,9 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
 
     @Override
     public Optional<Instant> wakeAt() {
-        return Stream.of(restartAt, killAt, killDeadline).flatMap(Optional::stream).min(Comparator.naturalOrder());
+        return Stream.of(restartAt, killAt, killDeadline)
+                .flatMap(Optional::stream)
+                .min(Comparator.naturalOrder());
     }
 
     private void onRequest(LifeEvent.RequestReceived event, Instant now) {
@@ -265,7 +267,10 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         killAt = Optional.empty();
         killDeadline = Optional.empty();
         effects.add(new LifeEffect.Release());
-        store(hasPendingRequest(Restart.class) ? record.withState(next) : scheduleRestartIfDesired(record.withState(next), now));
+        store(
+                hasPendingRequest(Restart.class)
+                        ? record.withState(next)
+                        : scheduleRestartIfDesired(record.withState(next), now));
     }
 
     /// Disconnects the networks, responds to waiting clients and deletes the containerd task, after a run has
@@ -435,7 +440,9 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     /// Returns the state after a failed start. A container that has run before stays exited, so that a later
     /// daemon applies the restart policy.
     private ContainerState stateAfterFailedStart(int code, String message) {
-        return record.state() instanceof Exited exited ? exited.withFailedStart(code, message) : new Created(code, message);
+        return record.state() instanceof Exited exited
+                ? exited.withFailedStart(code, message)
+                : new Created(code, message);
     }
 
     private void onPauseChanged(boolean paused, ContainerEvent event) {
@@ -459,7 +466,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     private void respondAfterRemoval() {
-        pendingRequests.forEach((ticket, request) -> effects.add(new LifeEffect.Respond(ticket, outcomeAfterRemoval(request, DONE))));
+        pendingRequests.forEach(
+                (ticket, request) -> effects.add(new LifeEffect.Respond(ticket, outcomeAfterRemoval(request, DONE))));
         pendingRequests.clear();
     }
 
@@ -493,8 +501,14 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             return;
         }
         int code = CommandExit.NOT_STARTED;
-        var exited =
-                new Exited(running.startedAt(), at, code, false, record.stopAsked(), Optional.of(INTERRUPTED_START_MESSAGE), false);
+        var exited = new Exited(
+                running.startedAt(),
+                at,
+                code,
+                false,
+                record.stopAsked(),
+                Optional.of(INTERRUPTED_START_MESSAGE),
+                false);
         leaveRunning(record.ranBefore() ? exited : new Created(code, INTERRUPTED_START_MESSAGE), now);
         cleanUp(true);
     }

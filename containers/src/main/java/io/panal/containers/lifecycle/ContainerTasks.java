@@ -273,8 +273,8 @@ final class ContainerTasks {
                 throw refused;
             }
             // The host was switched off, or the shim was killed.
-            return new LifeEvent.FoundEnded(
-                    describeExit(container, Lifecycle.UNKNOWN_EXIT_CODE, Instant.now()).asUnobserved());
+            return new LifeEvent.FoundEnded(describeExit(container, Lifecycle.UNKNOWN_EXIT_CODE, Instant.now())
+                    .asUnobserved());
         }
         return switch (task.getStatus()) {
             case RUNNING -> new LifeEvent.FoundRunning(task.getPid(), false, Instant.now());
@@ -293,7 +293,9 @@ final class ContainerTasks {
     LifeEvent.ProcessExit describeExit(TrackedContainer container, int code, Instant at) {
         boolean hadOomEvent = container.wasOutOfMemory();
         return new LifeEvent.ProcessExit(
-                code, at, (hadOomEvent || code != 0) && wasKilledForMemory(container).orElse(hadOomEvent));
+                code,
+                at,
+                (hadOomEvent || code != 0) && wasKilledForMemory(container).orElse(hadOomEvent));
     }
 
     /// Returns whether the container's cgroup has counted an OOM kill. Events are unreliable, because cgroup v1

@@ -66,8 +66,9 @@ final class ContainerWarmUp {
                 false,
                 false,
                 Optional.empty());
-        var specification =
-                new RuntimeSpecification(plan, process, host, settings.directory(DUMMY_ID), settings.cgroup(plan)).json();
+        var specification = new RuntimeSpecification(
+                        plan, process, host, settings.directory(DUMMY_ID), settings.cgroup(plan))
+                .json();
         var kept = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.StoredPlan(plan, DUMMY_ID));
         var _ = ContainerRecords.JSON.readValue(kept, ContainerRecords.StoredPlan.class);
         var state = JsonMapper.shared()
@@ -80,7 +81,10 @@ final class ContainerWarmUp {
         int bytes = Stream.of(
                         GetContainerRequest.newBuilder().setId(DUMMY_ID).build().toByteArray(),
                         MountsRequest.newBuilder().setKey(DUMMY_ID).build().toByteArray(),
-                        KillRequest.newBuilder().setContainerId(DUMMY_ID).build().toByteArray(),
+                        KillRequest.newBuilder()
+                                .setContainerId(DUMMY_ID)
+                                .build()
+                                .toByteArray(),
                         CreateTaskRequest.newBuilder()
                                 .setContainerId(DUMMY_ID)
                                 .build()

@@ -101,7 +101,10 @@ final class ContainerdEvents implements AutoCloseable {
 
     private void publishProbeUntilReceived(String token) {
         var event = Any.newBuilder().setTypeUrl(token).build();
-        var request = PublishRequest.newBuilder().setTopic(PROBE_TOPIC).setEvent(event).build();
+        var request = PublishRequest.newBuilder()
+                .setTopic(PROBE_TOPIC)
+                .setEvent(event)
+                .build();
         try {
             while (!closing && !confirmedToken.equals(token)) {
                 var _ = containerd.events().publish(request);

@@ -288,12 +288,15 @@ public final class Containers implements AutoCloseable {
     /// @throws ContainersException CONFLICT if a later request has stopped, killed or removed the container before
     ///     the start
     public void restart(String id, Optional<String> signal, Duration grace) throws IOException {
-        boolean _ =
-                submit(id, new LifeRequest.Restart(stopSignal(id, signal), grace)).await();
+        boolean _ = submit(id, new LifeRequest.Restart(stopSignal(id, signal), grace))
+                .await();
     }
 
     private int stopSignal(String id, Optional<String> requestedSignal) throws ContainersException {
-        return Signals.parse(requestedSignal.isPresent() ? requestedSignal.get() : configuredStopSignal(id).orElse("TERM"));
+        return Signals.parse(
+                requestedSignal.isPresent()
+                        ? requestedSignal.get()
+                        : configuredStopSignal(id).orElse("TERM"));
     }
 
     private Optional<String> configuredStopSignal(String id) throws ContainersException {
@@ -318,8 +321,9 @@ public final class Containers implements AutoCloseable {
     /// As in Docker 28, no restart follows the next exit, unless the container has a configured stop signal and
     /// the given signal is neither that signal nor SIGKILL.
     public void kill(String id, int signal) throws IOException {
-        boolean stops =
-                signal == Signals.KILL || configuredStopSignal(id).isEmpty() || signal == stopSignal(id, Optional.empty());
+        boolean stops = signal == Signals.KILL
+                || configuredStopSignal(id).isEmpty()
+                || signal == stopSignal(id, Optional.empty());
         boolean _ = submit(id, new LifeRequest.Kill(signal, stops)).await();
     }
 
@@ -570,7 +574,8 @@ public final class Containers implements AutoCloseable {
         }
         var accounts = container.state() instanceof ContainerState.Running running
                 ? Accounts.readFromProcess(running.pid())
-                : new LayerFiles(containerd).accounts(image.map(Containers::topChainId).orElse(""));
+                : new LayerFiles(containerd)
+                        .accounts(image.map(Containers::topChainId).orElse(""));
         var identity = accounts.resolve(user, List.of());
         return Optional.of(new TarEntry.Owner(identity.uid(), identity.gid()));
     }
@@ -587,7 +592,8 @@ public final class Containers implements AutoCloseable {
     }
 
     /// Runs work like [#accessFiles], but read-only on an image's files. Without an image the root is empty.
-    public <T> T accessImageFiles(Optional<StoredImage> image, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    public <T> T accessImageFiles(Optional<StoredImage> image, NetworkNamespace.NamespaceAction<T> work)
+            throws IOException {
         FileArchive.loadClasses();
         return files.runInImage(image.map(Containers::topChainId).orElse(""), work);
     }
@@ -640,7 +646,8 @@ public final class Containers implements AutoCloseable {
 
     /// Returns a running container's current CPU, memory, PID and block I/O usage.
     public Statistics statistics(String id) throws IOException {
-        return Statistics.of(containerd, id, settings.cgroup(tracked.requireRunning(id).plan()));
+        return Statistics.of(
+                containerd, id, settings.cgroup(tracked.requireRunning(id).plan()));
     }
 
     /// Returns a container's cgroup, as an absolute path below the cgroup root.

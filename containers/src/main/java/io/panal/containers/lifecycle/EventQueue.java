@@ -25,7 +25,8 @@ final class EventQueue implements AutoCloseable {
         freeSlots.acquireUninterruptibly();
         try {
             thread.execute(() -> {
-                try (var _ = StallMonitor.begin("container-listener", "an event of a container", Duration.ofSeconds(20))) {
+                try (var _ =
+                        StallMonitor.begin("container-listener", "an event of a container", Duration.ofSeconds(20))) {
                     work.run();
                 } finally {
                     freeSlots.release();

@@ -96,7 +96,8 @@ final class Executions {
     ///
     /// All other settings are inherited, so that no confinement can be forgotten. As in Docker, a privileged exec
     /// gets more capabilities and nothing else.
-    static ObjectNode buildProcess(JsonNode mainProcess, ExecPlan plan, Optional<Accounts.Identity> user, long hostCapabilities)
+    static ObjectNode buildProcess(
+            JsonNode mainProcess, ExecPlan plan, Optional<Accounts.Identity> user, long hostCapabilities)
             throws ContainersException {
         if (plan.arguments().isEmpty()) {
             throw ContainersException.invalid("No exec command specified");

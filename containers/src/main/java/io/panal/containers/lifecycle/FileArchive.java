@@ -199,7 +199,8 @@ public final class FileArchive {
             }
             case PIPE -> {
                 if (!allowsPipes || parent == null) {
-                    throw ContainersException.invalid("pipes cannot be copied: " + FileNames.toDisplayName(entry.name()));
+                    throw ContainersException.invalid(
+                            "pipes cannot be copied: " + FileNames.toDisplayName(entry.name()));
                 }
                 try (FileHandle holder = FileHandle.of(bytes(parent.toRealPath()))) {
                     holder.createNode(bytes(target), S_IFIFO, 0, 0);

@@ -100,14 +100,16 @@ final class HealthChecks implements AutoCloseable {
         }
     }
 
-    private void runCheckLoop(TrackedContainer container, HealthPlan plan, Deadline startPeriod, CountDownLatch stopSignal) {
+    private void runCheckLoop(
+            TrackedContainer container, HealthPlan plan, Deadline startPeriod, CountDownLatch stopSignal) {
         try {
             Stopwatch age = Stopwatch.start();
             while (awaitNextProbe(
                     container,
                     plan,
                     nextProbeDeadlines.computeIfAbsent(
-                            container.id(), _ -> Deadline.after(plan.nextProbeDelay(health(container), !startPeriod.isOver()))),
+                            container.id(),
+                            _ -> Deadline.after(plan.nextProbeDelay(health(container), !startPeriod.isOver()))),
                     new CheckLoop(age, stopSignal))) {
                 boolean isStartPeriod = !startPeriod.isOver();
                 var probe = probe(container, plan);
@@ -212,7 +214,8 @@ final class HealthChecks implements AutoCloseable {
                         start,
                         Instant.now(),
                         -1,
-                        "Health check exceeded timeout (%s)%s".formatted(formatGoDuration(plan.effectiveTimeout()), outputSuffix));
+                        "Health check exceeded timeout (%s)%s"
+                                .formatted(formatGoDuration(plan.effectiveTimeout()), outputSuffix));
             }
             // A child of the command may keep its output open, so this wait is limited.
             boolean _ = reader.join(DRAIN_TIMEOUT);

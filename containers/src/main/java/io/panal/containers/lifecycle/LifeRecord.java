@@ -33,13 +33,15 @@ record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked
         return switch (state) {
             case ContainerState.Created _ -> this;
             case ContainerState.Running _ -> new LifeRecord(state, restarts, true, ranBefore);
-            case ContainerState.Exited exited -> withState(exited.withUserStop()).withoutPendingRestart();
+            case ContainerState.Exited exited ->
+                withState(exited.withUserStop()).withoutPendingRestart();
         };
     }
 
     boolean differsOnlyInPause(LifeRecord other) {
         return state instanceof ContainerState.Running running
-                && other.equals(withState(new ContainerState.Running(running.startedAt(), running.pid(), !running.paused())));
+                && other.equals(
+                        withState(new ContainerState.Running(running.startedAt(), running.pid(), !running.paused())));
     }
 
     LifeRecord withRestarts(RestartCount next) {

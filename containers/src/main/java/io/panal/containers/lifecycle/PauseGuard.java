@@ -32,8 +32,8 @@ public final class PauseGuard implements AutoCloseable {
     private final Process shell;
 
     PauseGuard(List<Path> cgroups, Duration heartbeatTimeout) throws IOException {
-        List<String> command =
-                new ArrayList<>(List.of("setsid", "sh", "-c", WATCHDOG_SCRIPT, Double.toString(heartbeatTimeout.toMillis() / 1000.0)));
+        List<String> command = new ArrayList<>(
+                List.of("setsid", "sh", "-c", WATCHDOG_SCRIPT, Double.toString(heartbeatTimeout.toMillis() / 1000.0)));
         cgroups.forEach(group -> command.add(group.toString()));
         shell = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)

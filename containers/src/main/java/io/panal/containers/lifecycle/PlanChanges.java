@@ -68,7 +68,8 @@ final class PlanChanges {
                 var _ = Containerd.call(() -> containerd.tasks().update(request));
             }
             storeLimits(id, limits);
-            storePlan(container, container.plan().withHost(container.plan().host().withLimits(limits)));
+            storePlan(
+                    container, container.plan().withHost(container.plan().host().withLimits(limits)));
         });
     }
 

@@ -109,8 +109,8 @@ final class Reconciliation implements ContainerdEvents.Listener {
         }
         Instant at = ContainerRecords.instant(exit.getExitedAt());
         tracked.find(exit.getId())
-                .ifPresent(container -> container.life.post(() ->
-                        new LifeEvent.ProcessEnded(exit.getPid(), tasks.describeExit(container, exit.getExitStatus(), at))));
+                .ifPresent(container -> container.life.post(() -> new LifeEvent.ProcessEnded(
+                        exit.getPid(), tasks.describeExit(container, exit.getExitStatus(), at))));
     }
 
     @Override

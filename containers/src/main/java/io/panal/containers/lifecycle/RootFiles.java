@@ -113,7 +113,9 @@ final class RootFiles {
     /// Runs work on the files that a commit of the container would contain: read-only and without volumes.
     <T> T runInLayers(TrackedContainer container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         Optional<T> done = container.state().isRunning() ? runInTaskRoot(container.id(), work) : Optional.empty();
-        return done.isPresent() ? done.get() : runWithMounts(toReadOnly(fetchRootMounts(container.id())), Map.of(), work);
+        return done.isPresent()
+                ? done.get()
+                : runWithMounts(toReadOnly(fetchRootMounts(container.id())), Map.of(), work);
     }
 
     /// Runs work on a read-only bind mount of the running task's root, because the kernel warns about a second
@@ -134,7 +136,8 @@ final class RootFiles {
                     refused.rethrowUnless(KernelException.ENOENT);
                 }
             };
-            return PrivateRoot.runAfterMounting(bind, root, () -> isMounted.get() ? Optional.of(work.run()) : Optional.empty());
+            return PrivateRoot.runAfterMounting(
+                    bind, root, () -> isMounted.get() ? Optional.of(work.run()) : Optional.empty());
         } finally {
             Files.deleteIfExists(root);
         }
@@ -234,7 +237,8 @@ final class RootFiles {
                 .orElse("");
     }
 
-    private <T> T runWithMounts(List<Mount> mounts, Map<MountPlan, Path> mountSources, NetworkNamespace.NamespaceAction<T> work)
+    private <T> T runWithMounts(
+            List<Mount> mounts, Map<MountPlan, Path> mountSources, NetworkNamespace.NamespaceAction<T> work)
             throws IOException {
         var root = Files.createTempDirectory(Files.createDirectories(settings.run()), "root-");
         try {
@@ -246,9 +250,11 @@ final class RootFiles {
                 // The order matters, because a volume may be mounted inside another one.
                 boolean isDirectory = Files.isDirectory(extraMount.getValue());
                 var target = Path.of(extraMount.getKey().target());
-                boolean _ = PrivateRoot.run(root, all, () -> Files.exists(target) || createMountPoint(target, isDirectory));
+                boolean _ =
+                        PrivateRoot.run(root, all, () -> Files.exists(target) || createMountPoint(target, isDirectory));
                 boolean isReadOnly = MountPlan.isReadOnly(extraMount.getKey());
-                all.add(new PrivateRoot.Mount("bind", extraMount.getValue().toString(), target.toString(), isReadOnly, ""));
+                all.add(new PrivateRoot.Mount(
+                        "bind", extraMount.getValue().toString(), target.toString(), isReadOnly, ""));
             }
             return PrivateRoot.run(root, all, work);
         } finally {

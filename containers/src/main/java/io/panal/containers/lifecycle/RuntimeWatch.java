@@ -130,13 +130,16 @@ public final class RuntimeWatch {
         Optional<ProcessHandle> shim = ProcessHandle.of(suspect.process().parent())
                 .filter(parent ->
                         OrphanedShims.containerIdOf(parent, containerd.socket()).isPresent());
-        boolean isOverdue =
-                unresponsiveSince.computeIfAbsent(container.id(), _ -> Stopwatch.start()).hasReached(KILL_DELAY);
+        boolean isOverdue = unresponsiveSince
+                .computeIfAbsent(container.id(), _ -> Stopwatch.start())
+                .hasReached(KILL_DELAY);
         if (isOverdue && suspect.process().hasEnded() && shim.isPresent()) {
             LOG.log(WARNING, () -> "killed the silent shim of a container that has ended id=" + container.id());
             shim.get().destroyForcibly();
             Condition ended = containerWarning(
-                    container, "the shim of container %s hung after the container had ended", Remedy.SHIM_KILLED.text());
+                    container,
+                    "the shim of container %s hung after the container had ended",
+                    Remedy.SHIM_KILLED.text());
             killedShimReports.put(ended, Deadline.after(RETENTION));
             return ended;
         }

@@ -5,8 +5,8 @@ import io.panal.kernel.system.Epoll;
 import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NamedPipes;
-import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.BurstDetector;
+import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
@@ -284,7 +284,8 @@ final class StreamPump implements AutoCloseable {
             source.recentBytes = 0;
         }
         source.recentBytes += count;
-        if (source.recentBytes >= BUSY_BYTES && NamedPipes.enlarge(source.descriptor, CHUNKS_PER_PIPE_MAX * CHUNK_BYTES)) {
+        if (source.recentBytes >= BUSY_BYTES
+                && NamedPipes.enlarge(source.descriptor, CHUNKS_PER_PIPE_MAX * CHUNK_BYTES)) {
             source.isLargest = true;
             source.isEnlarged = true;
             largestPipes++;

@@ -66,9 +66,13 @@ final class TrackedContainer {
         this.directory = directory;
         this.output = output;
         // This daemon decides anew about a restart.
-        this.record = readJsonFile(STATE_FILE, LifeRecord.class).orElse(LifeRecord.NEW).withoutPendingRestart();
+        this.record = readJsonFile(STATE_FILE, LifeRecord.class)
+                .orElse(LifeRecord.NEW)
+                .withoutPendingRestart();
         // The health is not flushed, so an empty file is normal after a power failure.
-        this.health = directory.resolve(HEALTH_FILE).toFile().length() == 0 ? Optional.empty() : readJsonFile(HEALTH_FILE, Health.class);
+        this.health = directory.resolve(HEALTH_FILE).toFile().length() == 0
+                ? Optional.empty()
+                : readJsonFile(HEALTH_FILE, Health.class);
         this.life = new LifeLoop(this, record, lifecycle);
     }
 

@@ -72,23 +72,27 @@ final class VolumeCopy {
         var from = ROOT.resolve(IMAGE_MOUNT_POINT).resolve(inside.get());
         // A class cannot be loaded from the host's directories after the root has changed.
         DurableFile unfinished = unfinishedMarker(volume);
-        var copying =
-                new CopyVisitor(from, ROOT.resolve(VOLUME_MOUNT_POINT), volume.subpathOrEmpty().isEmpty() && Files.exists(unfinished.path()));
+        var copying = new CopyVisitor(
+                from,
+                ROOT.resolve(VOLUME_MOUNT_POINT),
+                volume.subpathOrEmpty().isEmpty() && Files.exists(unfinished.path()));
         var use = new Object();
         mounts.acquire(data, use);
         try {
             // A volume with another file system may already contain files, which are visible only after it is
             // mounted.
             if (copying.isRepair || isEmpty(volume)) {
-                boolean isMarked = !volume.anonymous() && volume.subpathOrEmpty().isEmpty();
+                boolean isMarked =
+                        !volume.anonymous() && volume.subpathOrEmpty().isEmpty();
                 if (isMarked) {
                     unfinished.write(new byte[0]);
                 }
                 FileArchive.loadClasses();
-                boolean _ = PrivateRoot.runAfterMounting(() -> mountImageAndVolume(layers, volume, scratch), scratch, () -> {
-                    FileTrees.walk(FileNames.bytes(FileNames.text(from)), copying);
-                    return true;
-                });
+                boolean _ = PrivateRoot.runAfterMounting(
+                        () -> mountImageAndVolume(layers, volume, scratch), scratch, () -> {
+                            FileTrees.walk(FileNames.bytes(FileNames.text(from)), copying);
+                            return true;
+                        });
                 if (copying.hasContent) {
                     try (OpenFile directory = OpenFile.directory(data)) {
                         directory.syncFileSystem();
@@ -118,12 +122,13 @@ final class VolumeCopy {
             Path place = normalizeTarget(target);
             Optional<MountPlan> above = plan.mounts().stream()
                     .filter(mount -> place.startsWith(normalizeTarget(mount.target())))
-                    .max(Comparator.comparingInt(mount -> normalizeTarget(mount.target()).getNameCount()));
+                    .max(Comparator.comparingInt(
+                            mount -> normalizeTarget(mount.target()).getNameCount()));
             if (above.isPresent()
                     && above.get() instanceof MountPlan.Volume volume
                     && !place.equals(normalizeTarget(volume.target()))) {
-                Path part =
-                        Path.of(volume.subpathOrEmpty()).resolve(normalizeTarget(volume.target()).relativize(place));
+                Path part = Path.of(volume.subpathOrEmpty())
+                        .resolve(normalizeTarget(volume.target()).relativize(place));
                 parts.add(new MountPlan.Volume(
                         volume.source(), place.toString(), false, volume.copy(), Optional.of(part.toString()), false));
             }
@@ -142,7 +147,9 @@ final class VolumeCopy {
         var use = new Object();
         mounts.acquire(data, use);
         try {
-            if (PrivateRoot.runAfterMounting(() -> {}, data, () -> inside.toFile().mkdirs()) && part.copy()) {
+            if (PrivateRoot.runAfterMounting(
+                            () -> {}, data, () -> inside.toFile().mkdirs())
+                    && part.copy()) {
                 populate(part, layers.directories(), mounts, scratch);
             }
         } finally {
@@ -165,7 +172,8 @@ final class VolumeCopy {
         HostMounts.mount("tmpfs", "tmpfs", root, List.of("size=4k"));
         HostMounts.mountLayers(layers, Files.createDirectory(root.resolve(IMAGE_MOUNT_POINT)));
         if (volume.subpathOrEmpty().isEmpty()) {
-            HostMounts.mount("none", volume.source(), Files.createDirectory(root.resolve(VOLUME_MOUNT_POINT)), List.of("bind"));
+            HostMounts.mount(
+                    "none", volume.source(), Files.createDirectory(root.resolve(VOLUME_MOUNT_POINT)), List.of("bind"));
         } else {
             HostMounts.bindBelow(Path.of(volume.source()), volume.subpathOrEmpty(), root.resolve(VOLUME_MOUNT_POINT));
         }
@@ -213,10 +221,11 @@ final class VolumeCopy {
             Path target = to.resolve(below);
             TarEntry entry = FileArchive.entry(from.resolve(below), name);
             hasContent |= path.length > 0;
-            boolean isLeftIncomplete = isRepair && file.facts().isRegular()
+            boolean isLeftIncomplete = isRepair
+                    && file.facts().isRegular()
                     && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
                     && Files.size(target) < file.facts().sizeBytes();
-if (isLeftIncomplete) {
+            if (isLeftIncomplete) {
                 Files.delete(target);
             }
             if (file.facts().isDirectory() && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {

@@ -163,12 +163,14 @@ public final class Forwarders implements AutoCloseable {
         losses.values().removeIf(loss -> loss.end().isOver());
         Map<String, List<LogForwarding>> byReceiver = running.values().stream()
                 .collect(Collectors.groupingBy(
-                        ActiveForwarder::receiver, Collectors.mapping(ActiveForwarder::forwarding, Collectors.toList())));
+                        ActiveForwarder::receiver,
+                        Collectors.mapping(ActiveForwarder::forwarding, Collectors.toList())));
         backlogLocks.keySet().retainAll(byReceiver.keySet());
         if (running.values().stream().anyMatch(forwarder -> forwarder.forwarding().localPort != 0)) {
             Set<Integer> ports = Receivers.findStalledPorts();
             running.values()
-                    .forEach(forwarder -> forwarder.forwarding().isConnectionStalled = ports.contains(forwarder.forwarding().localPort));
+                    .forEach(forwarder -> forwarder.forwarding().isConnectionStalled =
+                            ports.contains(forwarder.forwarding().localPort));
         }
         return Stream.concat(
                         byReceiver.values().stream().flatMap(group -> findStallCondition(group).stream()),

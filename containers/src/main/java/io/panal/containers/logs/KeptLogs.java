@@ -164,7 +164,8 @@ public final class KeptLogs implements AutoCloseable {
                             container.id(), new TaskLog(task, (part, into) -> readPresent(container, part, into))));
         }
         var newest = new PriorityQueue<TaskLog>(
-                Comparator.comparing((TaskLog source) -> source.task().endedAt()).reversed());
+                Comparator.comparing((TaskLog source) -> source.task().endedAt())
+                        .reversed());
         newest.addAll(sources.values());
         for (KeptLog log : logs.values()) {
             if (isSelected.test(log.task())

@@ -290,7 +290,8 @@ public final class LogFile implements Closeable {
                 if (Files.exists(rotatedPath(age))) {
                     var plain = FileChannel.open(rotatedPath(age));
                     try {
-                        return Optional.of(new Compression(generation - age, plain, FileChannel.open(partial, OVERWRITE_OPTIONS)));
+                        return Optional.of(
+                                new Compression(generation - age, plain, FileChannel.open(partial, OVERWRITE_OPTIONS)));
                     } catch (IOException failed) {
                         plain.close();
                         throw failed;
@@ -381,7 +382,8 @@ public final class LogFile implements Closeable {
         long age = generation - ofGeneration;
         for (Path file : List.of(rotatedPath(age), compressedPath(age))) {
             if (Files.exists(file)) {
-                return Optional.of(new StoredFile(ofGeneration, FileChannel.open(file), !file.equals(rotatedPath(age))));
+                return Optional.of(
+                        new StoredFile(ofGeneration, FileChannel.open(file), !file.equals(rotatedPath(age))));
             }
         }
         return Optional.empty();

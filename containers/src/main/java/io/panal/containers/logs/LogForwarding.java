@@ -72,12 +72,16 @@ final class LogForwarding {
         // An interrupt would close a channel between a line and its position.
         try (var position = new RandomAccessFile(positionFile(log).toFile(), "rw");
                 Receiver receiver = Receivers.of(plan.driver(), plan.options(), plan.sender())) {
-            long name = part.isEmpty() ? 0 : LogPosition.firstLineChecksum(part.get().channel());
+            long name = part.isEmpty()
+                    ? 0
+                    : LogPosition.firstLineChecksum(part.get().channel());
             long offset = part.isPresent() && name == stored.file()
                     ? Math.min(stored.offset(), part.get().channel().size())
                     : 0;
             long seen = offset;
-            for (var next = log.awaitMore(part, seen); next.isPresent() && !isStopped; next = log.awaitMore(part, seen)) {
+            for (var next = log.awaitMore(part, seen);
+                    next.isPresent() && !isStopped;
+                    next = log.awaitMore(part, seen)) {
                 long step = next.get().generation() - part.map(Part::generation).orElse(-1L);
                 if (step > 1) {
                     onLinesLost.accept(ROTATED_REASON);

@@ -53,7 +53,8 @@ public final class Crun {
     ///
     /// @param data the daemon's data root, which holds the script because `/run` may be mounted noexec
     public static synchronized String command(Runtimes.Program runtime, Path data) throws ContainersException {
-        if (!runtime.stateDirectoryName().equals(NAME) || !Files.exists(HYBRID_CGROUP_V2_MOUNT.resolve("cgroup.controllers"))) {
+        if (!runtime.stateDirectoryName().equals(NAME)
+                || !Files.exists(HYBRID_CGROUP_V2_MOUNT.resolve("cgroup.controllers"))) {
             return runtime.path();
         }
         String text = HIDE_CGROUP_V2_SCRIPT.replace("CRUN", runtime.path().replace("'", "'\\''"));
@@ -81,7 +82,8 @@ public final class Crun {
         if (!failure.contains("OCI runtime")) {
             return failure;
         }
-        return MISSING_EXECUTABLE_PATTERN.matcher(failure)
+        return MISSING_EXECUTABLE_PATTERN
+                .matcher(failure)
                 .replaceFirst(found -> found.group(1).contains("/")
                         ? "exec: \"$1\": stat $1: no such file or directory"
                         : "exec: \"$1\": executable file not found in \\$PATH")

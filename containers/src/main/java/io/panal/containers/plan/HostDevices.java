@@ -18,7 +18,8 @@ public final class HostDevices {
     /// Validates the `--device` mappings. The target defaults to the host path, and the access to `rwm`.
     ///
     /// @throws ContainersException if a host path is not absolute, or the access has letters other than r, w and m
-    public static List<IsolationPlan.Device> parseDevices(List<HostConfig.Device> requestedDevices) throws ContainersException {
+    public static List<IsolationPlan.Device> parseDevices(List<HostConfig.Device> requestedDevices)
+            throws ContainersException {
         List<IsolationPlan.Device> devices = new ArrayList<>();
         for (HostConfig.Device device : requestedDevices) {
             String source = device.pathOnHost();
@@ -39,7 +40,8 @@ public final class HostDevices {
     /// Parses the values of `--device-cgroup-rule`.
     ///
     /// @throws ContainersException if a rule does not have the form `c 10:200 rwm`
-    public static List<IsolationPlan.DeviceRule> parseCgroupRules(List<String> requestedRules) throws ContainersException {
+    public static List<IsolationPlan.DeviceRule> parseCgroupRules(List<String> requestedRules)
+            throws ContainersException {
         List<IsolationPlan.DeviceRule> rules = new ArrayList<>();
         for (String text : requestedRules) {
             Matcher rule = RULE.matcher(text);
@@ -47,7 +49,10 @@ public final class HostDevices {
                 throw ContainersException.invalid("invalid device cgroup rule format: '%s'".formatted(text));
             }
             rules.add(new IsolationPlan.DeviceRule(
-                    rule.group(1).charAt(0), parseDeviceNumber(rule.group(2)), parseDeviceNumber(rule.group(3)), rule.group(4)));
+                    rule.group(1).charAt(0),
+                    parseDeviceNumber(rule.group(2)),
+                    parseDeviceNumber(rule.group(3)),
+                    rule.group(4)));
         }
         return rules;
     }
@@ -62,7 +67,11 @@ public final class HostDevices {
                 ? Optional.empty()
                 : Optional.of(requests.stream()
                         .map(request -> new CdiRequest(
-                                request.driver(), request.count(), request.deviceIds(), request.capabilities(), request.options()))
+                                request.driver(),
+                                request.count(),
+                                request.deviceIds(),
+                                request.capabilities(),
+                                request.options()))
                         .toList());
     }
 }

@@ -98,7 +98,9 @@ public final class HostFiles {
     private static String renderHosts(HostPlan plan) throws IOException {
         boolean isOnHost = plan.network() instanceof NetworkPlan.Host && Files.exists(HOST_HOSTS);
         List<String> lines = new ArrayList<>(
-                isOnHost ? Files.readAllLines(HOST_HOSTS) : DEFAULT_HOSTS.lines().toList());
+                isOnHost
+                        ? Files.readAllLines(HOST_HOSTS)
+                        : DEFAULT_HOSTS.lines().toList());
         lines.removeIf(line -> !isOnHost && plan.security().disablesIpv6() && line.contains("::"));
         plan.names().hosts().forEach(line -> lines.add(line.replaceFirst("\\s+", "\t")));
         return joinLines(lines);

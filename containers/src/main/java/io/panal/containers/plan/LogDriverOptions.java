@@ -120,7 +120,8 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
             throw invalid("logger: no log driver named '%s' is registered%s".formatted(driver, others));
         }
         for (String option : new TreeMap<>(options).keySet()) {
-            boolean known = ROTATION_OPTIONS.contains(option) || (isLocal ? LOCAL_OPTIONS : COMMON_OPTIONS).contains(option);
+            boolean known =
+                    ROTATION_OPTIONS.contains(option) || (isLocal ? LOCAL_OPTIONS : COMMON_OPTIONS).contains(option);
             if (!known) {
                 throw invalid("unknown log opt '%s' for %s"
                         .formatted(option, isLocal ? "log driver local" : "json-file log driver"));

@@ -62,7 +62,10 @@ public final class HostReserve {
     ///     belongs to the cgroup's owner and is kept
     /// @param reservedBytes the memory to keep for the host; empty for [#defaultReserve], 0 to set no memory limit
     public HostReserve(
-            CgroupShares cgroups, String parentCgroup, Optional<Long> reservedBytes, Supplier<List<RunningContainer>> runningContainers) {
+            CgroupShares cgroups,
+            String parentCgroup,
+            Optional<Long> reservedBytes,
+            Supplier<List<RunningContainer>> runningContainers) {
         this.cgroups = cgroups;
         this.parentCgroup = parentCgroup;
         this.reservedBytes = reservedBytes;
@@ -98,7 +101,8 @@ public final class HostReserve {
         }
         List<Condition> found = new ArrayList<>(findOomKills());
         if (desired - share.used() < Math.min(desired / 12, 256 * MIB)) {
-            Optional<RunningContainer> largest = findLargestConsumer(group -> cgroups.memory(group).used());
+            Optional<RunningContainer> largest =
+                    findLargestConsumer(group -> cgroups.memory(group).used());
             found.add(Condition.critical(
                     Kind.MEMORY,
                     "memory has run out: containers use %d of their %d MiB%s"
@@ -123,7 +127,8 @@ public final class HostReserve {
         long before = hostOomKills;
         hostOomKills = cgroups.oomKillsOnHost();
         if (hostOomKills == before
-                && oomKillsByCgroup.values().stream().allMatch(tally -> tally.expiry().isOver())) {
+                && oomKillsByCgroup.values().stream()
+                        .allMatch(tally -> tally.expiry().isOver())) {
             return List.of();
         }
         Map<String, OomKills> next = new HashMap<>();

@@ -53,7 +53,9 @@ public final class AppArmor {
     /// Reloads the profile if a tool such as `aa-remove-unknown` has unloaded it. runc cannot start a process with
     /// a profile that the kernel lacks.
     public static void reloadIfMissing() throws IOException {
-        if (wasLoaded && Files.readAllLines(LOADED_PROFILES_FILE).stream().noneMatch(line -> line.startsWith(PROFILE + " ("))) {
+        if (wasLoaded
+                && Files.readAllLines(LOADED_PROFILES_FILE).stream()
+                        .noneMatch(line -> line.startsWith(PROFILE + " ("))) {
             LOG.log(Level.WARNING, "the AppArmor profile was unloaded; restart running containers to confine them");
             var _ = load();
         }

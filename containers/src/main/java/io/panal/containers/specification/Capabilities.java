@@ -80,7 +80,8 @@ public final class Capabilities {
     public static List<String> of(SecurityPlan plan, long available) throws ContainersException {
         List<String> added = normalizeNames("CapAdd", plan.capabilitiesAdded());
         List<String> dropped = normalizeNames("CapDrop", plan.capabilitiesDropped());
-        Set<String> granted = new LinkedHashSet<>(plan.privileged() || added.contains("ALL") ? ALL : DEFAULT_CAPABILITIES);
+        Set<String> granted =
+                new LinkedHashSet<>(plan.privileged() || added.contains("ALL") ? ALL : DEFAULT_CAPABILITIES);
         if (dropped.contains("ALL") && !added.contains("ALL")) {
             granted.clear();
         }

@@ -44,8 +44,8 @@ public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
             return source;
         }
         Path below = docker.relativize(plain);
-        boolean isShared =
-                plain.equals(docker) || REDIRECTED_DIRECTORIES.contains(below.getName(0).toString());
+        boolean isShared = plain.equals(docker)
+                || REDIRECTED_DIRECTORIES.contains(below.getName(0).toString());
         return isShared && !isDockerInstalled() ? panal.resolve(below) : source;
     }
 

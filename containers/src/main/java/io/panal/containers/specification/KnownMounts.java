@@ -30,7 +30,8 @@ public record KnownMounts(Volumes volumes) {
     private static final List<String> UNTRACKED_DIRECTORIES = List.of("/proc", "/sys", "/dev", "/run", "/tmp");
 
     /// The file system types that no other host can mount at the same time. An unknown type counts as shared.
-    private static final List<String> LOCAL_FILE_SYSTEMS = List.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "overlay");
+    private static final List<String> LOCAL_FILE_SYSTEMS =
+            List.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "overlay");
 
     /// Checks that the host paths behind a task's mounts are available, and records their mount points.
     ///
@@ -39,15 +40,17 @@ public record KnownMounts(Volumes volumes) {
     public boolean checkAndRecord(List<ContainerSpec.Mount> mounts) throws IOException {
         boolean hasLocalData = false;
         for (ContainerSpec.Mount mount : mounts) {
-            Optional<String> named =
-                    mount.type().equals("bind") ? Optional.of(mount.source()) : VolumeUse.boundPath(driverOptions(mount));
+            Optional<String> named = mount.type().equals("bind")
+                    ? Optional.of(mount.source())
+                    : VolumeUse.boundPath(driverOptions(mount));
             if (named.isPresent() && named.get().startsWith("/")) {
                 MountProbes.requireResponsive(Path.of(named.get()));
                 Path source = SingleUseThread.run(() -> resolveSymlinks(Path.of(named.get())));
                 Optional<MountTable.Mount> below = MountTable.read().findMountOf(source);
                 checkAndRecord(source, below.map(MountTable.Mount::mountPoint).orElse(Path.of("/")));
                 hasLocalData |= VolumeUse.writableBindDirectory(mount).isPresent()
-                        && below.filter(found -> LOCAL_FILE_SYSTEMS.contains(found.type())).isPresent();
+                        && below.filter(found -> LOCAL_FILE_SYSTEMS.contains(found.type()))
+                                .isPresent();
             }
         }
         return hasLocalData;
@@ -101,7 +104,10 @@ public record KnownMounts(Volumes volumes) {
         if (isTracked(source) && isBelowKnownMount) {
             requireMounted(
                     source,
-                    MountTable.read().findMountOf(source).map(MountTable.Mount::mountPoint).orElse(Path.of("/")));
+                    MountTable.read()
+                            .findMountOf(source)
+                            .map(MountTable.Mount::mountPoint)
+                            .orElse(Path.of("/")));
         }
     }
 

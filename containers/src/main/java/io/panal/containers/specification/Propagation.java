@@ -20,8 +20,8 @@ public final class Propagation {
     /// the host.
     static boolean propagatesToHost(ContainerPlan plan) {
         return plan.mounts().stream()
-                .anyMatch(mount ->
-                        mount instanceof MountPlan.Bind bind && bind.effectivePropagation().endsWith("shared"));
+                .anyMatch(mount -> mount instanceof MountPlan.Bind bind
+                        && bind.effectivePropagation().endsWith("shared"));
     }
 
     /// Validates the propagation mode of each bind mount. Runs before each start, because the host's mounts

@@ -68,7 +68,8 @@ public record RuntimeProcess(
     /// Returns two lists of environment variables in dockerd's order: the requested variables, then the variables
     /// that only the image defines.
     public static List<List<String>> environmentLayers(List<String> requested, List<String> image) {
-        var requestedNames = requested.stream().map(variable -> variable.split("=", 2)[0]).collect(Collectors.toSet());
+        var requestedNames =
+                requested.stream().map(variable -> variable.split("=", 2)[0]).collect(Collectors.toSet());
         return List.of(
                 requested,
                 image.stream()
@@ -101,7 +102,8 @@ public record RuntimeProcess(
         for (var set : List.of("bounding", "effective", "permitted")) {
             // As in Docker, processes of other users start without capabilities, and get them only from their
             // programs' files.
-            RuntimeSpecification.addStrings(sets.putArray(set), root || set.equals("bounding") ? capabilities : List.of());
+            RuntimeSpecification.addStrings(
+                    sets.putArray(set), root || set.equals("bounding") ? capabilities : List.of());
         }
         var limits = process.putArray("rlimits");
         for (var limit : ulimits) {

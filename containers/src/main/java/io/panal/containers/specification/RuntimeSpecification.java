@@ -100,7 +100,10 @@ public record RuntimeSpecification(
         var defaultProfile = plan.security().privileged() || !host.confines()
                 ? Optional.<String>empty()
                 : Optional.of(AppArmor.PROFILE);
-        return plan.isolation().appArmor().or(() -> defaultProfile).filter(profile -> !profile.equals(IsolationPlan.UNCONFINED));
+        return plan.isolation()
+                .appArmor()
+                .or(() -> defaultProfile)
+                .filter(profile -> !profile.equals(IsolationPlan.UNCONFINED));
     }
 
     static void addStrings(ArrayNode array, List<String> texts) {
@@ -207,7 +210,8 @@ public record RuntimeSpecification(
     }
 
     /// Appends a mount entry, and returns the entry's array of options.
-    private static ArrayNode addMount(ArrayNode mounts, String target, String type, String source, List<String> options) {
+    private static ArrayNode addMount(
+            ArrayNode mounts, String target, String type, String source, List<String> options) {
         var mount = mounts.addObject();
         mount.put("destination", target).put("type", type).put("source", source);
         var array = mount.putArray("options");

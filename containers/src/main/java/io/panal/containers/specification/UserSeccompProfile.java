@@ -104,7 +104,8 @@ final class UserSeccompProfile {
     private boolean isApplicable(JsonNode rule) throws ContainersException {
         var included = rule.path("includes");
         var excluded = rule.path("excludes");
-        return (included.path("arches").isEmpty() || stringSet(included, "arches").contains(GO_ARCHITECTURE))
+        return (included.path("arches").isEmpty()
+                        || stringSet(included, "arches").contains(GO_ARCHITECTURE))
                 && context.capabilities().containsAll(stringSet(included, "caps"))
                 && (included.path("minKernel").asString("").isEmpty() || hasMinKernel(included))
                 && !stringSet(excluded, "arches").contains(GO_ARCHITECTURE)

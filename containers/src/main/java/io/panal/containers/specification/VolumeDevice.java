@@ -56,7 +56,8 @@ record VolumeDevice(String type, String source, List<String> options) {
         }
         List<String> resolved = new ArrayList<>();
         for (String option : options) {
-            resolved.add(option.startsWith(ADDRESS) ? resolveAddressOption(option.substring(ADDRESS.length())) : option);
+            resolved.add(
+                    option.startsWith(ADDRESS) ? resolveAddressOption(option.substring(ADDRESS.length())) : option);
         }
         boolean isNamed = options.stream().anyMatch(option -> option.startsWith(ADDRESS));
         if (!isNamed && type.equals("cifs") && source.startsWith("//")) {

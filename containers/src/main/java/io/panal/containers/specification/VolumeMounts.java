@@ -171,7 +171,8 @@ public final class VolumeMounts {
     /// Runs an action on a container's files with the volumes mounted, whether or not the container is running.
     ///
     /// @throws ContainersException if a volume is frozen, or a stopped container uses a volume subpath
-    public <T> T withVolumesMounted(Container container, NetworkNamespace.NamespaceAction<T> action) throws IOException {
+    public <T> T withVolumesMounted(Container container, NetworkNamespace.NamespaceAction<T> action)
+            throws IOException {
         requireNotFrozen(container.plan());
         requireResponsiveMounts(container.plan());
         var user = new Object();
@@ -249,6 +250,8 @@ public final class VolumeMounts {
     }
 
     private static Optional<VolumeDevice> findDevice(Path data) throws IOException {
-        return Volumes.findByDataPath(data).filter(Volumes.Volume::hasOwnFileSystem).map(VolumeDevice::of);
+        return Volumes.findByDataPath(data)
+                .filter(Volumes.Volume::hasOwnFileSystem)
+                .map(VolumeDevice::of);
     }
 }

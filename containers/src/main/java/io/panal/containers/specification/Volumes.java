@@ -132,7 +132,9 @@ public final class Volumes {
                     source.isEmpty() ? randomName() : source,
                     driver.map(ContainerSpec.Mount.LogDriverLike::name).orElse(""),
                     driver.map(ContainerSpec.Mount.LogDriverLike::options).orElse(Map.of()),
-                    volumeOptions.map(ContainerSpec.Mount.VolumeOptions::subpath).orElse(""));
+                    volumeOptions
+                            .map(ContainerSpec.Mount.VolumeOptions::subpath)
+                            .orElse(""));
         }
 
         /// Returns the entry for a container's plan that mounts the volume, or the requested subpath, at the
@@ -256,7 +258,8 @@ public final class Volumes {
 
     private static VolumeMetadata read(Path file) throws IOException {
         try {
-            return Objects.requireNonNull(Codec.JSON.read(Files.readAllBytes(file), VolumeMetadata.class), "it is empty");
+            return Objects.requireNonNull(
+                    Codec.JSON.read(Files.readAllBytes(file), VolumeMetadata.class), "it is empty");
         } catch (RuntimeException damaged) {
             throw ContainersException.failure(
                     "%s is damaged (%s): restore it, or delete it to keep the volume without labels and options"
@@ -368,7 +371,8 @@ public final class Volumes {
     public synchronized void exchangeWithDocker(String name, Map<String, String> labels, Path inDocker, Rename rename)
             throws IOException {
         Path folder = root.resolve(name);
-        new DurableFile(folder.resolve(DOCKER_PATH_FILE)).write(inDocker.toString().getBytes(StandardCharsets.UTF_8));
+        new DurableFile(folder.resolve(DOCKER_PATH_FILE))
+                .write(inDocker.toString().getBytes(StandardCharsets.UTF_8));
         if (!hasData(folder)) {
             dropClaim(folder.resolve(DATA_DIRECTORY));
             new DurableFile(folder.resolve(METADATA_FILE))

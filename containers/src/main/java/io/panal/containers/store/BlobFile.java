@@ -74,7 +74,8 @@ public final class BlobFile implements AutoCloseable {
         while (bytes.hasRemaining()) {
             offset += channel.write(bytes, offset);
         }
-        if (offset - flushedOffset >= FLUSH_BYTES && flushThread.filter(Thread::isAlive).isEmpty()) {
+        if (offset - flushedOffset >= FLUSH_BYTES
+                && flushThread.filter(Thread::isAlive).isEmpty()) {
             flushedOffset = offset;
             flushThread =
                     Optional.of(Thread.ofPlatform().daemon().name("blob-flush").start(this::flush));

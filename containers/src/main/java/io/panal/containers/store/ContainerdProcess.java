@@ -111,7 +111,8 @@ public final class ContainerdProcess implements AutoCloseable {
         return """
                 containerd cannot open its database %s: %s. If the file is damaged, move the whole directory %s away \
                 and start the daemon again, or restart the host if containers still run. Containers and images must \
-                then be made again; volumes and the containers' log files stay. See %s""".formatted(rootDirectory.resolve(DATABASE_PLUGIN).resolve("meta.db"), cause.get(), rootDirectory, log);
+                then be made again; volumes and the containers' log files stay. See %s""".formatted(
+                        rootDirectory.resolve(DATABASE_PLUGIN).resolve("meta.db"), cause.get(), rootDirectory, log);
     }
 
     /// Returns the path of containerd's unix socket.
@@ -201,7 +202,8 @@ public final class ContainerdProcess implements AutoCloseable {
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         while (!isListening()) {
             if (!process.isAlive()) {
-                throw new IOException("containerd ended while it started; see " + stateDirectory.resolve("containerd.log"));
+                throw new IOException(
+                        "containerd ended while it started; see " + stateDirectory.resolve("containerd.log"));
             }
             if (timeout.isOver(ProcessActivity.of(process))) {
                 throw new IOException("containerd does not respond on %s %s; see %s"

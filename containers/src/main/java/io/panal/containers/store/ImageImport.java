@@ -334,14 +334,16 @@ public final class ImageImport implements AutoCloseable {
     ///
     /// @param layers the layers, lowest first
     /// @param config the configuration, stored unchanged because its digest is the image ID
-    public StoredImage createImage(List<ImageLayer> layers, byte[] config, List<String> names) throws ContainersException {
+    public StoredImage createImage(List<ImageLayer> layers, byte[] config, List<String> names)
+            throws ContainersException {
         return createImage(layers, config, names, _ -> {});
     }
 
     /// Creates and tags an image from existing layers, with a customized manifest.
     ///
     /// @param editManifest a callback that edits the manifest before serialization
-    public StoredImage createImage(List<ImageLayer> layers, byte[] config, List<String> names, Consumer<ObjectNode> editManifest)
+    public StoredImage createImage(
+            List<ImageLayer> layers, byte[] config, List<String> names, Consumer<ObjectNode> editManifest)
             throws ContainersException {
         var manifest = JsonMapper.shared().createObjectNode();
         manifest.put("schemaVersion", 2);

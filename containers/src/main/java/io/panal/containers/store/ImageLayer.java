@@ -14,7 +14,8 @@ public record ImageLayer(String mediaType, String digest, String unpacked, long 
 
     /// Converts an OCI layer media type to Docker's equivalent.
     public static String dockerType(String oci) {
-        return oci.replace(MediaType.OCI_LAYER + "+", DOCKER_LAYER_TYPE + ".").replace(MediaType.OCI_LAYER, DOCKER_LAYER_TYPE);
+        return oci.replace(MediaType.OCI_LAYER + "+", DOCKER_LAYER_TYPE + ".")
+                .replace(MediaType.OCI_LAYER, DOCKER_LAYER_TYPE);
     }
 
     /// Returns a copy of a list of layers with another layer on top.
@@ -25,7 +26,9 @@ public record ImageLayer(String mediaType, String digest, String unpacked, long 
     /// Returns this layer with the OCI media type, because locally created images have OCI manifests.
     ImageLayer asOci() {
         return new ImageLayer(
-                mediaType.replace(DOCKER_LAYER_TYPE + ".", MediaType.OCI_LAYER + "+").replace(DOCKER_LAYER_TYPE, MediaType.OCI_LAYER),
+                mediaType
+                        .replace(DOCKER_LAYER_TYPE + ".", MediaType.OCI_LAYER + "+")
+                        .replace(DOCKER_LAYER_TYPE, MediaType.OCI_LAYER),
                 digest,
                 unpacked,
                 sizeBytes);

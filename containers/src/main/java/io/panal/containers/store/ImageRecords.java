@@ -52,7 +52,8 @@ final class ImageRecords {
     /// Reads the records whose names end with a character from `first` to `last` and then `suffix`, splitting the
     /// query if necessary.
     private void readPart(int first, int last, String suffix) throws ContainersException {
-        if (!read(nameFilterRequest("[%s-%s]%s$".formatted(escapeCharacter(first), escapeCharacter(last), escapeString(suffix))))) {
+        if (!read(nameFilterRequest(
+                "[%s-%s]%s$".formatted(escapeCharacter(first), escapeCharacter(last), escapeString(suffix))))) {
             readHalves(first, last, suffix);
         }
     }

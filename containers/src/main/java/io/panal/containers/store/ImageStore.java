@@ -563,14 +563,17 @@ public final class ImageStore {
     private synchronized ImageMetadata addToCache(String digest, ImageMetadata image) throws ContainersException {
         long bytes = cacheBytes() + (metadataCache.containsKey(digest) ? 0 : image.memoryBytes());
         if (bytes > cacheBytesMax || !memory.tryResize(bytes, cacheBytesMax / 4)) {
-            throw ContainersException.failure("too many images, or too large settings in them, for the daemon's memory: "
-                    + "remove images or build cache, or give the daemon more memory with PANAL_DAEMON_HEAP");
+            throw ContainersException.failure(
+                    "too many images, or too large settings in them, for the daemon's memory: "
+                            + "remove images or build cache, or give the daemon more memory with PANAL_DAEMON_HEAP");
         }
         return metadataCache.computeIfAbsent(digest, _ -> image);
     }
 
     private long cacheBytes() {
-        return metadataCache.values().stream().mapToLong(ImageMetadata::memoryBytes).sum();
+        return metadataCache.values().stream()
+                .mapToLong(ImageMetadata::memoryBytes)
+                .sum();
     }
 
     private boolean isLastName(String name, Descriptor target) {
@@ -595,7 +598,12 @@ public final class ImageStore {
         var descriptor = new ImageManifest(ImageDocuments.mediaType(document), digest, document.length);
         long memoryBytes = ImageDocuments.memoryBytes(manifest.get(), configuration, descriptor.mediaType());
         return new ImageMetadata(
-                descriptor, manifest.get(), configuration, measureLayers(configuration), createdAt(configuration), memoryBytes);
+                descriptor,
+                manifest.get(),
+                configuration,
+                measureLayers(configuration),
+                createdAt(configuration),
+                memoryBytes);
     }
 
     /// Reads a small blob, and verifies the content against a SHA-256 digest.

@@ -43,8 +43,8 @@ public final class LayerFiles {
         List<Path> layers = layers(snapshot);
         // Only the reading thread sees the mount, so any directory serves as its target.
         Path top = layers.getFirst();
-        Accounts read =
-                PrivateRoot.runAfterMounting(() -> HostMounts.mountLayers(layers, top), top, () -> Accounts.readFromRoot(Path.of("/")));
+        Accounts read = PrivateRoot.runAfterMounting(
+                () -> HostMounts.mountLayers(layers, top), top, () -> Accounts.readFromRoot(Path.of("/")));
         if (accounts.size() >= CACHED_IMAGES_MAX) {
             accounts.clear();
         }

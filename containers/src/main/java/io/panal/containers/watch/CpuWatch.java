@@ -138,7 +138,10 @@ public final class CpuWatch {
                         : "";
                 if (share.cores() > 0) {
                     tenants.add(new CpuUsage.ContainerUsage(
-                            container.plan().name(), service, share.isThrottled() && hasListeningPort(running.pid()), share));
+                            container.plan().name(),
+                            service,
+                            share.isThrottled() && hasListeningPort(running.pid()),
+                            share));
                 }
             }
         }

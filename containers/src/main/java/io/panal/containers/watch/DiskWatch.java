@@ -62,9 +62,11 @@ public final class DiskWatch {
     /// Returns a critical condition if the last probe of the data root is still blocked after its timeout.
     /// Thread-safe, because such a stall also blocks the other checks.
     public Optional<Condition> findStall() {
-        return dataRootProbe.overdueStep()
+        return dataRootProbe
+                .overdueStep()
                 .map(open -> (open.step() == Step.ENTER
-                                ? Condition.critical(Kind.DISK, frozenMessage(dataRoot), Remedy.THAW_DISK.text(dataRoot))
+                                ? Condition.critical(
+                                        Kind.DISK, frozenMessage(dataRoot), Remedy.THAW_DISK.text(dataRoot))
                                 : Condition.critical(
                                         Kind.DISK,
                                         "the disk of %s does not respond, so every write waits".formatted(dataRoot),
@@ -89,7 +91,8 @@ public final class DiskWatch {
                 : List.of(Condition.critical(
                                 Kind.DISK,
                                 "the disk of %s takes no writes: %s"
-                                        .formatted(dataRoot, result.get().error().orElseThrow()),
+                                        .formatted(
+                                                dataRoot, result.get().error().orElseThrow()),
                                 Remedy.REPAIR_DISK.text())
                         .withSubject(result.get().hasFailed() ? Condition.UNWRITABLE : ""));
     }
@@ -115,7 +118,8 @@ public final class DiskWatch {
         });
         Deadline end = Deadline.after(RESULT_TIMEOUT);
         Map<Path, Condition> found = new TreeMap<>();
-        MountProbes.unresponsivePaths(Duration.ofSeconds(10)).forEach(path -> found.put(path, timeoutWarning(path, Step.ASK)));
+        MountProbes.unresponsivePaths(Duration.ofSeconds(10))
+                .forEach(path -> found.put(path, timeoutWarning(path, Step.ASK)));
         mounts.forEach((path, mount) -> {
             Optional<Result> result = mount.probe().awaitResult(end);
             if (result.isEmpty() || devices.add(result.get().device())) {
@@ -140,7 +144,8 @@ public final class DiskWatch {
         for (Container container : containers.list()) {
             for (MountPlan mount :
                     container.state().isRunning() ? container.plan().mounts() : List.<MountPlan>of()) {
-                Optional<Path> elsewhere = VolumeMounts.possiblyRemotePath(mount).filter(path -> !path.startsWith(execRoot));
+                Optional<Path> elsewhere =
+                        VolumeMounts.possiblyRemotePath(mount).filter(path -> !path.startsWith(execRoot));
                 elsewhere.ifPresent(foreign::add);
                 if (mount instanceof MountPlan.Volume volume && !volume.readOnly()) {
                     used.put(elsewhere.orElse(Path.of(volume.source())), Step.ENTER);
@@ -177,8 +182,8 @@ public final class DiskWatch {
         DiskSpace space = result.space();
         String disk = "the disk of %s, to which a container may write, ".formatted(path);
         if (result.error().isPresent()) {
-            return Optional.of(
-                    Condition.warning(Kind.VOLUMES, disk + "fails: " + result.error().orElseThrow(), Remedy.RESTORE_SHARE.text()));
+            return Optional.of(Condition.warning(
+                    Kind.VOLUMES, disk + "fails: " + result.error().orElseThrow(), Remedy.RESTORE_SHARE.text()));
         }
         if (space.isReadOnly()) {
             return Optional.of(
@@ -193,7 +198,8 @@ public final class DiskWatch {
                     Remedy.FREE_SPACE.text(path)));
         }
         // CephFS has no fixed number of inodes, and shows -1 as free.
-        return space.freeInodes() >= 0 && space.freeInodes() < Math.min(FREE_INODES_MIN, space.inodes() / FREE_SPACE_DIVISOR)
+        return space.freeInodes() >= 0
+                        && space.freeInodes() < Math.min(FREE_INODES_MIN, space.inodes() / FREE_SPACE_DIVISOR)
                 ? Optional.of(
                         Condition.warning(Kind.VOLUMES, disk + "has run out of inodes", Remedy.FREE_INODES.text(path)))
                 : Optional.empty();
@@ -212,7 +218,9 @@ public final class DiskWatch {
                     .withSubject(Condition.UNWRITABLE));
         } else if (space.freeBytes() < FREE_BYTES_MIN) {
             found.add(Condition.critical(
-                    Kind.DISK, "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20), spaceRemedy));
+                    Kind.DISK,
+                    "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20),
+                    spaceRemedy));
         } else if (space.freeBytes() < space.bytes() / FREE_SPACE_DIVISOR) {
             found.add(Condition.warning(
                     Kind.DISK,

@@ -65,7 +65,9 @@ class CrashTest {
         var found = host.containers.find(id).orElseThrow().plan();
         assertThat(found)
                 .as("with what its image brings")
-                .isEqualTo(plan.withHost(plan.host().withHealthCheck(found.host().health())).withLabels(Map.of("maker", "us")));
+                .isEqualTo(
+                        plan.withHost(plan.host().withHealthCheck(found.host().health()))
+                                .withLabels(Map.of("maker", "us")));
         assertThat(host.awaitExit(id).code()).isEqualTo(7);
         assertThat(logOf(id).lines())
                 .containsExactlyElementsOf(

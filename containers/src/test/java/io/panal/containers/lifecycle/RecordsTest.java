@@ -50,7 +50,8 @@ class RecordsTest {
         var request = UpdateContainerRequest.newBuilder();
         request.getContainerBuilder()
                 .setId(id)
-                .putExtensions(extension, ContainerRecords.toProtobufAny(extension, content.getBytes(StandardCharsets.UTF_8)));
+                .putExtensions(
+                        extension, ContainerRecords.toProtobufAny(extension, content.getBytes(StandardCharsets.UTF_8)));
         request.getUpdateMaskBuilder().addPaths("extensions." + extension);
         Containerd.call(() -> host.containerd.containers().update(request.build()));
     }

@@ -242,7 +242,9 @@ final class SimulatedContainerHost {
             }
             case LifeEffect.DeleteContainer _ -> {
                 assertInvariant(!isRunning() || isStray, "a running container is not removed");
-                assertInvariant(policy.autoRemoved() || hasPendingRequest(LifeRequest.Remove.class), "only rm and --rm remove a container");
+                assertInvariant(
+                        policy.autoRemoved() || hasPendingRequest(LifeRequest.Remove.class),
+                        "only rm and --rm remove a container");
                 assertInvariant(!hasPendingRequest(LifeRequest.Restart.class), "a restart does not remove a container");
                 exists = false;
                 isConnected = false;
@@ -271,7 +273,8 @@ final class SimulatedContainerHost {
 
     private LifeEvent.Result inspect() {
         return switch (task) {
-            case NONE -> new LifeEvent.FoundEnded(new LifeEvent.ProcessExit(code = Lifecycle.UNKNOWN_EXIT_CODE, now, false));
+            case NONE ->
+                new LifeEvent.FoundEnded(new LifeEvent.ProcessExit(code = Lifecycle.UNKNOWN_EXIT_CODE, now, false));
             case CREATED -> {
                 isReportedRunning = false;
                 yield new LifeEvent.FoundUnstarted(now);
@@ -288,7 +291,8 @@ final class SimulatedContainerHost {
             isReportedRunning = !isReportedRunning;
         }
         if (event instanceof ContainerEvent.Exited exited) {
-            assertInvariant(!isRunning() && exited.code() == code, "die tells the real exit code of a process that has ended");
+            assertInvariant(
+                    !isRunning() && exited.code() == code, "die tells the real exit code of a process that has ended");
         }
     }
 
@@ -310,7 +314,9 @@ final class SimulatedContainerHost {
             case LifeRequest.EndWithHost _ -> assertInvariant(isDown, "the process has ended when the host goes down");
             case LifeRequest.Remove _ -> assertInvariant(!exists, "the container is gone when rm returns");
             case LifeRequest.Start _, LifeRequest.Restart _ ->
-                assertInvariant(isRunning() || outcome.equals(new LifeEffect.Done(false)), "the process runs when start returns");
+                assertInvariant(
+                        isRunning() || outcome.equals(new LifeEffect.Done(false)),
+                        "the process runs when start returns");
             case LifeRequest.Pause _ -> assertInvariant(isFrozen, "the process is frozen when pause returns");
             case LifeRequest.Unpause _ -> assertInvariant(!isFrozen, "the process goes on when unpause returns");
             case LifeRequest.Wait(WaitCondition condition) ->

@@ -39,7 +39,8 @@ class EndedLogsTest {
     }
 
     private List<Integer> packAndReadTail(long bytesMax, long tail) throws IOException {
-        PackedLogs.write(writeNumberedLines(new LogPlan(true, 600_000, 5), 1, 20_000), directory.resolve("zip"), bytesMax);
+        PackedLogs.write(
+                writeNumberedLines(new LogPlan(true, 600_000, 5), 1, 20_000), directory.resolve("zip"), bytesMax);
         List<Integer> read = new ArrayList<>();
         PackedLogs.read(
                 directory.resolve("zip"),
@@ -75,7 +76,8 @@ class EndedLogsTest {
             LogPlan plan = syslogPlan("tcp://127.0.0.1:" + server.getLocalPort());
             LogFile before = writeNumberedLines(plan, 1, 5);
             Files.write(
-                    LogForwarding.positionFile(before), LogPosition.endOf(before).bytes());
+                    LogForwarding.positionFile(before),
+                    LogPosition.endOf(before).bytes());
 
             forwarders.resume(plan, writeNumberedLines(plan, 6, last));
 

@@ -304,9 +304,9 @@ class LogFileTest {
         "json-file, max-size, 0, 0, 1",
         "local, max-size, 1m, 1048576, 5"
     })
-    void aLogIsRotatedByDefault(String driver, String option, String value, long bytes, int files)
-            throws IOException {
-        var subject = new LogDriverOptions.ContainerMetadata("4f1c".repeat(16), "web", "app:1", "", Map.of(), List.of());
+    void aLogIsRotatedByDefault(String driver, String option, String value, long bytes, int files) throws IOException {
+        var subject =
+                new LogDriverOptions.ContainerMetadata("4f1c".repeat(16), "web", "app:1", "", Map.of(), List.of());
 
         assertThat(new LogDriverOptions(driver, Map.of(option, value)).plan(subject))
                 .isEqualTo(new LogPlan(true, bytes, files));

@@ -48,15 +48,16 @@ class AppArmorTest {
         var with = new HostFeatures(true, true, -1, true);
         var without = new HostFeatures(true, true, -1, false);
         var defaultPlan = HostPlan.standard("ab".repeat(32));
-        var privileged =
-                defaultPlan.withSecurity(new SecurityPlan(true, false, false, true, List.of(), List.of(), List.of(), Map.of()));
+        var privileged = defaultPlan.withSecurity(
+                new SecurityPlan(true, false, false, true, List.of(), List.of(), List.of(), Map.of()));
 
         assertThat(RuntimeSpecification.appArmorProfile(defaultPlan, with)).contains(AppArmor.PROFILE);
         assertThat(RuntimeSpecification.appArmorProfile(defaultPlan, without)).isEmpty();
         assertThat(RuntimeSpecification.appArmorProfile(privileged, with)).isEmpty();
         assertThat(RuntimeSpecification.appArmorProfile(defaultPlan.withIsolation(isolationWithProfile("web")), with))
                 .contains("web");
-        assertThat(RuntimeSpecification.appArmorProfile(defaultPlan.withIsolation(isolationWithProfile(IsolationPlan.UNCONFINED)), with))
+        assertThat(RuntimeSpecification.appArmorProfile(
+                        defaultPlan.withIsolation(isolationWithProfile(IsolationPlan.UNCONFINED)), with))
                 .isEmpty();
     }
 

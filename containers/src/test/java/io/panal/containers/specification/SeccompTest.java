@@ -27,7 +27,8 @@ class SeccompTest {
     }
 
     private static boolean isSyscallAllowed(String call, long argument) {
-        for (JsonNode rule : SeccompProfile.forCapabilities(DEFAULT_CAPABILITIES).path("syscalls")) {
+        for (JsonNode rule :
+                SeccompProfile.forCapabilities(DEFAULT_CAPABILITIES).path("syscalls")) {
             boolean named = rule.path("names")
                     .valueStream()
                     .anyMatch(name -> name.asString("").equals(call));
@@ -119,7 +120,8 @@ class SeccompTest {
                 "'includes':{'arches':['s390x']} | false",
             })
     void aCustomRuleAppliesOnlyIfItsFilterMatches(String filter, boolean holds) throws Exception {
-        var userProfile = new UserSeccompProfile(new UserSeccompProfile.RuleContext(Set.of("CAP_CHOWN"), "6.1.0-9-amd64"));
+        var userProfile =
+                new UserSeccompProfile(new UserSeccompProfile.RuleContext(Set.of("CAP_CHOWN"), "6.1.0-9-amd64"));
         var profile =
                 "{'defaultAction':'SCMP_ACT_ERRNO','syscalls':[{'names':['chown'],'action':'SCMP_ACT_ALLOW',%s}]}";
 

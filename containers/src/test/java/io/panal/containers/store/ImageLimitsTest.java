@@ -40,10 +40,12 @@ class ImageLimitsTest {
             // The store keeps no comment in memory.
             add(store, "comment:1", "{\"comment\":\"%s\"}".formatted("x".repeat(500_000)));
 
-            assertThatThrownBy(() -> add(store, "a:1", OVERSIZED_CONFIGURATION)).hasMessageContaining("larger than 1 MiB");
+            assertThatThrownBy(() -> add(store, "a:1", OVERSIZED_CONFIGURATION))
+                    .hasMessageContaining("larger than 1 MiB");
             assertThatThrownBy(() -> add(store, "a:1", "{\"history\":[%s{}]}".formatted("{},".repeat(50_000))))
                     .hasMessageContaining("more than 100000 values");
-            assertThatThrownBy(() -> add(store, "a:1", configurationWithLargeLabel("b"))).hasMessageContaining("PANAL_DAEMON_HEAP");
+            assertThatThrownBy(() -> add(store, "a:1", configurationWithLargeLabel("b")))
+                    .hasMessageContaining("PANAL_DAEMON_HEAP");
             assertThat(store.has("a:1")).isFalse();
 
             store.remove("labels:1");

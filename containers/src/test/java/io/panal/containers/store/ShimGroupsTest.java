@@ -12,7 +12,11 @@ class ShimGroupsTest {
         var groups = new ShimGroups();
         String ofShop = groups.assignGroup("shop", 2);
 
-        assertThat(List.of(ofShop, groups.assignGroup("blog", 2), groups.assignGroup("", 2), groups.assignGroup("shop", 3)))
+        assertThat(List.of(
+                        ofShop,
+                        groups.assignGroup("blog", 2),
+                        groups.assignGroup("", 2),
+                        groups.assignGroup("shop", 3)))
                 .doesNotHaveDuplicates();
         assertThat(groups.assignGroup("shop", 4)).isEqualTo(ofShop);
     }

@@ -134,7 +134,9 @@ final class AllowedFields {
     private static Stream<String> valuesOrKeys(JsonNode node) {
         return node.isObject()
                 ? node.propertyNames().stream()
-                : node.isArray() ? node.valueStream().flatMap(AllowedFields::valuesOrKeys) : Stream.of(node.asString(""));
+                : node.isArray()
+                        ? node.valueStream().flatMap(AllowedFields::valuesOrKeys)
+                        : Stream.of(node.asString(""));
     }
 
     /// Describes the first reserved Panal label that is unknown or that deployers may not set; empty if all labels

@@ -429,7 +429,8 @@ public final class Deployer {
                         .flatMap(spec -> VolumeUse.of(service, spec.taskTemplate(), 1).stream()))
                 .map(VolumeUse::labels);
         return Stream.concat(
-                        mounted, view.findSecretReferrers(Kind.VOLUME, name).stream().map(Volume::labels))
+                        mounted,
+                        view.findSecretReferrers(Kind.VOLUME, name).stream().map(Volume::labels))
                 .anyMatch(labels -> {
                     String named = VolumeSettings.of(labels).repository();
                     return name.equals(named) || name.equals(Stacks.of(labels) + "_" + named);

@@ -75,14 +75,17 @@ public record GrantChecks(Deployer deployer) {
         return labels.keySet().stream()
                 .filter(Settings::isReserved)
                 .flatMap(key -> Settings.definition(key).stream())
-                .flatMap(label -> label.access().grants().stream().map(grant -> new FeatureUse(grant, "the label " + label)));
+                .flatMap(label ->
+                        label.access().grants().stream().map(grant -> new FeatureUse(grant, "the label " + label)));
     }
 
     private static Stream<FeatureUse> findTemplates(String field, Stream<String> texts) {
-        return texts.filter(text -> text.contains("{{")).map(_ -> new FeatureUse(Grant.TEMPLATES, "a template in " + field));
+        return texts.filter(text -> text.contains("{{"))
+                .map(_ -> new FeatureUse(Grant.TEMPLATES, "a template in " + field));
     }
 
-    private static Stream<FeatureUse> featuresOfFile(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
+    private static Stream<FeatureUse> featuresOfFile(
+            String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
         return FileTemplate.isTemplate(templating)
                 ? Stream.of(new FeatureUse(Grant.TEMPLATES, "the template " + name))
                 : Stream.empty();
@@ -93,13 +96,16 @@ public record GrantChecks(Deployer deployer) {
         if (deployer.user().rights().admin() || granted.size() == Grant.values().length) {
             return Optional.empty();
         }
-        List<FeatureUse> refused = uses.filter(use -> !granted.contains(use.grant())).toList();
+        List<FeatureUse> refused =
+                uses.filter(use -> !granted.contains(use.grant())).toList();
         String missing = refused.stream()
                 .map(FeatureUse::grant)
                 .distinct()
                 .sorted()
                 .map(Grant::word)
                 .collect(Collectors.joining(","));
-        return refused.stream().findFirst().map(use -> deployer.missingGrantMessage(use.description(), "--grant " + missing));
+        return refused.stream()
+                .findFirst()
+                .map(use -> deployer.missingGrantMessage(use.description(), "--grant " + missing));
     }
 }

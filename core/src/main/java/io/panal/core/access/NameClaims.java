@@ -37,7 +37,8 @@ public final class NameClaims {
         boolean hidesAlias = view.servicesLinked(RouteLink.IS_CALLED, name).stream()
                 .anyMatch(other -> !other.isConfined() && !deployer.owns(other));
         boolean isClaimed = view.servicesLinked(RouteLink.NEEDS, name).stream()
-                .filter(dependent -> hidesAlias || !expectedStack(dependent, name).equals(Stacks.of(spec.labels())))
+                .filter(dependent ->
+                        hidesAlias || !expectedStack(dependent, name).equals(Stacks.of(spec.labels())))
                 .filter(dependent -> ServiceBindings.mayReference(dependent, spec, view))
                 .anyMatch(dependent -> deployer.refusalToUse(dependent).isPresent());
         return isClaimed
@@ -73,7 +74,8 @@ public final class NameClaims {
     private static Stream<String> usedMiddlewares(ServiceSpec spec) {
         return Stream.concat(
                 spec.routeClaim().routers().stream().flatMap(router -> router.middlewares().stream()),
-                TraefikMiddleware.allOf(spec.labels()).values().stream().flatMap(chain -> chain.chainMembers().stream()));
+                TraefikMiddleware.allOf(spec.labels()).values().stream()
+                        .flatMap(chain -> chain.chainMembers().stream()));
     }
 
     /// Returns updated copies of the services that refer to a removed service, with the name bound to the removed

@@ -26,7 +26,9 @@ public final class PrivilegedServices {
                 .map(User::name)
                 .limit(NAMES_MAX)
                 .toList();
-        return deployers.isEmpty() ? Optional.empty() : describeEscalationRisk(spec, String.join(", ", deployers), view);
+        return deployers.isEmpty()
+                ? Optional.empty()
+                : describeEscalationRisk(spec, String.join(", ", deployers), view);
     }
 
     /// Returns a warning for each privileged service in the stacks to which a user update adds deploy rights.

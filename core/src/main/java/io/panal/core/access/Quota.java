@@ -28,16 +28,16 @@ enum Quota {
             return Optional.empty();
         }
         if (limitPerTask(spec.taskTemplate()) <= 0) {
-            return Optional.of(
-                    deployer.adminOnlyMessage("a service without a limit, because of the quota " + formatCliOption(quotaLimit))
-                            + ". Set deploy.resources.limits."
-                            + (this == CPUS ? "cpus, or --limit-cpu" : "memory, or --limit-memory"));
+            return Optional.of(deployer.adminOnlyMessage(
+                            "a service without a limit, because of the quota " + formatCliOption(quotaLimit))
+                    + ". Set deploy.resources.limits."
+                    + (this == CPUS ? "cpus, or --limit-cpu" : "memory, or --limit-memory"));
         }
         if (view.services()
                 .find(id)
                 .map(Service::spec)
-                .filter(previous ->
-                        chargedTaskCount(spec, view) <= chargedTaskCount(previous, view) && total(spec, view) <= total(previous, view))
+                .filter(previous -> chargedTaskCount(spec, view) <= chargedTaskCount(previous, view)
+                        && total(spec, view) <= total(previous, view))
                 .isPresent()) {
             return Optional.empty();
         }
@@ -54,7 +54,8 @@ enum Quota {
         };
         return stackUsage > (double) quotaLimit
                 ? Optional.of(deployer.missingGrantMessage(
-                        "%s %s in stack %s, whose limit is %s".formatted(formatAmount((long) stackUsage), noun, stack, formatAmount(quotaLimit)),
+                        "%s %s in stack %s, whose limit is %s"
+                                .formatted(formatAmount((long) stackUsage), noun, stack, formatAmount(quotaLimit)),
                         formatCliOption((long) stackUsage)))
                 : Optional.empty();
     }
@@ -62,7 +63,8 @@ enum Quota {
     /// Returns the amount charged for an existing service: the maximum of the current spec, the rollback spec and
     /// the live tasks. A failed update restores the previous spec without any check.
     private double chargedUsage(Service service, View view) {
-        double fallback = service.automaticRollbackSpec().map(spec -> total(spec, view)).orElse(0.0);
+        double fallback =
+                service.automaticRollbackSpec().map(spec -> total(spec, view)).orElse(0.0);
         return Math.max(
                 usageDuringUpdate(service.id(), service.spec(), view),
                 Math.max(fallback, taskSizes(service.id(), view).sum()));

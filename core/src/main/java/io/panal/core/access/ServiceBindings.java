@@ -86,7 +86,8 @@ public final class ServiceBindings {
     static Optional<Service> bind(Service dependent, String name, String stack) {
         Map<String, String> bindings = new TreeMap<>(bindingsOf(dependent));
         bindings.put(name, stack);
-        return dependent.deployment()
+        return dependent
+                .deployment()
                 .map(last -> last.withAuthor(
                         new Author(last.author().map(Author::name).orElse(""), last.isConfined(), bindings)))
                 .map(dependent::withDeployment);

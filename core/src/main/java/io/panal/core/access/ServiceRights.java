@@ -55,8 +55,9 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .or(() -> firstRefusal(spec.ports().stream(), this::refusalOfPort))
                 .or(() -> refusalOfTraefikLabels(spec))
                 .or(() -> refusalOfRoutes(spec))
-                .or(() ->
-                        firstRefusal(spec.extensions().dependsOn().keySet().stream(), name -> refusalOfServiceReference(Label.DEPENDS_ON, name)))
+                .or(() -> firstRefusal(
+                        spec.extensions().dependsOn().keySet().stream(),
+                        name -> refusalOfServiceReference(Label.DEPENDS_ON, name)))
                 .or(() -> new GrantChecks(deployer).refusal(spec));
     }
 
@@ -174,7 +175,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         String name = secret.spec().name();
         return deployer.owns(secret) || grants().secrets().contains(name)
                 ? Optional.empty()
-                : Optional.of(deployer.missingGrantMessage("secret %s in %s".formatted(name, field), "--secrets " + name));
+                : Optional.of(
+                        deployer.missingGrantMessage("secret %s in %s".formatted(name, field), "--secrets " + name));
     }
 
     private Optional<String> refusalOfNetwork(TaskSpec.NetworkTarget requested) {
@@ -218,8 +220,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         }
         return grants().ports().contains(number)
                 ? Optional.empty()
-                : Optional.of(
-                        deployer.missingGrantMessage("port %s in EndpointSpec.Ports".formatted(number), "--ports " + number));
+                : Optional.of(deployer.missingGrantMessage(
+                        "port %s in EndpointSpec.Ports".formatted(number), "--ports " + number));
     }
 
     private static boolean isTraefikLabel(String label) {
@@ -235,8 +237,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         isTraefikLabel(label) && label.toLowerCase(Locale.ROOT).endsWith(".rule"))
                 .count();
         if (rules > spec.routeClaim().routers().size()) {
-            return Optional.of(
-                    deployer.adminOnlyMessage("a rule in Traefik's labels from which Panal takes no route"));
+            return Optional.of(deployer.adminOnlyMessage("a rule in Traefik's labels from which Panal takes no route"));
         }
         return Stream.concat(
                         RouteLink.DEFINES.namesOf(spec),
@@ -271,7 +272,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         label -> firstRefusal(
                                 spec.settings().find(label).stream().flatMap(this::candidateSecrets),
                                 secret -> refusalOfSecret("the label " + label, secret))))
-                .or(() -> firstRefusal(RouteLink.ASKS.namesOf(spec), name -> refusalOfServiceReference(Label.HTTPS_AUTH, name)));
+                .or(() -> firstRefusal(
+                        RouteLink.ASKS.namesOf(spec), name -> refusalOfServiceReference(Label.HTTPS_AUTH, name)));
     }
 
     /// Returns a denial if a label refers to another stack's service. The target may not exist yet, so a name that
@@ -285,7 +287,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         .allMatch(deployer::owns);
         return isOwn
                 ? Optional.empty()
-                : Optional.of(deployer.adminOnlyMessage(
-                        "another stack's service %s in the label %s".formatted(name, label)));
+                : Optional.of(
+                        deployer.adminOnlyMessage("another stack's service %s in the label %s".formatted(name, label)));
     }
 }

@@ -78,7 +78,8 @@ public final class TrialRights {
     }
 
     private boolean mayUse(Deployer deployer, Service service) {
-        return mayUseCache.computeIfAbsent(deployer.user().id(), _ -> new TreeMap<>())
+        return mayUseCache
+                .computeIfAbsent(deployer.user().id(), _ -> new TreeMap<>())
                 .computeIfAbsent(
                         service.id(), _ -> deployer.refusalToUse(service).isEmpty());
     }

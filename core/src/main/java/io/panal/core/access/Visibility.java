@@ -53,8 +53,8 @@ public record Visibility(User user, User.Rights rights, View view) {
     ///
     /// @param labels the request's label filters, as `NAME` or `NAME=VALUE`
     public Visibility withFilters(List<String> labels) {
-        boolean isGuess =
-                labels.stream().anyMatch(label -> label.contains("=") && !VISIBLE_LABELS.contains(label.split("=", 2)[0]));
+        boolean isGuess = labels.stream()
+                .anyMatch(label -> label.contains("=") && !VISIBLE_LABELS.contains(label.split("=", 2)[0]));
         return isGuess
                 ? new Visibility(
                         user, new User.Rights(false, List.of(), rights.deploy(), rights.grants(), rights.tasks()), view)
@@ -170,7 +170,9 @@ public record Visibility(User user, User.Rights rights, View view) {
             case SYSTEM_INFO ->
                 filterResponse(
                         Operation.SWARM_INSPECT,
-                        json.retain(VISIBLE_INFO_FIELDS).withObjectProperty("Swarm").withObjectProperty("Cluster"));
+                        json.retain(VISIBLE_INFO_FIELDS)
+                                .withObjectProperty("Swarm")
+                                .withObjectProperty("Cluster"));
             case SYSTEM_PROBLEMS ->
                 json.withArrayProperty("Problems").removeIf(problem -> !filterProblem((ObjectNode) problem));
             case SYSTEM_USAGE ->

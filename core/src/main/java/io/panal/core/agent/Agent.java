@@ -52,7 +52,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             case AgentEvent.Found(List<AgentEvent.FoundTask> found) -> adopt(found, now);
             case AgentEvent.SessionOpened(String opened) -> onSessionOpened(opened);
             case AgentEvent.Ordered(String eventSession, Assignments orders) -> applyOrders(eventSession, orders, now);
-            case AgentEvent.Connected(String eventSession, long appliedGeneration) -> acknowledge(eventSession, appliedGeneration);
+            case AgentEvent.Connected(String eventSession, long appliedGeneration) ->
+                acknowledge(eventSession, appliedGeneration);
             case AgentEvent.Dismissed _ -> onDismissed(now);
             case AgentEvent.Prepared(
                     Id<Task> id,
@@ -63,19 +64,25 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 updateIfInPhase(
                         id,
                         LocalTask.Phase.PREPARING,
-                        localTask(id).withPreparedContainer(container, ports, new LocalTask.PrepareResult(digest, hasLocalData)),
+                        localTask(id)
+                                .withPreparedContainer(
+                                        container, ports, new LocalTask.PrepareResult(digest, hasLocalData)),
                         now);
             case AgentEvent.Started(Id<Task> id, long pid) ->
                 updateIfInPhase(
                         id,
                         LocalTask.Phase.STARTING,
-                        localTask(id).withPhase(LocalTask.Phase.RUNNING, localTask(id).containerId(), pid),
+                        localTask(id)
+                                .withPhase(
+                                        LocalTask.Phase.RUNNING, localTask(id).containerId(), pid),
                         now);
             case AgentEvent.Warming(Id<Task> id, long pid) ->
                 updateIfInPhase(
                         id,
                         LocalTask.Phase.STARTING,
-                        localTask(id).withPhase(LocalTask.Phase.WARMING, localTask(id).containerId(), pid),
+                        localTask(id)
+                                .withPhase(
+                                        LocalTask.Phase.WARMING, localTask(id).containerId(), pid),
                         now);
             case AgentEvent.Healthy(Id<Task> id) ->
                 updateIfInPhase(id, LocalTask.Phase.WARMING, localTask(id).withPhase(LocalTask.Phase.RUNNING), now);
@@ -84,7 +91,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             case AgentEvent.Unhealthy(Id<Task> id, String output) -> onUnhealthy(id, output, now);
             case AgentEvent.Exited(Id<Task> id, int exitCode, boolean outOfMemory) ->
                 onExited(id, exitCode, outOfMemory, now);
-            case AgentEvent.Failed(Id<Task> id, TaskStatus.Reason kind, String reason) -> onFailed(id, kind, reason, now);
+            case AgentEvent.Failed(Id<Task> id, TaskStatus.Reason kind, String reason) ->
+                onFailed(id, kind, reason, now);
             case AgentEvent.Pulled(Id<Task> id, TaskStatus.Pull result) -> {
                 if (pulls.onPullFinished(id, result, now)) {
                     localTask(id).status().ifPresent(status -> pendingReports.add(id, status));
@@ -129,7 +137,10 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 task = task.withStatus(Fences.leaseExpiredStatus(now), foundTask.exitCode());
             } else if (task.phase() == LocalTask.Phase.ENDED) {
                 task = withExitStatus(
-                        task, foundTask.exitCode(), foundTask.condition() == AgentEvent.FoundTask.Condition.OUT_OF_MEMORY, now);
+                        task,
+                        foundTask.exitCode(),
+                        foundTask.condition() == AgentEvent.FoundTask.Condition.OUT_OF_MEMORY,
+                        now);
             }
             tasks.put(foundTask.task(), task);
         }
@@ -229,17 +240,23 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         LocalTask endedTask = task.withPhase(LocalTask.Phase.ENDED, task.containerId(), 0);
         if (wasStopRequested) {
             return endedTask.withStatus(
-                    now, TaskState.SHUTDOWN, "shutdown", exitCode == SIGKILL_EXIT_CODE ? gracePeriodError(task) : "", exitCode);
+                    now,
+                    TaskState.SHUTDOWN,
+                    "shutdown",
+                    exitCode == SIGKILL_EXIT_CODE ? gracePeriodError(task) : "",
+                    exitCode);
         }
         if (task.phase() == LocalTask.Phase.CONDEMNED) {
             // Swarm reports success if an unhealthy container exits with 0, and then does not restart services
             // that restart on failure. Panal reports a failure.
-            return endedTask.withStatus(now, TaskState.FAILED, "started", unhealthyError(task.checkOutput(), exitCode), exitCode);
+            return endedTask.withStatus(
+                    now, TaskState.FAILED, "started", unhealthyError(task.checkOutput(), exitCode), exitCode);
         }
         String exit = "task: non-zero exit (%d)".formatted(exitCode);
         if (exitCode != 0 && outOfMemory) {
             TaskStatus failed = TaskStatus.of(now, TaskState.FAILED, "started");
-            return endedTask.withStatus(failed.withError(TaskStatus.Reason.OUT_OF_MEMORY, "out of memory (" + exit + ")"), exitCode);
+            return endedTask.withStatus(
+                    failed.withError(TaskStatus.Reason.OUT_OF_MEMORY, "out of memory (" + exit + ")"), exitCode);
         }
         return exitCode == 0
                 ? endedTask.withStatus(now, TaskState.COMPLETE, "finished", "", 0)
@@ -299,7 +316,9 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
         LocalTask next = changed.phase().isBusy() || !hasOrders ? changed : reconcileTask(id, changed, now);
         tasks.put(id, next);
-        next.status().filter(status -> !before.equals(Optional.of(status))).ifPresent(status -> pendingReports.add(id, status));
+        next.status()
+                .filter(status -> !before.equals(Optional.of(status)))
+                .ifPresent(status -> pendingReports.add(id, status));
     }
 
     private static boolean isDesired(LocalTask task) {
@@ -322,7 +341,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         return switch (task.phase()) {
             case NOTHING -> {
                 effects.add(new AgentEffect.Prepare(order));
-                yield task.withPhase(LocalTask.Phase.PREPARING).withStatus(now, TaskState.PREPARING, "preparing", "", 0);
+                yield task.withPhase(LocalTask.Phase.PREPARING)
+                        .withStatus(now, TaskState.PREPARING, "preparing", "", 0);
             }
             case PREPARED -> {
                 if (order.desired().compareTo(TaskState.RUNNING) < 0) {
@@ -384,7 +404,9 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
         List<Report> reports = new ArrayList<>();
         for (Id<Task> id : pendingReports.takeDue(now)) {
-            localTask(id).status().ifPresent(status -> reports.add(new Report(id, status.withPull(pulls.resultOf(id)))));
+            localTask(id)
+                    .status()
+                    .ifPresent(status -> reports.add(new Report(id, status.withPull(pulls.resultOf(id)))));
         }
         if (!reports.isEmpty()) {
             effects.add(new AgentEffect.SendReports(session, reports));

@@ -63,7 +63,8 @@ final class LocalPulls {
     /// Returns the pulls that are due to start, and removes those pulls from the schedule.
     List<AgentEffect.Pull> takeDue(Instant now) {
         List<AgentEffect.Pull> due = requests.entrySet().stream()
-                .filter(entry -> !startTimes.getOrDefault(entry.getKey(), Instant.MAX).isAfter(now))
+                .filter(entry ->
+                        !startTimes.getOrDefault(entry.getKey(), Instant.MAX).isAfter(now))
                 .map(entry -> new AgentEffect.Pull(entry.getKey(), entry.getValue()))
                 .toList();
         due.forEach(pull -> startTimes.remove(pull.task()));

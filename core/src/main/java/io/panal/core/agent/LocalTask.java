@@ -127,7 +127,8 @@ record LocalTask(
     /// Returns a copy whose STARTING status includes the PID. Services that depend on this task's start wait for
     /// that report.
     LocalTask withProcessStatus(Instant now) {
-        boolean isPidUnreported = status.filter(last -> last.state() == TaskState.STARTING && !last.hasProcess() && pid > 0)
+        boolean isPidUnreported = status.filter(
+                        last -> last.state() == TaskState.STARTING && !last.hasProcess() && pid > 0)
                 .isPresent();
         return (isPidUnreported
                         ? new LocalTask(order, phase, containerId, pid, ports, facts, Optional.empty(), checkOutput)

@@ -124,7 +124,18 @@ public record NetworkOrders(
 
         Overlay withPeersAndServices(List<Peer> newPeers, List<BalancedService> newServices) {
             return new Overlay(
-                    id, name, vxlanId, subnets, mtu, ingress, internal, sealing, nodeCidr, newPeers, newServices, named);
+                    id,
+                    name,
+                    vxlanId,
+                    subnets,
+                    mtu,
+                    ingress,
+                    internal,
+                    sealing,
+                    nodeCidr,
+                    newPeers,
+                    newServices,
+                    named);
         }
     }
 

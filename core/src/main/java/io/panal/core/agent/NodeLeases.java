@@ -146,7 +146,8 @@ public final class NodeLeases {
         if (lease.isGranted() && !lease.isExpired(now)) {
             return Permission.GIVEN;
         }
-        boolean isGrantPossible = fencedTasks.containsKey(task) ? fencedTasks.get(task) == TaskState.RUNNING : !lease.isExpired(now);
+        boolean isGrantPossible =
+                fencedTasks.containsKey(task) ? fencedTasks.get(task) == TaskState.RUNNING : !lease.isExpired(now);
         return isGrantPossible ? Permission.AWAITED : Permission.REFUSED;
     }
 

@@ -149,7 +149,8 @@ public record OrderChanges(
                     members == null
                             ? overlay.withPeersAndServices(before.peers(), before.services())
                             : overlay.withPeersAndServices(
-                                    members.peers().applyTo(before.peers(), Peer::ip), members.applyToServices(before)));
+                                    members.peers().applyTo(before.peers(), Peer::ip),
+                                    members.applyToServices(before)));
         }
         NetworkLists lists = new NetworkLists(
                 next,
@@ -179,7 +180,8 @@ public record OrderChanges(
     }
 
     /// The lists of [NetworkOrders] that are sent as differences.
-    private record NetworkLists(List<Overlay> overlays, List<Network> known, List<String> nodes, List<ServedCertificate> certificates) {}
+    private record NetworkLists(
+            List<Overlay> overlays, List<Network> known, List<String> nodes, List<ServedCertificate> certificates) {}
 
     private static Assignments withLists(
             Assignments orders, List<Assignment> tasks, List<VolumeOrder> volumes, NetworkLists lists) {

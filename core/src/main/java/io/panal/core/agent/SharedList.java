@@ -33,8 +33,9 @@ public final class SharedList<S, T> extends AbstractList<T> {
 
     private List<T> materialize() {
         if (materialized.isEmpty()) {
-            materialized = Optional.of(
-                    pages.stream().flatMap(element -> projection.apply(element).stream()).toList());
+            materialized = Optional.of(pages.stream()
+                    .flatMap(element -> projection.apply(element).stream())
+                    .toList());
         }
         return materialized.get();
     }

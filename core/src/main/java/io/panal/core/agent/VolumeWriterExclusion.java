@@ -36,7 +36,8 @@ final class VolumeWriterExclusion {
                         .anyMatch(needed -> needed.name().equals(claim.name())));
         // The order of a task whose service was removed names no volumes.
         boolean sharesSource = old.volumes().isEmpty()
-                && volumeSources(old).anyMatch(source -> volumeSources(order).anyMatch(source::equals) || source.contains("{{"));
+                && volumeSources(old)
+                        .anyMatch(source -> volumeSources(order).anyMatch(source::equals) || source.contains("{{"));
         return (isSibling && sharesName) || (isStopping && (sharesName || sharesSource));
     }
 

@@ -55,7 +55,9 @@ public final class ApiJson {
     /// @param insertDefaults whether to fill in defaults for missing values (`insertDefaults`)
     static ObjectNode service(View view, Service service, boolean insertDefaults) {
         ObjectNode node = metadataJson(service);
-        node.set("Spec", insertDefaults ? ServiceSpecJson.withDefaults(service.spec()) : Codec.JSON.tree(service.spec()));
+        node.set(
+                "Spec",
+                insertDefaults ? ServiceSpecJson.withDefaults(service.spec()) : Codec.JSON.tree(service.spec()));
         service.previousSpec().ifPresent(spec -> node.set("PreviousSpec", Codec.JSON.tree(spec)));
         ObjectNode endpoint = (ObjectNode) Codec.JSON.tree(service.endpoint());
         boolean isUnallocated = service.endpoint().ports().isEmpty()
@@ -69,7 +71,8 @@ public final class ApiJson {
         service.updateStatus().ifPresent(status -> node.set("UpdateStatus", jsonWithoutField("IsHeld", status)));
         for (BudgetWaits.Wait wait : BudgetWaits.of(service, view)) {
             node.withArrayProperty("Waits").add(wait.sentence());
-            if (wait.kind() == BudgetWaits.DisruptionKind.UPDATE && node.path("UpdateStatus") instanceof ObjectNode status) {
+            if (wait.kind() == BudgetWaits.DisruptionKind.UPDATE
+                    && node.path("UpdateStatus") instanceof ObjectNode status) {
                 status.put("Message", service.updateStatus().orElseThrow().message() + "; " + wait.sentence());
             }
         }
@@ -101,7 +104,9 @@ public final class ApiJson {
         node.put("DesiredTasks", desiredTaskCount(service.spec().mode(), count.live()));
         node.put(
                 "CompletedTasks",
-                service.jobStatus().map(job -> countCompletedTasks(view, service, job)).orElse(0L));
+                service.jobStatus()
+                        .map(job -> countCompletedTasks(view, service, job))
+                        .orElse(0L));
         if (count.live() > count.running()
                 || service.updateStatus().filter(Service.UpdateStatus::isHeld).isPresent()) {
             Dependencies.findUnmet(service, view).ifPresent(awaited -> node.put("WaitsFor", awaited.service()));
@@ -184,7 +189,8 @@ public final class ApiJson {
         view.revisions()
                 .find(task.origin().revision())
                 .ifPresent(revision -> node.set(
-                        "Spec", shared.computeIfAbsent(revision.id(), _ -> jsonWithoutField("Runtime", revision.spec()))));
+                        "Spec",
+                        shared.computeIfAbsent(revision.id(), _ -> jsonWithoutField("Runtime", revision.spec()))));
         node.put("ServiceID", task.serviceId().value());
         if (task.origin().slot() > 0) {
             node.put("Slot", task.origin().slot());
@@ -215,7 +221,8 @@ public final class ApiJson {
         view.services()
                 .find(task.serviceId())
                 .flatMap(Service::jobStatus)
-                .ifPresent(_ -> node.set("JobIteration", jobIterationJson(task.origin().jobIteration())));
+                .ifPresent(_ ->
+                        node.set("JobIteration", jobIterationJson(task.origin().jobIteration())));
         return node;
     }
 
@@ -349,7 +356,8 @@ public final class ApiJson {
         Map<String, String> options = spec.ipam().map(Network.Ipam::options).orElse(Map.of());
         ipam.set("Options", options.isEmpty() ? JSON.nullNode() : Codec.JSON.tree(options));
         ArrayNode config = ipam.putArray("Config");
-        network.allocation().ifPresent(allocation -> allocation.subnets().forEach(subnet -> config.add(Codec.JSON.tree(subnet))));
+        network.allocation()
+                .ifPresent(allocation -> allocation.subnets().forEach(subnet -> config.add(Codec.JSON.tree(subnet))));
         node.put("Internal", spec.internal());
         node.put("Attachable", spec.attachable());
         node.put("Ingress", spec.ingress());

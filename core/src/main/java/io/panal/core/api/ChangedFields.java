@@ -22,7 +22,8 @@ import tools.jackson.databind.JsonNode;
 /// @param fields the changed paths, such as `TaskTemplate.ContainerSpec.Image`
 public record ChangedFields(String object, String stack, List<String> fields) {
     /// Matches the paths of maps whose keys users choose. Such keys are user data too, and are not logged.
-    private static final Pattern USER_KEYED_MAPS = Pattern.compile(".*(Labels|Options|Sysctls|DriverOpts|CredentialSpec)");
+    private static final Pattern USER_KEYED_MAPS =
+            Pattern.compile(".*(Labels|Options|Sysctls|DriverOpts|CredentialSpec)");
 
     /// Summarizes a command by comparing the requested spec with the stored spec in the state before the command.
     public static ChangedFields of(Command command, View view) {
@@ -85,7 +86,8 @@ public record ChangedFields(String object, String stack, List<String> fields) {
         if (previous.equals(next)) {
             return;
         }
-        if ((previous.isObject() || next.isObject()) && !USER_KEYED_MAPS.matcher(path).matches()) {
+        if ((previous.isObject() || next.isObject())
+                && !USER_KEYED_MAPS.matcher(path).matches()) {
             Stream.concat(previous.propertyNames().stream(), next.propertyNames().stream())
                     .distinct()
                     .forEach(name -> collectChangedPaths(

@@ -83,14 +83,16 @@ public final class ClusterApi {
                 HttpResult.json(
                         200,
                         ApiJson.singleFieldObject(
-                                "UnlockKey", SwarmCalls.requireCluster(context).unlockKey().orElse("")));
+                                "UnlockKey",
+                                SwarmCalls.requireCluster(context).unlockKey().orElse("")));
             case SWARM_UPDATE -> SwarmCalls.update(context);
             case NODE_LIST -> NodeCalls.list(context);
             case NODE_INSPECT -> NodeCalls.inspect(context, name);
             case NODE_UPDATE -> NodeCalls.update(context, name);
             case NODE_REMOVE -> NodeCalls.remove(context, name);
             case NODE_WHAT_IF -> WhatIfCalls.forecast(context, name);
-            case REBALANCE_BEGIN -> submitWithNoContent(new Command.RebalanceServices(RebalanceCalls.requestedServices(context)));
+            case REBALANCE_BEGIN ->
+                submitWithNoContent(new Command.RebalanceServices(RebalanceCalls.requestedServices(context)));
             case REBALANCE_PLAN -> RebalanceCalls.previewPlan(context);
             case REBALANCE_LIST -> RebalanceCalls.list(context);
             case USER_LIST -> UserCalls.list(context);
@@ -144,7 +146,8 @@ public final class ClusterApi {
             case VOLUME_BACKUP ->
                 PinnedVolumeCalls.submit(
                         name,
-                        new VolumeRequest.BackUp(idGenerator.get(), query.text("repository"), query.isSet("acceptSize")));
+                        new VolumeRequest.BackUp(
+                                idGenerator.get(), query.text("repository"), query.isSet("acceptSize")));
             case VOLUME_VERIFY ->
                 PinnedVolumeCalls.submit(
                         name,
@@ -152,9 +155,12 @@ public final class ClusterApi {
             case VOLUME_CANCEL -> PinnedVolumeCalls.submit(name, new VolumeRequest.Cancel());
             case VOLUME_TAKEOVER ->
                 PinnedVolumeCalls.submit(
-                        name, new VolumeRequest.TakeOver(idGenerator.get(), Bodies.parseVersion(context.request(), "volume")));
+                        name,
+                        new VolumeRequest.TakeOver(
+                                idGenerator.get(), Bodies.parseVersion(context.request(), "volume")));
             case VOLUME_FORGET ->
-                PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.parseVersion(context.request(), "volume")));
+                PinnedVolumeCalls.submit(
+                        name, new VolumeRequest.Forget(Bodies.parseVersion(context.request(), "volume")));
             case DECISION_LIST -> DecisionCalls.list(context);
             case ADDRESS_LIST ->
                 new ApiResult.StreamedList(AddressStatus.all(view).stream().map(Codec.JSON::tree));

@@ -114,14 +114,16 @@ public final class ClusterEvents {
     /// Records an object's latest version within the batch, and returns the previous version, if any.
     private static Optional<Stored<?>> replaceVersion(Map<String, Stored<?>> previous, View before, Stored<?> object) {
         Kind<?> kind = Kind.of(object);
-        Optional<Stored<?>> old = takePreviousVersion(previous, before, kind, object.id().value());
+        Optional<Stored<?>> old =
+                takePreviousVersion(previous, before, kind, object.id().value());
         previous.put(kind.name() + "/" + object.id(), object);
         return old;
     }
 
     /// Removes and returns an object's latest version within the batch, falling back to the state before the
     /// batch.
-    private static Optional<Stored<?>> takePreviousVersion(Map<String, Stored<?>> previous, View before, Kind<?> kind, String id) {
+    private static Optional<Stored<?>> takePreviousVersion(
+            Map<String, Stored<?>> previous, View before, Kind<?> kind, String id) {
         Stored<?> changed = previous.remove(kind.name() + "/" + id);
         return changed != null ? Optional.of(changed) : find(before, kind, id);
     }
@@ -167,13 +169,18 @@ public final class ClusterEvents {
     }
 
     private static void addChangeAttributes(Map<String, String> attributes, Node old, Node node) {
-        addIfChanged(attributes, "state", old.status().state().word(), node.status().state().word());
+        addIfChanged(
+                attributes,
+                "state",
+                old.status().state().word(),
+                node.status().state().word());
         addIfChanged(
                 attributes,
                 "availability",
                 old.spec().availability().word(),
                 node.spec().availability().word());
-        addIfChanged(attributes, "role", old.spec().role().word(), node.spec().role().word());
+        addIfChanged(
+                attributes, "role", old.spec().role().word(), node.spec().role().word());
     }
 
     private static void addChangeAttributes(Map<String, String> attributes, Service old, Service service) {

@@ -44,7 +44,8 @@ public final class ClusterNetworkCalls {
 
     /// Returns whether a network appears in a filtered listing. Only the `dangling` filter is evaluated.
     public static boolean isListed(Network network, View view, Filters filters) {
-        return isListed(network) && (filters.all("dangling").isEmpty() || matchesDangling(filters, !isUsed(network, view)));
+        return isListed(network)
+                && (filters.all("dangling").isEmpty() || matchesDangling(filters, !isUsed(network, view)));
     }
 
     private static boolean isUsed(Network network, View view) {
@@ -75,7 +76,8 @@ public final class ClusterNetworkCalls {
             }
         }
         List<String> dangling = filters.all("dangling");
-        if (dangling.size() > 1 || !dangling.stream().allMatch(word -> TRUE_VALUES.contains(word) || FALSE_VALUES.contains(word))) {
+        if (dangling.size() > 1
+                || !dangling.stream().allMatch(word -> TRUE_VALUES.contains(word) || FALSE_VALUES.contains(word))) {
             throw new ApiRefusal(
                     400, "invalid value for filter 'dangling', must be \"true\" (or \"1\"), or \"false\" (or \"0\")");
         }

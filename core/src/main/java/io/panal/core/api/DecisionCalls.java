@@ -54,8 +54,8 @@ final class DecisionCalls {
         List<DecisionEntry> entries = context.view().decisions().entries().stream()
                 .filter(entry ->
                         stack.isEmpty() || entry.summary().subject().stack().equals(stack))
-                .flatMap(
-                        entry -> context.visibility().map(user -> user.restrict(entry)).orElse(Optional.of(entry)).stream())
+                .flatMap(entry ->
+                        context.visibility().map(user -> user.restrict(entry)).orElse(Optional.of(entry)).stream())
                 .toList();
         if (!stack.isEmpty()
                 && entries.isEmpty()

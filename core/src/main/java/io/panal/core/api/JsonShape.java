@@ -59,7 +59,8 @@ final class JsonShape {
     /// @param warnings the collector for the warnings of the whole body
     private record FieldPosition(String struct, String path, boolean unsigned, Set<String> warnings) {
         FieldPosition child(Class<?> record, String name, boolean isUnsigned) {
-            return new FieldPosition(isHostRequest() ? struct : structOf(record), childPath(name), isUnsigned, warnings);
+            return new FieldPosition(
+                    isHostRequest() ? struct : structOf(record), childPath(name), isUnsigned, warnings);
         }
 
         void warn(String name, String reason) {
@@ -141,7 +142,8 @@ final class JsonShape {
         if (type.getRawType() == Map.class) {
             require(tree.isObject(), tree, type, place);
             ObjectNode fitted = JsonNodeFactory.instance.objectNode();
-            tree.properties().forEach(entry -> fitted.set(entry.getKey(), validateElement(entry.getValue(), inner, place)));
+            tree.properties()
+                    .forEach(entry -> fitted.set(entry.getKey(), validateElement(entry.getValue(), inner, place)));
             return fitted;
         }
         return validateNonGeneric(tree, (Class<?>) type.getRawType(), place);
@@ -177,7 +179,8 @@ final class JsonShape {
 
     private static void validateInteger(JsonNode tree, Class<?> type, FieldPosition place) {
         require(tree.isNumber(), tree, type, place);
-        boolean isInRange = (type == int.class || type == Integer.class) ? tree.canConvertToInt() : tree.canConvertToLong();
+        boolean isInRange =
+                (type == int.class || type == Integer.class) ? tree.canConvertToInt() : tree.canConvertToLong();
         if (!tree.isIntegralNumber() || !isInRange || (place.unsigned() && tree.asLong() < 0)) {
             throw place.typeMismatchError("number " + tree.asString(), type);
         }
@@ -194,7 +197,10 @@ final class JsonShape {
                 rejectUnlessDefault(refused, entry.getValue());
             }
             if (component.isPresent()) {
-                FieldNames.mergeField(fitted, Codec.nameOf(component.get()), validateComponent(entry.getValue(), component.get(), place));
+                FieldNames.mergeField(
+                        fitted,
+                        Codec.nameOf(component.get()),
+                        validateComponent(entry.getValue(), component.get(), place));
             } else {
                 warnAboutIgnoredField(entry.getKey(), entry.getValue(), fields, place);
                 fitted.set(entry.getKey(), entry.getValue());
@@ -233,7 +239,8 @@ final class JsonShape {
     private static JsonNode validateComponent(JsonNode tree, RecordComponent component, FieldPosition place) {
         boolean unsigned = component.isAnnotationPresent(Unsigned.class);
         JsonFormat form = component.getAccessor().getAnnotation(JsonFormat.class);
-        boolean acceptsSingleValue = form != null && List.of(form.with()).contains(Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY);
+        boolean acceptsSingleValue =
+                form != null && List.of(form.with()).contains(Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY);
         return validateValue(
                 acceptsSingleValue && tree.isString()
                         ? JsonNodeFactory.instance.arrayNode().add(tree)
@@ -257,7 +264,8 @@ final class JsonShape {
                 warnAboutIgnoredField(name, entry.getValue(), RecordFields.NONE, place);
                 fitted.set(name, entry.getValue());
             } else {
-                FieldNames.mergeField(fitted, name, validateValue(entry.getValue(), kind, place.child(type, name, false)));
+                FieldNames.mergeField(
+                        fitted, name, validateValue(entry.getValue(), kind, place.child(type, name, false)));
             }
         });
         return fitted;

@@ -13,7 +13,8 @@ public interface KeyMaker {
     /// @param key the root's key in PEM; empty if `certificate` is empty, or if only an external CA has the key
     /// @param externals the external CAs that may sign for the current root if the swarm lacks that key
     /// @throws ApiRefusal if the certificate and key cannot be parsed or do not match
-    Cluster.Rotation prepareRotation(Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals);
+    Cluster.Rotation prepareRotation(
+            Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals);
 
     /// Requests a test certificate from the external CAs, so that the swarm never starts to depend on broken
     /// servers.

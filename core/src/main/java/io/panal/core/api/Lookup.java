@@ -69,8 +69,8 @@ public final class Lookup {
                 .flatMap(id -> view.tasks().find(new Id<>(id)))
                 .filter(task -> task.id().value().equals(name)
                         || ApiJson.taskName(view, task).equals(name));
-        return named.orElseGet(() ->
-                requireSingleMatch("task", name, name.isEmpty() ? List.of() : view.tasks().findByIdPrefix(name)));
+        return named.orElseGet(() -> requireSingleMatch(
+                "task", name, name.isEmpty() ? List.of() : view.tasks().findByIdPrefix(name)));
     }
 
     static Secret secret(View view, String name) {

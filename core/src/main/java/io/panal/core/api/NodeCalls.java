@@ -76,6 +76,7 @@ final class NodeCalls {
 
     static ApiResult remove(RequestContext context, String name) {
         Node node = Lookup.node(context.view(), name);
-        return new Submit(new Command.RemoveNode(node.id(), context.query().isSet("force")), _ -> HttpResult.empty(200));
+        return new Submit(
+                new Command.RemoveNode(node.id(), context.query().isSet("force")), _ -> HttpResult.empty(200));
     }
 }

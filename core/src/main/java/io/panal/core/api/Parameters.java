@@ -66,7 +66,8 @@ public final class Parameters {
         if (type == boolean.class) {
             return JSON.booleanNode(query.isSet(name));
         }
-        String errorPrefix = annotation == null || annotation.errorPrefix().isEmpty() ? "" : annotation.errorPrefix() + ": ";
+        String errorPrefix =
+                annotation == null || annotation.errorPrefix().isEmpty() ? "" : annotation.errorPrefix() + ": ";
         if (type == long.class) {
             return parseNumber(query.text(name), errorPrefix);
         }
@@ -96,7 +97,8 @@ public final class Parameters {
         try {
             return JSON.numberNode(Long.parseLong(text));
         } catch (NumberFormatException _) {
-            throw new ApiRefusal(400, "%sstrconv.ParseInt: parsing \"%s\": invalid syntax".formatted(errorPrefix, text));
+            throw new ApiRefusal(
+                    400, "%sstrconv.ParseInt: parsing \"%s\": invalid syntax".formatted(errorPrefix, text));
         }
     }
 

@@ -59,7 +59,8 @@ final class PinnedVolumeCalls {
 
     static ApiResult submit(String name, VolumeRequest request) {
         return new ApiResult.Submit(
-                new Command.ChangeVolume(name, request), done -> ApiResult.HttpResult.json(200, Map.of("ID", done.id())));
+                new Command.ChangeVolume(name, request),
+                done -> ApiResult.HttpResult.json(200, Map.of("ID", done.id())));
     }
 
     /// Serializes a pinned volume with its tasks, transfers, backups and standby.
@@ -152,7 +153,9 @@ final class PinnedVolumeCalls {
                 .put("IsAutomatic", group.isAutomatic())
                 .put("IsCopying", group.isRunning())
                 .put("IsFenced", Failovers.findUnfencedWriter(group, view).isEmpty())
-                .put("Refusal", Failovers.validateManualFailover(group.origin(), view).orElse(""))
+                .put(
+                        "Refusal",
+                        Failovers.validateManualFailover(group.origin(), view).orElse(""))
                 .put("Obstacle", Failovers.obstacle(group, view).orElse(""))
                 .put(
                         "Error",
@@ -217,7 +220,9 @@ final class PinnedVolumeCalls {
                 .put(
                         "IsNearlyEmpty",
                         outcome.size().filter(Volume.Size::isSuspiciouslySmall).isPresent())
-                .put(resultField, resultField.equals("Snapshot") ? "%.8s".formatted(outcome.result()) : outcome.result())
+                .put(
+                        resultField,
+                        resultField.equals("Snapshot") ? "%.8s".formatted(outcome.result()) : outcome.result())
                 .put("Warning", outcome.warning())
                 .set("At", Codec.JSON.tree(outcome.at()));
     }

@@ -37,11 +37,15 @@ final class RebalanceCalls {
         return new ApiResult.StreamedList(context.view().services().all().stream()
                 .filter(service -> requested.isEmpty() || requested.contains(service.id()))
                 .flatMap(service ->
-                        service.rebalance().map(rebalance -> progressJson(service, rebalance, context.view())).stream()));
+                        service
+                                .rebalance()
+                                .map(rebalance -> progressJson(service, rebalance, context.view()))
+                                .stream()));
     }
 
     static ApiResult previewPlan(RequestContext context) {
-        return HttpResult.json(200, planJson(Rebalancer.propose(requestedServices(context), context.view()), context.view()));
+        return HttpResult.json(
+                200, planJson(Rebalancer.propose(requestedServices(context), context.view()), context.view()));
     }
 
     private static ObjectNode planJson(Rebalancer.Proposal proposal, View view) {
@@ -49,8 +53,8 @@ final class RebalanceCalls {
         ArrayNode moves = node.putArray("Moves");
         proposal.moves()
                 .byService()
-                .forEach((id, ofService) ->
-                        ofService.forEach(move -> moves.add(moveJson(view.services().require(id), move, view))));
+                .forEach((id, ofService) -> ofService.forEach(
+                        move -> moves.add(moveJson(view.services().require(id), move, view))));
         ArrayNode staying = node.putArray("Staying");
         proposal.staying()
                 .forEach((id, reason) -> staying.addObject()
@@ -84,13 +88,16 @@ final class RebalanceCalls {
             Optional<Task> replacement = view.tasksIn(service.id(), move.slot(), "").stream()
                     .filter(rebalance::isCreatedSinceStart)
                     .max(Comparator.comparing(task -> task.meta().createdAt()));
-            String state = replacement.map(task -> moveState(task, move)).orElse(rebalance.isUnderWay() ? "waiting" : "stayed");
+            String state = replacement
+                    .map(task -> moveState(task, move))
+                    .orElse(rebalance.isUnderWay() ? "waiting" : "stayed");
             ObjectNode entry = moveJson(service, move, view).put("State", state);
             waits.stream()
                     .filter(wait -> wait.task().id().equals(move.task()))
                     .forEach(wait -> entry.put("WaitsFor", wait.awaited().phrase()));
             replacement.flatMap(Task::nodeId).ifPresent(actual -> entry.put("To", hostname(actual, view)));
-            moves.add(entry.put("Err", replacement.map(task -> task.status().err()).orElse("")));
+            moves.add(entry.put(
+                    "Err", replacement.map(task -> task.status().err()).orElse("")));
         }
         return node;
     }

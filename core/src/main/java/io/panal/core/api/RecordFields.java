@@ -14,7 +14,8 @@ import java.util.TreeMap;
 /// @param components the components of the record and of embedded records
 /// @param ignored the fields that are accepted without effect
 /// @param refused the fields that Docker supports and Panal does not
-record RecordFields(Map<String, RecordComponent> components, Map<String, Ignored> ignored, Map<String, Refused> refused) {
+record RecordFields(
+        Map<String, RecordComponent> components, Map<String, Ignored> ignored, Map<String, Refused> refused) {
     static final RecordFields NONE = new RecordFields(Map.of(), Map.of(), Map.of());
 
     /// Caches the field index of each record type, because reflection costs more than parsing a body.

@@ -21,8 +21,7 @@ final class RouteCalls {
     static ApiResult caCertificate(View view) {
         return view.issuer()
                 .map(issuer -> ApiResult.HttpResult.json(200, Map.of("Certificate", issuer.rootCertificate())))
-                .orElseGet(
-                        () -> ApiResult.HttpResult.error(404, "the swarm creates its CA with its first route"));
+                .orElseGet(() -> ApiResult.HttpResult.error(404, "the swarm creates its CA with its first route"));
     }
 
     static ApiResult renewCertificate(String host, View view) {

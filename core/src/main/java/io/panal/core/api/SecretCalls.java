@@ -32,7 +32,8 @@ final class SecretCalls {
                 ? PrunedFile.all(Secret.class, context.view())
                 : context.view().secrets().all().stream();
         return new ApiResult.StreamedList(listed.filter(secret -> context.isVisible(secret)
-                        && matchesFilters(secret.id(), secret.spec().name(), secret.spec().labels(), filters))
+                        && matchesFilters(
+                                secret.id(), secret.spec().name(), secret.spec().labels(), filters))
                 .map(ApiJson::secret));
     }
 
@@ -42,7 +43,8 @@ final class SecretCalls {
                 ? PrunedFile.all(Config.class, context.view())
                 : context.view().configs().all().stream();
         return new ApiResult.StreamedList(listed.filter(config -> context.isVisible(config)
-                        && matchesFilters(config.id(), config.spec().name(), config.spec().labels(), filters))
+                        && matchesFilters(
+                                config.id(), config.spec().name(), config.spec().labels(), filters))
                 .map(ApiJson::config));
     }
 
@@ -71,7 +73,8 @@ final class SecretCalls {
         checkTemplate(spec.templating(), spec.data());
         var id = new Id<Secret>(context.freshName().get());
         return new Submit(
-                new Command.CreateSecret(id, spec), done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
+                new Command.CreateSecret(id, spec),
+                done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
     }
 
     static ApiResult createConfig(RequestContext context) {
@@ -86,7 +89,8 @@ final class SecretCalls {
         checkTemplate(spec.templating(), spec.data());
         var id = new Id<Config>(context.freshName().get());
         return new Submit(
-                new Command.CreateConfig(id, spec), done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
+                new Command.CreateConfig(id, spec),
+                done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
     }
 
     static ApiResult updateSecret(RequestContext context, String name) {

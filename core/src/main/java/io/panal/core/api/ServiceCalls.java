@@ -69,8 +69,9 @@ final class ServiceCalls {
     /// Validates and authorizes a service spec as a dry run, and responds with 403 if the leader would deny the
     /// deployer. The spec may refer only to existing objects.
     static HttpResult check(RequestContext context) {
-        ServiceSpec spec = ServiceSpecJson.read(
-                resolveNetworkIds(context, Bodies.parseWithWarnings(context.request(), ServiceSpec.class).tree()));
+        ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(
+                context,
+                Bodies.parseWithWarnings(context.request(), ServiceSpec.class).tree()));
         ServiceRules.check(spec);
         var none = new UnclaimedVolumes();
         return context.visibility()
@@ -92,7 +93,8 @@ final class ServiceCalls {
         List<String> warnings = warnings(body, spec, List.of());
         var id = new Id<Service>(context.freshName().get());
         return new Submit(
-                new Command.CreateService(id, spec, context.request().registryAuth()).withDeployment(parseDeployment(context)),
+                new Command.CreateService(id, spec, context.request().registryAuth())
+                        .withDeployment(parseDeployment(context)),
                 done -> creationResponse(done.id(), withLeaderWarnings(warnings, done)));
     }
 
@@ -125,7 +127,8 @@ final class ServiceCalls {
 
     static ApiResult update(RequestContext context, String name) {
         // dockerode sends its one object both as the query and as the body.
-        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(context.request(), ServiceSpec.class).withoutWarningFor("version");
+        JsonShape.ValidatedBody body =
+                Bodies.parseWithWarnings(context.request(), ServiceSpec.class).withoutWarningFor("version");
         long version = Bodies.parseVersion(context.request(), "service");
         String rollback = context.query().text("rollback").toLowerCase(Locale.ROOT);
         if (!rollback.isEmpty() && !rollback.equals("previous") && !rollback.equals("none")) {
@@ -167,7 +170,8 @@ final class ServiceCalls {
     ///
     /// @param stored the service's existing attachments, whose options cause only a warning: release 0.1.0
     ///     accepted any option, and such a service must remain updatable
-    private static List<String> warnings(JsonShape.ValidatedBody body, ServiceSpec spec, List<TaskSpec.NetworkTarget> stored) {
+    private static List<String> warnings(
+            JsonShape.ValidatedBody body, ServiceSpec spec, List<TaskSpec.NetworkTarget> stored) {
         List<String> warnings = new ArrayList<>(body.warnings());
         for (TaskSpec.NetworkTarget target : spec.desiredNetworks()) {
             if (stored.stream().anyMatch(known -> known.driverOpts().equals(target.driverOpts()))) {

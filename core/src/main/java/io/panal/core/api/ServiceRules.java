@@ -35,7 +35,8 @@ public final class ServiceRules {
     static final long MEMORY_BYTES_MIN = 4L << 20;
     private static final int SWAPPINESS_MAX = 100;
 
-    private static final String PLACEHOLDER_HINT = "use placeholders such as {{.Task.Slot}}, or {{\"{{\"}} for two braces";
+    private static final String PLACEHOLDER_HINT =
+            "use placeholders such as {{.Task.Slot}}, or {{\"{{\"}} for two braces";
 
     private ServiceRules() {}
 
@@ -200,7 +201,8 @@ public final class ServiceRules {
     private static void checkTemplates(ContainerSpec container, Map<String, String> labels) {
         TaskTemplate template = TaskTemplate.forValidation(labels);
         if (template.expand(container.hostname()).isEmpty()) {
-            throw ApiRefusal.invalid("expanding hostname failed: %s; %s".formatted(container.hostname(), PLACEHOLDER_HINT));
+            throw ApiRefusal.invalid(
+                    "expanding hostname failed: %s; %s".formatted(container.hostname(), PLACEHOLDER_HINT));
         }
         if (template.expandHostname(container.hostname()).isEmpty()) {
             throw ApiRefusal.invalid("the hostname has more than 253 characters, or its template needs too much work");

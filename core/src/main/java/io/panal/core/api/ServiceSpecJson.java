@@ -62,7 +62,8 @@ final class ServiceSpecJson {
                     "FailureAction",
                     List.of("pause", "continue", "rollback"),
                     "unrecognized update failure action %s");
-            checkEnumField(tree.path(update), "Order", List.of("stop-first", "start-first"), "unrecognized update order %s");
+            checkEnumField(
+                    tree.path(update), "Order", List.of("stop-first", "start-first"), "unrecognized update order %s");
         }
         JsonNode endpoint = tree.path("EndpointSpec");
         checkEnumField(endpoint, "Mode", List.of("vip", "dnsrr"), "invalid ResolutionMode: \"%s\"");
@@ -79,7 +80,8 @@ final class ServiceSpecJson {
         }
     }
 
-    private static void checkEnumFieldIgnoringCase(JsonNode node, String key, List<String> allowedValues, String errorFormat) {
+    private static void checkEnumFieldIgnoringCase(
+            JsonNode node, String key, List<String> allowedValues, String errorFormat) {
         if (!allowedValues.contains(node.path(key).asString("").toLowerCase(Locale.ROOT))) {
             checkEnumField(node, key, allowedValues, errorFormat);
         }

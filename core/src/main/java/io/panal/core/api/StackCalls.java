@@ -101,7 +101,9 @@ final class StackCalls {
     private static StackHistory requireVisibleHistory(RequestContext context, String stack) {
         var history = new StackHistory(stack, context.view());
         if (history.releases().isEmpty()
-                || context.visibility().filter(user -> !user.rights().canView(stack)).isPresent()) {
+                || context.visibility()
+                        .filter(user -> !user.rights().canView(stack))
+                        .isPresent()) {
             throw new ApiRefusal(404, "stack %s has no recorded release".formatted(stack));
         }
         return history;

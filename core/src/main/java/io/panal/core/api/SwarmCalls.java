@@ -73,7 +73,8 @@ final class SwarmCalls {
                 : Optional.empty();
     }
 
-    private static Optional<String> newUnlockKeyIfNeeded(RequestContext context, Cluster cluster, Cluster.ClusterSpec spec) {
+    private static Optional<String> newUnlockKeyIfNeeded(
+            RequestContext context, Cluster cluster, Cluster.ClusterSpec spec) {
         boolean needsKey = context.query().isSet("rotateManagerUnlockKey")
                 || cluster.unlockKey().isEmpty();
         return spec.encryptionConfig().autoLockManagers() && needsKey
@@ -97,6 +98,7 @@ final class SwarmCalls {
     /// Returns a join token with a new secret, the last 25 characters of base 36. The digest of the swarm's CA
     /// certificate is kept.
     private static String rotateToken(String token, RequestContext context) {
-        return token.substring(0, token.lastIndexOf('-') + 1) + context.freshName().get();
+        return token.substring(0, token.lastIndexOf('-') + 1)
+                + context.freshName().get();
     }
 }

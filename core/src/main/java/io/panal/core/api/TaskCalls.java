@@ -36,7 +36,8 @@ final class TaskCalls {
         }
         return new ApiResult.StreamedList(ApiJson.tasks(
                 context.view(),
-                candidates(context.view(), filters).filter(task -> context.isVisible(task) && matchesFilters(context.view(), task, filters))));
+                candidates(context.view(), filters)
+                        .filter(task -> context.isVisible(task) && matchesFilters(context.view(), task, filters))));
     }
 
     /// Returns the tasks that may match the filters, sorted by ID. Uses an index where possible, because the
@@ -56,8 +57,8 @@ final class TaskCalls {
             return unionById(view.servicesWithTasks()
                     .filter(id -> view.services()
                             .find(id)
-                            .map(service ->
-                                    filters.matchesLabels("label", service.spec().labels()))
+                            .map(service -> filters.matchesLabels(
+                                    "label", service.spec().labels()))
                             .orElse(true))
                     .map(view::tasksOf));
         }
@@ -99,7 +100,8 @@ final class TaskCalls {
 
     private static boolean matchesFilters(View view, Task task, Filters filters) {
         return filters.matchesExactly("service", task.serviceId().value())
-                && filters.matchesExactly("node", task.nodeId().map(Object::toString).orElse(""))
+                && filters.matchesExactly(
+                        "node", task.nodeId().map(Object::toString).orElse(""))
                 && filters.matchesExactly("desired-state", task.desiredState().word())
                 && filters.matchesPrefix("id", task.id().value())
                 && filters.matchesExactly("runtime", "container")

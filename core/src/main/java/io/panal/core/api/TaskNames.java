@@ -82,7 +82,8 @@ public final class TaskNames {
 
     private static Optional<Found> bestMatch(Collection<Task> tasks, Predicate<Task> matches) {
         return tasks.stream()
-                .filter(task -> task.nodeId().isPresent() && validContainerId(task).isPresent())
+                .filter(task ->
+                        task.nodeId().isPresent() && validContainerId(task).isPresent())
                 .filter(matches)
                 .max(PREFERENCE)
                 .map(task -> new Found(task, validContainerId(task).orElseThrow()));
@@ -91,7 +92,7 @@ public final class TaskNames {
     private static Optional<String> validContainerId(Task task) {
         return task.status()
                 .containerId()
-                .filter(id ->
-                        id.length() == CONTAINER_ID_LENGTH && CONTAINER_ID.matcher(id).matches());
+                .filter(id -> id.length() == CONTAINER_ID_LENGTH
+                        && CONTAINER_ID.matcher(id).matches());
     }
 }

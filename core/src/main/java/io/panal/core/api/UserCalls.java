@@ -55,13 +55,15 @@ public final class UserCalls {
     }
 
     static ApiResult create(RequestContext context, String name) {
-        requireAllMatch(List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", "name for a user: use lower-case letters, digits and _.-");
+        requireAllMatch(
+                List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", "name for a user: use lower-case letters, digits and _.-");
         return submitUser(parseUser(context, new Id<>(context.freshName().get()), Meta.UNSTAMPED, name), 0);
     }
 
     static ApiResult update(RequestContext context, String name) {
         User user = require(context, name);
-        return submitUser(parseUser(context, user.id(), user.meta(), name), Bodies.parseVersion(context.request(), "user"));
+        return submitUser(
+                parseUser(context, user.id(), user.meta(), name), Bodies.parseVersion(context.request(), "user"));
     }
 
     static ApiResult remove(RequestContext context, String name) {
@@ -88,7 +90,8 @@ public final class UserCalls {
                 .orElseThrow(() -> new ApiRefusal(400, "a user needs a Key that expires"));
         User.Grants grants = rights.grants();
         requireAllMatch(List.of(key.fingerprint()), "[0-9a-f]{64}", "fingerprint");
-        Stream.of(rights.view(), rights.deploy()).forEach(names -> requireAllMatch(names, NAME_PATTERN, "name of a stack"));
+        Stream.of(rights.view(), rights.deploy())
+                .forEach(names -> requireAllMatch(names, NAME_PATTERN, "name of a stack"));
         Stream.of(grants.networks(), grants.secrets(), grants.repositories())
                 .forEach(names -> requireAllMatch(names, NAME_PATTERN, "name of a network or a secret"));
         requireAllMatch(

@@ -14,7 +14,8 @@ final class WhatIfCalls {
     /// The response body with the predicted consequences of losing or draining a node.
     ///
     /// @param partial whether the forecast covers only the stacks that the user may see
-    record ForecastResponse(String id, String hostname, boolean survives, boolean partial, List<Consequence> consequences) {}
+    record ForecastResponse(
+            String id, String hostname, boolean survives, boolean partial, List<Consequence> consequences) {}
 
     private WhatIfCalls() {}
 
@@ -46,7 +47,10 @@ final class WhatIfCalls {
         }
         Problem.Subject object = consequence.object();
         if (List.of("service", "volume").contains(object.type())) {
-            return context.view().find(object.type(), object.id()).filter(context::isVisible).map(_ -> consequence);
+            return context.view()
+                    .find(object.type(), object.id())
+                    .filter(context::isVisible)
+                    .map(_ -> consequence);
         }
         return consequence.kind() == Consequence.Kind.REGISTRY_LOST
                 ? Optional.empty()

@@ -67,7 +67,8 @@ public record PackedFiles(List<Entry> entries) {
         }
         Map<String, Kind> seen = new TreeMap<>();
         for (Entry entry : entries) {
-            boolean fits = seen.isEmpty() ? entry.path().isEmpty() && entry.kind() != Kind.LINK : isValidChild(entry, seen);
+            boolean fits =
+                    seen.isEmpty() ? entry.path().isEmpty() && entry.kind() != Kind.LINK : isValidChild(entry, seen);
             if (!fits || (entry.mode() & ~PERMISSION_MASK) != 0 || seen.put(entry.path(), entry.kind()) != null) {
                 throw corruptionError("the entry \"%s\" is not allowed".formatted(entry.path()));
             }

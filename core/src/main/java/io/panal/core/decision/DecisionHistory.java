@@ -74,7 +74,8 @@ public final class DecisionHistory {
                 .isPresent();
     }
 
-    private Optional<SequencedEntry> findLatest(Category category, Subject subject, Predicate<DecisionSummary> condition) {
+    private Optional<SequencedEntry> findLatest(
+            Category category, Subject subject, Predicate<DecisionSummary> condition) {
         return ownersIn(category).getOrDefault(ownerOf(category, subject), List.of()).reversed().stream()
                 .filter(stored -> stored.entry().summary().subject().equals(subject))
                 .filter(stored -> condition.test(stored.entry().summary()))
@@ -98,7 +99,8 @@ public final class DecisionHistory {
         boolean continuesSeries = entries.removeIf(stored -> stored.entry().isSameSeries(entry));
         entries.add(new SequencedEntry(nextSequenceNumber, entry));
         var owners = ownersIn(category).plus(owner, entries);
-        return new DecisionHistory(categories.plus(category, continuesSeries ? owners : trim(owners)), nextSequenceNumber + 1);
+        return new DecisionHistory(
+                categories.plus(category, continuesSeries ? owners : trim(owners)), nextSequenceNumber + 1);
     }
 
     /// Evicts an entry if a category exceeds the limit: the oldest entry of the owner furthest above the fair

@@ -93,7 +93,8 @@ public final class ExpansionBudget {
         }
         ToLongFunction<Service> storedCopies =
                 service -> measureCopies(service.spec(), view.footprints().filesOf(service.revision()), view);
-        return totalIfGrowing(measureCopies(spec, files, view), previous, services, storedCopies) > STACK_FILES_BYTES_MAX
+        return totalIfGrowing(measureCopies(spec, files, view), previous, services, storedCopies)
+                        > STACK_FILES_BYTES_MAX
                 ? Optional.of("more than %d MiB of secrets and configs for all tasks together"
                         .formatted(STACK_FILES_BYTES_MAX >> 20))
                 : Optional.empty();

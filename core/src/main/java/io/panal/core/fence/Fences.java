@@ -45,7 +45,8 @@ public final class Fences {
 
     /// Returns whether all managers and the listed nodes support extended leases and volume handovers.
     public static boolean supportsHandovers(View view, List<Id<Node>> nodes) {
-        return Stream.concat(view.nodesWithRaftLog().stream(), nodes.stream().flatMap(id -> view.nodes().find(id).stream()))
+        return Stream.concat(
+                        view.nodesWithRaftLog().stream(), nodes.stream().flatMap(id -> view.nodes().find(id).stream()))
                 .noneMatch(node -> Release.isOlder(node.release(), HANDOVER_RELEASE));
     }
 

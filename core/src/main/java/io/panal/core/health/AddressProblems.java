@@ -5,10 +5,10 @@ import io.panal.core.model.AddressReport;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Remedy;
 import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
+import io.panal.core.model.Remedy;
 import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,12 +63,14 @@ final class AddressProblems {
     private List<Node> findHolders() {
         List<Node> claiming = vrrpGroup.stream()
                 .filter(node -> reportedState(node).heldSince().isPresent())
-                .sorted(Comparator.comparing(node -> reportedState(node).heldSince().orElseThrow()))
+                .sorted(Comparator.comparing(
+                        node -> reportedState(node).heldSince().orElseThrow()))
                 .toList();
         List<Node> ready = claiming.stream()
                 .filter(node -> node.status().state() == Node.State.READY)
                 .toList();
-        if (!ready.isEmpty() || liveCandidates.stream().noneMatch(node -> reportedState(node).isReady())) {
+        if (!ready.isEmpty()
+                || liveCandidates.stream().noneMatch(node -> reportedState(node).isReady())) {
             return ready;
         }
         return Stream.concat(claiming.reversed().stream(), vrrpGroup.stream().filter(Node::isDown))
@@ -87,7 +89,8 @@ final class AddressProblems {
         boolean isStarting = liveCandidates.stream()
                 .map(this::reportedState)
                 .anyMatch(state -> !state.isReady() && state.error().isEmpty());
-        String faults = faults().stream().map(fault -> fault.condition().cause()).collect(Collectors.joining("; "));
+        String faults =
+                faults().stream().map(fault -> fault.condition().cause()).collect(Collectors.joining("; "));
         String healthyStatus = isStarting ? "starting" : "ok";
         return new AddressStatus(
                 address.address(),
@@ -96,7 +99,9 @@ final class AddressProblems {
                 liveCandidates.stream().map(Node::hostname).sorted().toList(),
                 address.constraints(),
                 address.hook(),
-                !isStarting && holders.size() == 1 && reportedState(holders.getFirst()).isReady(),
+                !isStarting
+                        && holders.size() == 1
+                        && reportedState(holders.getFirst()).isReady(),
                 faults.isEmpty() ? healthyStatus : faults);
     }
 
@@ -113,8 +118,9 @@ final class AddressProblems {
             if (fault.grace().isZero() || observation.hasLasted(since, fault.grace())) {
                 String cause = "address %s: %s"
                         .formatted(address.address(), fault.condition().cause());
-                found.add(Problem.of(object, fault.condition().withCause(cause).withSince(observation.toWallClock(since)))
-                        .withRootCause(fault.culprit()));
+                found.add(
+                        Problem.of(object, fault.condition().withCause(cause).withSince(observation.toWallClock(since)))
+                                .withRootCause(fault.culprit()));
             }
         }
         return found;
@@ -143,7 +149,9 @@ final class AddressProblems {
         if (holders.isEmpty()) {
             Condition none = liveCandidates.isEmpty()
                     ? Condition.critical(
-                            Kind.NETWORKS, "no holder, because no node that is up is a candidate", addCandidateRemedy(lost))
+                            Kind.NETWORKS,
+                            "no holder, because no node that is up is a candidate",
+                            addCandidateRemedy(lost))
                     : Condition.critical(
                             Kind.NETWORKS,
                             "no holder among " + names(liveCandidates),
@@ -179,7 +187,9 @@ final class AddressProblems {
         }
         if (liveCandidates.size() == 1) {
             Condition single = Condition.warning(
-                    Kind.NETWORKS, "a single candidate, so it is lost with " + names(liveCandidates), addCandidateRemedy(lost));
+                    Kind.NETWORKS,
+                    "a single candidate, so it is lost with " + names(liveCandidates),
+                    addCandidateRemedy(lost));
             found.add(new Fault(single.withSubject("candidates"), vrrpGroup, Duration.ZERO, lost));
         }
         return found;
@@ -190,7 +200,8 @@ final class AddressProblems {
     private Stream<Fault> blockedPorts(Node node) {
         return reportedState(node).blockedPorts().stream()
                 .filter(blocked -> blocked.isHttps()
-                        || !liveCandidates.stream().allMatch(other -> reportedState(other).blocks(blocked.port())))
+                        || !liveCandidates.stream()
+                                .allMatch(other -> reportedState(other).blocks(blocked.port())))
                 .map(blocked -> {
                     String cause = "on %s, %s".formatted(node.hostname(), blocked.describe());
                     String remedy = "on that node, find the rule with `nft list ruleset`, and let the port pass";
@@ -215,7 +226,8 @@ final class AddressProblems {
     }
 
     private Fault nodeErrorFault(Node node) {
-        String cause = "on %s, %s".formatted(node.hostname(), reportedState(node).error());
+        String cause =
+                "on %s, %s".formatted(node.hostname(), reportedState(node).error());
         String remedy = Remedy.REMOVE_PROXY_CAUSE.text();
         Condition condition = holders.contains(node)
                 ? Condition.critical(Kind.NETWORKS, cause, remedy)

@@ -79,8 +79,8 @@ public record AlertMessage(
     }
 
     private AlertMessage withTruncatedStrings(int characters) {
-        UnaryOperator<List<Problem>> cut = all ->
-                all.stream().map(problem -> problem.truncate(characters)).toList();
+        UnaryOperator<List<Problem>> cut =
+                all -> all.stream().map(problem -> problem.truncate(characters)).toList();
         return new AlertMessage(cut.apply(firing), cut.apply(resolved), cut.apply(lasting), consequences);
     }
 
@@ -90,7 +90,10 @@ public record AlertMessage(
             case SLACK ->
                 Codec.JSON.write(Map.of(
                         "text",
-                        toPlainText(swarm).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")));
+                        toPlainText(swarm)
+                                .replace("&", "&amp;")
+                                .replace("<", "&lt;")
+                                .replace(">", "&gt;")));
             case ALERTMANAGER -> Codec.JSON.write(toAlertmanagerJson(swarm, now));
             case PING -> new byte[0];
         };
@@ -105,8 +108,9 @@ public record AlertMessage(
         firing.forEach(problem -> list.add(((ObjectNode) Codec.JSON.tree(problem))
                 .set(
                         "Affects",
-                        Codec.JSON.tree(
-                                affectedObjectNames(problem).stream().limit(affectedMax).toList()))));
+                        Codec.JSON.tree(affectedObjectNames(problem).stream()
+                                .limit(affectedMax)
+                                .toList()))));
         ArrayNode ends = body.putArray("Resolved");
         resolved.forEach(problem -> ends.add(Codec.JSON.tree(problem)));
         return body;
@@ -126,7 +130,9 @@ public record AlertMessage(
     private String summary(Problem problem) {
         List<String> affected = affectedObjectNames(problem);
         return problem.cause()
-                + (affected.isEmpty() ? "" : " (affects %s)".formatted(Printable.line(Problems.summarizeNames(affected), 200)));
+                + (affected.isEmpty()
+                        ? ""
+                        : " (affects %s)".formatted(Printable.line(Problems.summarizeNames(affected), 200)));
     }
 
     private String toPlainText(Id<Cluster> swarm) {

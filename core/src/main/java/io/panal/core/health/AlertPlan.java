@@ -129,9 +129,12 @@ public final class AlertPlan {
     ///
     /// @param parts the due messages, each about a single problem
     private Optional<AlertMessage> combineParts(List<AlertMessage> parts, AlertFormat format) {
-        refusedAt.keySet().retainAll(parts.stream().map(AlertPlan::problemId).collect(Collectors.toCollection(TreeSet::new)));
-        List<AlertMessage> untried =
-                parts.stream().filter(part -> !refusedAt.containsKey(problemId(part))).toList();
+        refusedAt
+                .keySet()
+                .retainAll(parts.stream().map(AlertPlan::problemId).collect(Collectors.toCollection(TreeSet::new)));
+        List<AlertMessage> untried = parts.stream()
+                .filter(part -> !refusedAt.containsKey(problemId(part)))
+                .toList();
         if (untried.isEmpty()) {
             return parts.stream().min(Comparator.comparing(part -> refusedAt.getOrDefault(problemId(part), startedAt)));
         }

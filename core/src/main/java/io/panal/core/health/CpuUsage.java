@@ -132,7 +132,8 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
                 .formatted(formatCores(container.share().cores()));
         String remedy = Remedy.RAISE_SERVICE_CPU.text(
                 formatCores(Math.min(
-                        capacity, Math.max(1, floorToPowerOfTwo(3 * container.share().cores())))),
+                        capacity,
+                        Math.max(1, floorToPowerOfTwo(3 * container.share().cores())))),
                 container.service());
         return (container.isServer()
                         ? Condition.warning(Kind.SERVICES, cause, remedy)

@@ -93,7 +93,8 @@ final class FenceProblems {
                                                 .formatted(node.id())
                                         : "upgrade that node and all managers to Panal %s; if they run it, read that node's log"
                                                 .formatted(Fences.RELEASE))
-                        .withSince(observation.toWallClock(task.orElseThrow().meta().updatedAt())));
+                        .withSince(observation.toWallClock(
+                                task.orElseThrow().meta().updatedAt())));
     }
 
     private static Optional<Condition> findRecentLeaseExpiry(Service service, Observation observation) {
@@ -107,7 +108,9 @@ final class FenceProblems {
                                         .formatted(
                                                 service.spec().name(),
                                                 task.nodeId()
-                                                        .flatMap(observation.view().nodes()::find)
+                                                        .flatMap(observation
+                                                                .view()
+                                                                .nodes()::find)
                                                         .map(Node::hostname)
                                                         .orElse("its node"),
                                                 Fences.LEASE.toSeconds()),

@@ -66,7 +66,10 @@ final class LabelProblems {
                     .map(service -> service.spec().name())
                     .distinct()
                     .toList();
-            return problem(services.getLast(), error.withPart(error.part() + " of " + Problems.summarizeNames(names)), observation);
+            return problem(
+                    services.getLast(),
+                    error.withPart(error.part() + " of " + Problems.summarizeNames(names)),
+                    observation);
         });
     }
 

@@ -42,7 +42,8 @@ public final class LostLeader {
                                         : " Only if they are off for good, run `docker swarm init --force-new-cluster` here"));
     }
 
-    private static List<String> namesWithResponse(Map<String, Candidacy.ProbeResult> all, Candidacy.ProbeResult desired) {
+    private static List<String> namesWithResponse(
+            Map<String, Candidacy.ProbeResult> all, Candidacy.ProbeResult desired) {
         return all.keySet().stream().filter(name -> all.get(name) == desired).toList();
     }
 }

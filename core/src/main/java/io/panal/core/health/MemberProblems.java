@@ -1,8 +1,8 @@
 package io.panal.core.health;
 
 import io.panal.core.manager.orchestrator.BudgetWaits;
-import io.panal.core.manager.orchestrator.BudgetWaits.Wait;
 import io.panal.core.manager.orchestrator.BudgetWaits.DisruptionKind;
+import io.panal.core.manager.orchestrator.BudgetWaits.Wait;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Members;
 import io.panal.core.model.Condition;
@@ -31,8 +31,9 @@ final class MemberProblems {
     static List<Problem> of(Observation observation) {
         return observation.view().services().all().stream()
                 .filter(service -> service.spec().maxUnavailable().isPresent())
-                .flatMap(
-                        service -> Stream.concat(findLongBudgetWait(service, observation).stream(), findMajorityOnOneNode(service, observation).stream()))
+                .flatMap(service -> Stream.concat(
+                        findLongBudgetWait(service, observation).stream(),
+                        findMajorityOnOneNode(service, observation).stream()))
                 .toList();
     }
 
@@ -50,7 +51,8 @@ final class MemberProblems {
     private static boolean isLasting(Wait wait, Service service, Observation observation) {
         return wait.awaited().isTransient()
                 ? wait.kind() != DisruptionKind.BACKUP
-                        && observation.hasLasted(waitStart(wait, service), START_GRACE.plus(DisruptionBudget.monitorPeriod(service)))
+                        && observation.hasLasted(
+                                waitStart(wait, service), START_GRACE.plus(DisruptionBudget.monitorPeriod(service)))
                 : wait.kind() == DisruptionKind.DRAIN || observation.hasLasted(waitStart(wait, service), GRACE);
     }
 
@@ -71,8 +73,8 @@ final class MemberProblems {
         Condition warning = Condition.warning(
                 Condition.Kind.SERVICES,
                 "service %s: %s".formatted(name, wait.sentence()),
-                (wait.kind() == DisruptionKind.DRAIN ? "leave the drained node running, and " : "") + "bring that task back; "
-                        + otherwise);
+                (wait.kind() == DisruptionKind.DRAIN ? "leave the drained node running, and " : "")
+                        + "bring that task back; " + otherwise);
         return Problem.of(
                         Problem.Subject.of(service),
                         warning.withSubject("budget").withSince(observation.toWallClock(waitStart(wait, service))))
@@ -105,6 +107,7 @@ final class MemberProblems {
                 ? Condition.note(Condition.Kind.SERVICES, cause, remedy)
                 : Condition.warning(Condition.Kind.SERVICES, cause, remedy);
         return Optional.of(Problem.of(
-                Problem.Subject.of(service), condition.withSubject("majority").withSince(observation.toWallClock(since))));
+                Problem.Subject.of(service),
+                condition.withSubject("majority").withSince(observation.toWallClock(since))));
     }
 }

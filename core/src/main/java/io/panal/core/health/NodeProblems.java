@@ -39,7 +39,8 @@ final class NodeProblems {
             findStateCondition(node, observation)
                     .ifPresent(what -> found.add(Problem.of(
                                     object,
-                                    what.withSince(observation.toWallClock(node.meta().updatedAt())))
+                                    what.withSince(
+                                            observation.toWallClock(node.meta().updatedAt())))
                             .withRootCause(Optional.of(node).filter(NodeProblems::hasFullDisk))));
         }
         findQuorumRisk(observation).ifPresent(found::add);
@@ -134,12 +135,15 @@ final class NodeProblems {
                     : node.roleChangeBlocker();
             return Optional.of(Condition.critical(
                     Kind.NODES,
-                    "manager %s %s not vote: %s".formatted(name, reportsMembershipProblem(node) ? "runs, but does" : "does", reason),
+                    "manager %s %s not vote: %s"
+                            .formatted(name, reportsMembershipProblem(node) ? "runs, but does" : "does", reason),
                     remedy));
         }
         if (!node.roleChangeBlocker().isEmpty()
-                && (reportsMembershipProblem(node) || observation.hasLasted(node.meta().updatedAt(), ROLE_CHANGE_GRACE))) {
-            return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.roleChangeBlocker()), remedy));
+                && (reportsMembershipProblem(node)
+                        || observation.hasLasted(node.meta().updatedAt(), ROLE_CHANGE_GRACE))) {
+            return Optional.of(
+                    Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.roleChangeBlocker()), remedy));
         }
         return Optional.empty();
     }
@@ -164,8 +168,9 @@ final class NodeProblems {
         List<Node> voters = observation.view().nodesWithRaftLog().stream()
                 .filter(node -> node.membership().hasVote())
                 .toList();
-        List<Node> silent =
-                voters.stream().filter(node -> isUnreachableVoter(node, observation)).toList();
+        List<Node> silent = voters.stream()
+                .filter(node -> isUnreachableVoter(node, observation))
+                .toList();
         int responding = voters.size() - silent.size();
         if (!silent.isEmpty()) {
             String risk = responding > voters.size() / 2 + 1 ? "" : ": if one more fails, the swarm cannot be changed";
@@ -173,10 +178,12 @@ final class NodeProblems {
                     Kind.QUORUM,
                     "only %d of %d managers respond%s".formatted(responding, voters.size(), risk),
                     "repair "
-                            + Problems.summarizeNames(silent.stream().map(Node::hostname).toList()));
+                            + Problems.summarizeNames(
+                                    silent.stream().map(Node::hostname).toList()));
             return Optional.of(Problem.of(
                             Problem.Subject.SWARM,
-                            few.withSince(observation.toWallClock(silent.getFirst().meta().updatedAt())))
+                            few.withSince(observation.toWallClock(
+                                    silent.getFirst().meta().updatedAt())))
                     .withRootCause(Optional.of(silent.getFirst())));
         }
         if (voters.size() != 2 || observation.view().managers().size() != 2) {
@@ -204,7 +211,8 @@ final class NodeProblems {
         if (differing.size() * 2 <= ready.size()) {
             return Optional.empty();
         }
-        return observation.view()
+        return observation
+                .view()
                 .nodes()
                 .find(observation.leader())
                 .map(leader -> Problem.reportedBy(

@@ -42,7 +42,8 @@ final class PeerProblems {
         }
         List<Node> suspects = broken.keySet().stream()
                 .map(view.nodes()::require)
-                .sorted(Comparator.comparing((Node node) -> selfReportedCause(node).isEmpty())
+                .sorted(Comparator.comparing(
+                                (Node node) -> selfReportedCause(node).isEmpty())
                         .thenComparingInt(node ->
                                 -broken.getOrDefault(node.id(), Map.of()).size())
                         .thenComparing(Node::isManager))
@@ -54,7 +55,9 @@ final class PeerProblems {
             links.keySet().removeIf(blamed::contains);
             if (!links.isEmpty() || selfReportedCause(node).isPresent()) {
                 blamed.add(node.id());
-                found.put(Problem.Subject.of(node), selfReportedCause(node).orElseGet(() -> packetLossCondition(links, view)));
+                found.put(
+                        Problem.Subject.of(node),
+                        selfReportedCause(node).orElseGet(() -> packetLossCondition(links, view)));
             }
         }
         return found;

@@ -54,20 +54,24 @@ public final class Problems {
         all.addAll(runCheck(Kind.ROUTES, Problems::findRouteProblems, observation));
         all.addAll(runCheck(Kind.ROUTES, TrafficStatus::findFailingRoutes, observation));
         observation.view().cluster().ifPresent(cluster -> all.addAll(findSwarmProblems(cluster, observation)));
-        observation.view()
+        observation
+                .view()
                 .alertSecrets()
-                .forEach(secret -> new Receiver(secret).findDeliveryProblem(observation).ifPresent(all::add));
+                .forEach(secret ->
+                        new Receiver(secret).findDeliveryProblem(observation).ifPresent(all::add));
         return deduplicateAndSort(all);
     }
 
     /// Runs a health check, and converts a crash of the check into a critical problem. Checks read untrusted data
     /// from deployers and workers, so a failure must stop neither the daemon nor the alerts.
-    private static List<Problem> runCheck(Kind kind, Function<Observation, List<Problem>> check, Observation observation) {
+    private static List<Problem> runCheck(
+            Kind kind, Function<Observation, List<Problem>> check, Observation observation) {
         try {
             return check.apply(observation);
         } catch (RuntimeException | StackOverflowError failure) {
             String cause = "the check of %s fails: %s".formatted(kind.word(), failure);
-            Condition checkFailure = Condition.critical(Kind.DAEMON, cause, "undo the last change, and report this fault");
+            Condition checkFailure =
+                    Condition.critical(Kind.DAEMON, cause, "undo the last change, and report this fault");
             return List.of(Problem.of(
                     Problem.Subject.SWARM, checkFailure.withSubject(kind.word()).withSince(observation.now())));
         }
@@ -95,15 +99,18 @@ public final class Problems {
 
     /// Merges a manager's current local conditions into the swarm's problems. A stuck leader or a full disk may
     /// have kept these conditions out of the cluster state.
-    public static List<Problem> withLocalConditions(List<Problem> ofSwarm, Problem.Subject node, List<Condition> conditions) {
+    public static List<Problem> withLocalConditions(
+            List<Problem> ofSwarm, Problem.Subject node, List<Condition> conditions) {
         // For these kinds, the leader has compared several sources.
         List<Kind> leaderEvaluatedKinds = List.of(Kind.PEERS, Kind.CLOCK, Kind.NODES, Kind.ROUTES, Kind.SERVICES);
         List<Condition> fresh = conditions.stream()
                 .filter(condition -> !leaderEvaluatedKinds.contains(condition.kind()))
                 .toList();
         Stream<Problem> others = ofSwarm.stream()
-                .filter(stored -> !stored.object().id().equals(node.id()) || leaderEvaluatedKinds.contains(stored.kind()));
-        return deduplicateAndSort(Stream.concat(ofNode(node, fresh).stream(), others).toList());
+                .filter(stored ->
+                        !stored.object().id().equals(node.id()) || leaderEvaluatedKinds.contains(stored.kind()));
+        return deduplicateAndSort(
+                Stream.concat(ofNode(node, fresh).stream(), others).toList());
     }
 
     /// Returns the reason for each node that is cut off from the overlay data path, by node ID.
@@ -210,7 +217,8 @@ public final class Problems {
             });
         }
         return found.stream()
-                .map(condition -> Problem.of(Problem.Subject.SWARM, condition.withSince(observation.toWallClock(changed))))
+                .map(condition ->
+                        Problem.of(Problem.Subject.SWARM, condition.withSince(observation.toWallClock(changed))))
                 .toList();
     }
 

@@ -66,18 +66,26 @@ final class ServiceProblems {
     private ServiceProblems(Observation observation) {
         this.observation = observation;
         view = observation.view();
-        unexpectedlyDownNodes = view.nodes().all().stream().filter(NodeProblems::isUnexpectedlyDown).toList();
+        unexpectedlyDownNodes = view.nodes().all().stream()
+                .filter(NodeProblems::isUnexpectedlyDown)
+                .toList();
     }
 
     static List<Problem> of(Observation observation) {
         var rules = new ServiceProblems(observation);
         List<Problem> found = new ArrayList<>();
-        observation.view()
+        observation
+                .view()
                 .services()
                 .all()
-                .forEach(service ->
-                        rules.findQuarantine(service).or(() -> rules.diagnose(service)).ifPresent(found::add));
-        observation.view().nodes().all().forEach(node -> rules.findOverdueStop(node).ifPresent(found::add));
+                .forEach(service -> rules.findQuarantine(service)
+                        .or(() -> rules.diagnose(service))
+                        .ifPresent(found::add));
+        observation
+                .view()
+                .nodes()
+                .all()
+                .forEach(node -> rules.findOverdueStop(node).ifPresent(found::add));
         return found;
     }
 
@@ -93,7 +101,8 @@ final class ServiceProblems {
                                                 .formatted(name, failure),
                                         "undo its last change, or run `docker service rm %s`; the leader's log has the details"
                                                 .formatted(name))
-                                .withSince(observation.toWallClock(service.meta().updatedAt()))));
+                                .withSince(
+                                        observation.toWallClock(service.meta().updatedAt()))));
     }
 
     private Optional<Problem> diagnose(Service service) {
@@ -112,8 +121,8 @@ final class ServiceProblems {
                 .flatMap(slot -> diagnoseSlot(service, slot, outage.isPresent()).stream())
                 .findFirst()
                 .or(() -> findPausedUpdate(service))
-                .or(() -> outage.flatMap(since ->
-                        problemWithWhyHint(service, since, "its tasks are being replaced", "has the reason of each task")))
+                .or(() -> outage.flatMap(since -> problemWithWhyHint(
+                        service, since, "its tasks are being replaced", "has the reason of each task")))
                 .or(() -> findGlobalServiceWithoutNode(service))
                 .or(() -> findOverload(service))
                 .or(() -> findHungRun(service))
@@ -179,7 +188,9 @@ final class ServiceProblems {
         // A global service needs no task on a node that no longer suits it.
         boolean isNeeded = !last.isGlobal()
                 || (hasFailed
-                        && nodeOf(last).filter(node -> isEligibleNode(service, node)).isPresent());
+                        && nodeOf(last)
+                                .filter(node -> isEligibleNode(service, node))
+                                .isPresent());
         if (!isNeeded
                 || last.status().state() == TaskState.COMPLETE
                 || !last.origin().revision().equals(service.revision())) {
@@ -190,7 +201,8 @@ final class ServiceProblems {
                         hasFailed ? "failed" : "lost its node",
                         hasFailed ? ": " + last.status().err() : "");
         String remedy = "remove that cause, and run `docker service update --force %s`";
-        return serviceProblem(service, last.meta().updatedAt(), cause, remedy).map(problem -> problem.withRootCause(faultyNodeOf(last)));
+        return serviceProblem(service, last.meta().updatedAt(), cause, remedy)
+                .map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
 
     /// Reports a slot whose latest tasks were rejected by the node; such tasks never ran, and have no output. A
@@ -387,12 +399,15 @@ final class ServiceProblems {
                 && volumes.stream().allMatch(volume -> volume.transfer().isEmpty());
         Instant since = head.isAssigned() ? status.timestamp() : head.meta().createdAt();
         if (!isOutage
-                && !observation.hasLasted(since, isRefused || faultyNodeOf(head).isPresent() ? PLACEMENT_GRACE : START_GRACE)) {
+                && !observation.hasLasted(
+                        since, isRefused || faultyNodeOf(head).isPresent() ? PLACEMENT_GRACE : START_GRACE)) {
             return Optional.empty();
         }
         Stream<Node> suspects = head.isAssigned() ? Stream.empty() : unexpectedlyDownNodes.stream();
         Optional<Node> lost = suspects.filter(node -> volumes.isEmpty()
-                        ? status.hasReason(Reason.NO_SUITABLE_NODE) && matchesPlacement(service, node) && isLargeEnough(service, node)
+                        ? status.hasReason(Reason.NO_SUITABLE_NODE)
+                                && matchesPlacement(service, node)
+                                && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst()
                 .or(() -> status.hasReason(Reason.SLOT_FENCED)
@@ -482,8 +497,9 @@ final class ServiceProblems {
                         service.meta().updatedAt(),
                         "it is global, and no node suits it",
                         "has the reason of each node")
-                .map(problem -> problem.withRootCause(
-                        unexpectedlyDownNodes.stream().filter(node -> matchesPlacement(service, node)).findFirst()));
+                .map(problem -> problem.withRootCause(unexpectedlyDownNodes.stream()
+                        .filter(node -> matchesPlacement(service, node))
+                        .findFirst()));
     }
 
     /// Reports a task on a node that is still running after the time allowed for stopping, including tasks of
@@ -496,7 +512,8 @@ final class ServiceProblems {
                             STOP_MARGIN.plus(view.revisionOf(task).spec().grace());
                     // A node that has just returned learns only now what it should stop.
                     return observation.hasLasted(task.meta().updatedAt(), allowed)
-                            && (node.isImpaired() || observation.hasLasted(node.meta().updatedAt(), allowed));
+                            && (node.isImpaired()
+                                    || observation.hasLasted(node.meta().updatedAt(), allowed));
                 })
                 .findFirst()
                 .map(task -> Problem.reportedBy(
@@ -512,7 +529,8 @@ final class ServiceProblems {
                                                                                 .name())
                                                                         .orElse("a removed service")),
                                                 "run `panal doctor` on " + node.hostname())
-                                        .withSince(observation.toWallClock(task.meta().updatedAt())))
+                                        .withSince(observation.toWallClock(
+                                                task.meta().updatedAt())))
                         .withRootCause(faultyNodeOf(task)));
     }
 
@@ -542,8 +560,10 @@ final class ServiceProblems {
 
     /// Builds a service's problem whose remedy is `panal service why`, followed by a description of that command's
     /// output.
-    private Optional<Problem> problemWithWhyHint(Service service, Instant stamp, String cause, String outputDescription) {
-        return serviceProblem(service, stamp, cause, "`panal service why %s` " + outputDescription).map(Problem::withTaskReferral);
+    private Optional<Problem> problemWithWhyHint(
+            Service service, Instant stamp, String cause, String outputDescription) {
+        return serviceProblem(service, stamp, cause, "`panal service why %s` " + outputDescription)
+                .map(Problem::withTaskReferral);
     }
 
     /// Builds a service's problem: a warning if a task still runs steadily, and otherwise critical.

@@ -112,12 +112,14 @@ final class StandbyProblems {
         return Optional.of(remedy
                 + Failovers.obstacleToAuto(group, view, now)
                         .map(". That does not happen by itself, because %s"::formatted)
-                        .orElseGet(() -> ". If a task needs it, that happens by itself " + describeGrace(group, observation)));
+                        .orElseGet(() ->
+                                ". If a task needs it, that happens by itself " + describeGrace(group, observation)));
     }
 
     /// Returns the ending of a sentence that states when the automatic failover will happen.
     private static String describeGrace(StandbyGroup group, Observation observation) {
-        Optional<Instant> announcedAt = observation.view()
+        Optional<Instant> announcedAt = observation
+                .view()
                 .nodes()
                 .find(group.owner())
                 .flatMap(owner -> owner.status().stopAnnouncedAt());
@@ -136,8 +138,9 @@ final class StandbyProblems {
                 .map(Standby::node)
                 .flatMap(observation.view().nodes()::find)
                 .filter(NodeProblems::isUnexpectedlyDown);
-        Optional<Condition> readiness =
-                group.standby().isEmpty() ? findMissingStandby() : findUnsuitableNode().or(this::findReplicationLag).or(this::findMissingImage);
+        Optional<Condition> readiness = group.standby().isEmpty()
+                ? findMissingStandby()
+                : findUnsuitableNode().or(this::findReplicationLag).or(this::findMissingImage);
         return Stream.concat(
                         readiness.map(what -> Problem.of(object, what).withRootCause(missed)).stream(),
                         Stream.of(group.copy().flatMap(this::findCostlyRound), findAutoFailoverObstacle())
@@ -150,7 +153,8 @@ final class StandbyProblems {
         if (group.origin().condition().state() != Volume.State.PRESENT) {
             return Optional.empty();
         }
-        boolean isSuited = VolumeDestinations.forStandby(group.group(), node -> !node.equals(group.owner()), observation.view())
+        boolean isSuited = VolumeDestinations.forStandby(
+                        group.group(), node -> !node.equals(group.owner()), observation.view())
                 .isPresent();
         CopyNodes allowed = CopyNodes.of(group.volumes(), observation.view());
         boolean isAllowed = VolumeDestinations.forStandby(
@@ -167,8 +171,9 @@ final class StandbyProblems {
                                     .formatted(Label.VOLUME_COPY_NODES),
                             "start or label such a node, or change that label on the volume or with `panal swarm update --copy-nodes`"));
         }
-        Optional<String> lack =
-                isSuited ? Optional.empty() : VolumeDestinations.hostObstacleElsewhere(group.group(), observation.view());
+        Optional<String> lack = isSuited
+                ? Optional.empty()
+                : VolumeDestinations.hostObstacleElsewhere(group.group(), observation.view());
         if (lack.isPresent()) {
             return Optional.of(warning(
                     "standby",
@@ -190,7 +195,8 @@ final class StandbyProblems {
 
     private Optional<Condition> findUnsuitableNode() {
         Standby standby = group.standby().orElseThrow();
-        return observation.view()
+        return observation
+                .view()
                 .nodes()
                 .find(standby.node())
                 .flatMap(node -> VolumeDestinations.obstacle(group.group(), node, observation.view()))
@@ -224,15 +230,16 @@ final class StandbyProblems {
         Duration limit = copiedAt.isPresent()
                 ? group.interval().plus(Collections.max(List.of(group.interval(), GRACE)))
                 : FIRST_COPY_GRACE.plusSeconds(group.sizeBytes() / SLOWEST_BYTES_PER_SECOND);
-        boolean keepsFailing =
-                failure.filter(first -> observation.hasLasted(first.since(), GRACE)).isPresent();
+        boolean keepsFailing = failure.filter(first -> observation.hasLasted(first.since(), GRACE))
+                .isPresent();
         if (!keepsFailing && !observation.hasLasted(since, limit)) {
             return Optional.empty();
         }
         String state = "on %s is late, and has %s"
                 .formatted(
                         VolumeWaits.hostname(standby.node(), observation.view()),
-                        copiedAt.map(at -> "the data of " + displayTime(at, observation)).orElse("no whole copy"));
+                        copiedAt.map(at -> "the data of " + displayTime(at, observation))
+                                .orElse("no whole copy"));
         if (failure.isPresent()) {
             return Optional.of(warning(
                     "standby",

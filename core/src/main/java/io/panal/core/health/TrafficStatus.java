@@ -40,7 +40,8 @@ public record TrafficStatus(
         Instant now = observation.now().plus(observation.ahead());
         List<TrafficStatus> all = new ArrayList<>();
         for (var route : existingRoutes(observation)) {
-            Service service = observation.view().services().require(route.getKey().service());
+            Service service =
+                    observation.view().services().require(route.getKey().service());
             RouteHistory history = route.getValue();
             if (serviceName.isEmpty() || serviceName.equals(service.spec().name())) {
                 all.add(new TrafficStatus(
@@ -62,7 +63,8 @@ public record TrafficStatus(
     static List<Problem> findFailingRoutes(Observation observation) {
         List<Problem> found = new ArrayList<>();
         for (var route : existingRoutes(observation)) {
-            Service service = observation.view().services().require(route.getKey().service());
+            Service service =
+                    observation.view().services().require(route.getKey().service());
             route.getValue()
                     .sinceCurrentTasksStarted(service, observation.view())
                     .failure()
@@ -86,7 +88,8 @@ public record TrafficStatus(
                         .formatted(counts.timeouts(), counts.requests());
     }
 
-    private static Problem problem(String route, Service service, RouteHistory.Failure failure, Observation observation) {
+    private static Problem problem(
+            String route, Service service, RouteHistory.Failure failure, Observation observation) {
         String name = service.spec().name();
         // A forced update replaces the spec to which a rollback would return.
         String rollback = "if its last update is the cause, run `docker service rollback %1$s`; otherwise ";

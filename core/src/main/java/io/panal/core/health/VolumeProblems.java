@@ -48,7 +48,12 @@ final class VolumeProblems {
     private Stream<Problem> findAll() {
         var object = new Problem.Subject("volume", volume.id().value(), volume.name());
         Optional<Condition> flaw = volume.backups().lastGood().flatMap(this::findRetentionProblem);
-        return Stream.of(findUnavailability(), findTransferProblem(), findBackupProblem(), flaw, findFailedVerification().or(this::findOverdueVerification))
+        return Stream.of(
+                        findUnavailability(),
+                        findTransferProblem(),
+                        findBackupProblem(),
+                        flaw,
+                        findFailedVerification().or(this::findOverdueVerification))
                 .flatMap(Optional::stream)
                 .map(what -> Problem.of(object, what).withRootCause(owner.filter(NodeProblems::isUnexpectedlyDown)));
     }
@@ -95,13 +100,17 @@ final class VolumeProblems {
         boolean isMember = isStuck
                 && VolumeClaims.users(volume.name(), observation.view()).stream()
                         .anyMatch(user -> user.spec().maxUnavailable().isPresent());
-        if (isMember && VolumeClaims.tasksMounting(volume, observation.view()).stream().anyMatch(Task::isDesired)) {
+        if (isMember
+                && VolumeClaims.tasksMounting(volume, observation.view()).stream()
+                        .anyMatch(Task::isDesired)) {
             return Optional.empty();
         }
         String remedy = isMember
                 ? "make the node active again; if it goes for good, run `panal volume move %s NODE`"
                 : "run `panal volume move %s NODE`";
-        return isStuck ? unusableCondition("is on %s, which is drained", remedy.formatted(volume.name())) : Optional.empty();
+        return isStuck
+                ? unusableCondition("is on %s, which is drained", remedy.formatted(volume.name()))
+                : Optional.empty();
     }
 
     private String dataLossRemedy() {
@@ -172,8 +181,9 @@ final class VolumeProblems {
 
     private Optional<Condition> findBackupProblem() {
         Optional<Volume.Outcome> failed = volume.backups().last().filter(last -> !last.isGood());
-        Optional<Instant> overdue =
-                volume.backups().settledUntil().flatMap(_ -> findOverdueSince(VolumeSettings.backupDueAt(volume), false));
+        Optional<Instant> overdue = volume.backups()
+                .settledUntil()
+                .flatMap(_ -> findOverdueSince(VolumeSettings.backupDueAt(volume), false));
         if (failed.isEmpty() && overdue.isEmpty()) {
             return Optional.empty();
         }
@@ -252,7 +262,9 @@ final class VolumeProblems {
     }
 
     private Condition warning(String subject, Instant stamp, String cause, String remedy) {
-        return Condition.warning(Kind.VOLUMES, cause, remedy).withSubject(subject).withSince(observation.toWallClock(stamp));
+        return Condition.warning(Kind.VOLUMES, cause, remedy)
+                .withSubject(subject)
+                .withSince(observation.toWallClock(stamp));
     }
 
     private Instant displayTime(Instant stamp) {

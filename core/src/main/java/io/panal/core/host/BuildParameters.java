@@ -29,7 +29,9 @@ public final class BuildParameters {
             String remote,
             String target,
             @Parameter(since = 32) String platform,
-            @Parameter(errorPrefix = "error reading build args") Map<String, Optional<String>> buildargs,
+
+            @Parameter(errorPrefix = "error reading build args")
+            Map<String, Optional<String>> buildargs,
 
             @Parameter(json = true, errorPrefix = "error reading cache-from")
             List<String> cachefrom,

@@ -23,11 +23,14 @@ public final class ImageParameters {
     /// The query parameters of `GET /images/X/json` (`docker image inspect`).
     public record Inspection(
             @Parameter(since = 48) boolean manifests,
-            @Parameter(since = 49, errorPrefix = INVALID_PLATFORM) Optional<PlatformSpec> platform) {}
+
+            @Parameter(since = 49, errorPrefix = INVALID_PLATFORM)
+            Optional<PlatformSpec> platform) {}
 
     /// The query parameters of `GET /images/X/history` (`docker history`).
     public record History(
-            @Parameter(since = 48, errorPrefix = INVALID_PLATFORM) Optional<PlatformSpec> platform) {}
+            @Parameter(since = 48, errorPrefix = INVALID_PLATFORM)
+            Optional<PlatformSpec> platform) {}
 
     /// The query parameters of `GET /images/get`, `GET /images/X/get` and `POST /images/load` (`docker save` and
     /// `docker load`).
@@ -42,7 +45,9 @@ public final class ImageParameters {
     /// The query parameters of `POST /images/X/push` (`docker push`).
     public record Push(
             String tag,
-            @Parameter(since = 46, errorPrefix = INVALID_PLATFORM) Optional<PlatformSpec> platform) {}
+
+            @Parameter(since = 46, errorPrefix = INVALID_PLATFORM)
+            Optional<PlatformSpec> platform) {}
 
     /// The query parameters of `DELETE /images/X`.
     ///
@@ -50,5 +55,7 @@ public final class ImageParameters {
     public record Removal(
             boolean force,
             boolean noprune,
-            @Parameter(since = 50, errorPrefix = INVALID_PLATFORM) List<PlatformSpec> platforms) {}
+
+            @Parameter(since = 50, errorPrefix = INVALID_PLATFORM)
+            List<PlatformSpec> platforms) {}
 }

@@ -50,7 +50,8 @@ final class AffectedOrders {
         List<Volume> createdOrDeleted = new ArrayList<>();
         for (Change change : batch.changes()) {
             switch (change) {
-                case Change.Put(Task task) -> collector.addTaskChange(before.tasks().find(task.id()), task, after);
+                case Change.Put(Task task) ->
+                    collector.addTaskChange(before.tasks().find(task.id()), task, after);
                 case Change.Put(Stored<?> object) -> {
                     if (object instanceof Volume volume
                             && before.volumes().find(volume.id()).isEmpty()) {
@@ -82,7 +83,8 @@ final class AffectedOrders {
         if (collector.affectsAllRoutes) {
             Routes.claimants(after).forEach(service -> collector.markRoutes(service, after));
         }
-        return new Dispatcher.Invalidation(collector.nodes, collector.networks, collector.volumes, collector.affectsAllNodes);
+        return new Dispatcher.Invalidation(
+                collector.nodes, collector.networks, collector.volumes, collector.affectsAllNodes);
     }
 
     /// Returns true if the service's host requirements, which nodes must check, differ between the two views.
@@ -143,12 +145,17 @@ final class AffectedOrders {
                             .forEach(volume -> add(volume, view));
                     service.endpoint()
                             .virtualIps()
-                            .forEach(vip -> markNetwork(vip.networkId()).services().add(service.id()));
+                            .forEach(vip ->
+                                    markNetwork(vip.networkId()).services().add(service.id()));
                     if (!Attachments.hasVirtualIps(service.spec())) {
                         Attachments.namedBy(service.spec(), view)
-                                .forEach(network -> markNetwork(network).services().add(service.id()));
+                                .forEach(network ->
+                                        markNetwork(network).services().add(service.id()));
                     }
-                    if (!service.spec().routeClaim().effectiveUnder(view.httpsSettings()).equals(RouteClaim.NONE)
+                    if (!service.spec()
+                                    .routeClaim()
+                                    .effectiveUnder(view.httpsSettings())
+                                    .equals(RouteClaim.NONE)
                             || Routes.isTargetOfFiles(service.spec(), view)) {
                         markRoutes(service, view);
                     }
@@ -195,13 +202,15 @@ final class AffectedOrders {
 
         /// Marks the service as changed in the ingress network, if that network exists.
         private void markInIngress(Service service, View view) {
-            view.ingress().ifPresent(ingress -> markNetwork(ingress.id()).services().add(service.id()));
+            view.ingress()
+                    .ifPresent(ingress -> markNetwork(ingress.id()).services().add(service.id()));
         }
 
         /// Marks the orders that a new or updated task affects. Marks only the task's network endpoints if the
         /// task's own order is unchanged.
         void addTaskChange(Optional<Task> previous, Task next, View view) {
-            if (previous.filter(previousTask -> hasSameOrder(previousTask, next, view)).isPresent()) {
+            if (previous.filter(previousTask -> hasSameOrder(previousTask, next, view))
+                    .isPresent()) {
                 markEndpoints(next);
             } else {
                 previous.ifPresent(previousTask -> add(previousTask, view));
@@ -225,7 +234,8 @@ final class AffectedOrders {
         /// Marks the task as changed in each attached network.
         private void markEndpoints(Task task) {
             task.networksAttachments()
-                    .forEach(attachment -> markNetwork(attachment.network()).tasks().add(task.id()));
+                    .forEach(attachment ->
+                            markNetwork(attachment.network()).tasks().add(task.id()));
         }
 
         /// Marks the orders of other nodes that an update of a node affects; ignores other kinds of objects.
@@ -233,14 +243,16 @@ final class AffectedOrders {
         /// All nodes must be informed when a node's addresses change, or when a node stops being a manager.
         void addNodeChange(Stored<?> previous, Stored<?> next, View view) {
             if (previous instanceof Node previousNode && next instanceof Node nextNode) {
-                if (!previousNode.status().addr().equals(nextNode.status().addr()) || previousNode.transferPort() != nextNode.transferPort()) {
+                if (!previousNode.status().addr().equals(nextNode.status().addr())
+                        || previousNode.transferPort() != nextNode.transferPort()) {
                     view.volumesOn(previousNode.id()).forEach(volume -> add(volume, view));
                 }
                 // Some rules wait for the last node's upgrade.
                 affectsAllRoutes |= !previousNode.release().equals(nextNode.release());
                 affectsAllNodes |= !previousNode.managerAddress().equals(nextNode.managerAddress())
                         || !previousNode.senderAddresses().equals(nextNode.senderAddresses())
-                        || (!view.movingAddresses().isEmpty() && AddressCandidates.affectsCandidates(previousNode, nextNode));
+                        || (!view.movingAddresses().isEmpty()
+                                && AddressCandidates.affectsCandidates(previousNode, nextNode));
             }
         }
 

@@ -12,14 +12,14 @@ import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.dispatcher.Liveness;
 import io.panal.core.manager.keys.KeySequence;
-import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.ReleaseVerdicts;
+import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.scaler.Scaler;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.CpuClock;
+import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
-import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.manager.turn.TimeSlice;
 import io.panal.core.manager.turn.Turn;
@@ -258,7 +258,9 @@ final class Leadership {
             scaler.onLoadReported(event.node(), event.report(), view, toTermTime(now));
             event.report().traffic().ifPresent(report -> {
                 traffic.recordTraffic(report, view, toTermTime(now));
-                errorGate.recordTraffic(event.node(), report, view, toTermTime(now)).forEach(agenda::wake);
+                errorGate
+                        .recordTraffic(event.node(), report, view, toTermTime(now))
+                        .forEach(agenda::wake);
             });
         }
     }
@@ -281,7 +283,8 @@ final class Leadership {
     /// @param errorResponse the response to the requests, which may or may not have been applied
     void onAbandoned(long batch, Response errorResponse, Instant now, List<ManagerEffect> effects) {
         takeInFlight(batch).ifPresent(lost -> {
-            lost.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), errorResponse)));
+            lost.responses()
+                    .forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), errorResponse)));
             dispatcher.requeueReports();
             overdueAt = Instant.EPOCH;
             batchChanges = Math.max(1, batchChanges / 2);
@@ -324,8 +327,8 @@ final class Leadership {
 
     /// Fails all queued and in-flight requests, because this node is no longer the leader.
     void end(Response errorResponse, List<ManagerEffect> effects) {
-        inFlight.ifPresent(batch ->
-                batch.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), errorResponse))));
+        inFlight.ifPresent(batch -> batch.responses()
+                .forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), errorResponse))));
         requests.stream().forEach(event -> effects.add(new ManagerEffect.Reply(event.request(), errorResponse)));
     }
 
@@ -339,7 +342,8 @@ final class Leadership {
             effects.add(new ManagerEffect.Counted(routes));
             errorGate.evictStale(view);
         });
-        members.startNextChange(view, inFlight.isEmpty() && barrierAt.isEmpty(), self, now).ifPresent(effects::add);
+        members.startNextChange(view, inFlight.isEmpty() && barrierAt.isEmpty(), self, now)
+                .ifPresent(effects::add);
         if (inFlight.isEmpty() && barrierAt.isPresent()) {
             if (!barrierAt.get().isAfter(now)) {
                 propose(new Batch(now, List.of()), List.of(), effects);
@@ -447,7 +451,8 @@ final class Leadership {
     /// request, and requeues the remaining work.
     ///
     /// @return false if no cause can be isolated, so that every turn would fail
-    private boolean recover(Turn turn, List<PendingResponse> responses, Throwable failure, List<ManagerEffect> effects) {
+    private boolean recover(
+            Turn turn, List<PendingResponse> responses, Throwable failure, List<ManagerEffect> effects) {
         if (turn.suspect().isEmpty() && !responses.isEmpty()) {
             responses.forEach(waiting -> refuse(waiting.requestId(), failure, effects));
             responses.clear();

@@ -94,7 +94,9 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
                 leadership.ifPresent(term -> term.onAbandoned(batch, Responses.NO_LEADER, now, effects));
             case TooLarge(long batch) -> leadership.ifPresent(term -> term.onTooLarge(batch, now, effects));
             case ManagerEvent.OfMembers memberEvent ->
-                members.onEvent(memberEvent, leadership.map(term -> term.toTermTime(now)).orElse(now));
+                members.onEvent(
+                        memberEvent,
+                        leadership.map(term -> term.toTermTime(now)).orElse(now));
             case ManagerEvent.MembershipReported reported ->
                 leadership.ifPresent(term -> term.dispatcher().onMembershipReported(reported));
             case Asked request -> onRequest(request, now, effects);
@@ -103,17 +105,20 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
                 leadership.ifPresent(term -> term.dispatcher().onSessionOpened(opened, term.toTermTime(now)));
             case SessionClosed(Id<Node> node, String session) ->
                 leadership.ifPresent(term -> term.dispatcher().onSessionClosed(node, session));
-            case Paused(Id<Node> node, String session) -> leadership.ifPresent(term -> term.onNodePaused(node, session, now));
+            case Paused(Id<Node> node, String session) ->
+                leadership.ifPresent(term -> term.onNodePaused(node, session, now));
             case HeartbeatReceived(Id<Node> node, String session) -> onHeartbeat(node, session, now, effects);
             case Reported reported ->
                 leadership.ifPresent(term -> term.dispatcher().onTasksReported(reported, term.toTermTime(now)));
             case ManagerEvent.VolumesReported reported ->
                 leadership.ifPresent(term -> term.dispatcher().onVolumesReported(reported));
             case ManagerEvent.LoadReported reported -> leadership.ifPresent(term -> term.onLoadReported(reported, now));
-            case ManagerEvent.LeasesRequested requested -> leadership.ifPresent(term -> term.onLeasesRequested(requested));
+            case ManagerEvent.LeasesRequested requested ->
+                leadership.ifPresent(term -> term.onLeasesRequested(requested));
             case Connected(Id<Node> node, String session, long generation) ->
                 leadership.ifPresent(term -> term.onNetworkApplied(node, session, generation, now));
-            case KernelsAnswered(Map<Id<Node>, Duration> ago) -> leadership.ifPresent(term -> term.onKernelsResponded(ago));
+            case KernelsAnswered(Map<Id<Node>, Duration> ago) ->
+                leadership.ifPresent(term -> term.onKernelsResponded(ago));
             case ClockJumped(Duration by) -> leadership.ifPresent(term -> term.onClockJumped(by));
             case Woken _ -> {}
         }

@@ -103,7 +103,8 @@ final class MemberReconciler {
     private Membership observe(Node node) {
         Membership stored = node.membership();
         // During a change nobody gains or loses a vote for certain.
-        boolean isCertain = voters.isSettled() && runningOperation.stream().allMatch(ManagerEffect.CallRoll.class::isInstance);
+        boolean isCertain =
+                voters.isSettled() && runningOperation.stream().allMatch(ManagerEffect.CallRoll.class::isInstance);
         Optional<LogId> member = isCertain ? voters.logOf(node.id()) : stored.member();
         boolean mayVote = isCertain ? member.isPresent() : stored.phase() != Phase.WORKER;
         Phase ofManager = member.isPresent() ? Phase.VOTER : Phase.JOINING;
@@ -117,7 +118,11 @@ final class MemberReconciler {
                 .filter(log -> log.generation() == voters.generation())
                 .or(stored::dismissed);
         return new Membership(
-                phase, member, member.isPresent() && voters.answering().contains(node.id()), dismissed, stored.report());
+                phase,
+                member,
+                member.isPresent() && voters.answering().contains(node.id()),
+                dismissed,
+                stored.report());
     }
 
     /// Starts the next Raft membership operation, if an operation is needed and safe.
@@ -212,10 +217,10 @@ final class MemberReconciler {
                 .find(offer.node())
                 .filter(node -> node.isManager() && node.managerAddress().isPresent())
                 .map(Node::membership)
-                .filter(membership ->
-                        !membership.dismissed().equals(log) && !membership.member().equals(log))
-                .filter(membership ->
-                        membership.report().stream().allMatch(report -> report.log().equals(log)))
+                .filter(membership -> !membership.dismissed().equals(log)
+                        && !membership.member().equals(log))
+                .filter(membership -> membership.report().stream()
+                        .allMatch(report -> report.log().equals(log)))
                 .isPresent();
     }
 

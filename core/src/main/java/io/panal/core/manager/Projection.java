@@ -5,14 +5,14 @@ import io.panal.core.fence.Fences;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.dispatcher.LeaseGrants;
 import io.panal.core.manager.keys.KeySequence;
-import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.ReleaseVerdicts;
+import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.NodeSuitability;
 import io.panal.core.manager.turn.Agenda;
+import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
-import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeSteps;
 import io.panal.core.model.Id;
@@ -128,8 +128,8 @@ public final class Projection {
         if (!leased.isEmpty() || !view.volumesOn(node.id()).isEmpty()) {
             elapsed = Fences.LEASE.plus(Fences.MARGIN);
             Instant expiry = begin.plus(Fences.LEASE);
-            runTurn(turn -> leased.forEach(task ->
-                    LeaseGrants.endExpiredTask(task.withFence(task.fence().map(fence -> fence.withLeaseExpired(expiry))), view, turn)));
+            runTurn(turn -> leased.forEach(task -> LeaseGrants.endExpiredTask(
+                    task.withFence(task.fence().map(fence -> fence.withLeaseExpired(expiry))), view, turn)));
         }
         return view;
     }
@@ -161,7 +161,8 @@ public final class Projection {
     /// Simulates nodes that follow their orders: tasks reach the desired state, and backups, replication rounds
     /// and volume transfers end.
     private void simulateNodeReports(Turn turn) {
-        for (Task task : tasks.stream().flatMap(first -> tasksInSameSlot(first, view)).toList()) {
+        for (Task task :
+                tasks.stream().flatMap(first -> tasksInSameSlot(first, view)).toList()) {
             TaskState goal = task.isDesired() ? TaskState.RUNNING : TaskState.SHUTDOWN;
             boolean isNodeUp = task.nodeId()
                     .flatMap(view.nodes()::find)
@@ -175,8 +176,10 @@ public final class Projection {
                     && !(task.isDesired()
                             && NodeSuitability.expectedRejection(task, view).isPresent())) {
                 TaskStatus status = TaskStatus.of(turn.now(), goal, "");
-                turn.put(task.withReportedStatus(
-                        task.status().containerStatus().map(status::withContainer).orElse(status)));
+                turn.put(task.withReportedStatus(task.status()
+                        .containerStatus()
+                        .map(status::withContainer)
+                        .orElse(status)));
             }
         }
         // Another member that is paused also delays a drain.
@@ -191,8 +194,9 @@ public final class Projection {
                 turn.put(volume.withBackups(volume.backups()
                         .withRunEnded(Volume.Outcome.ofCancellation(backup.get().id(), turn.now(), ""))));
             } else if (volume.runningRound().isPresent()) {
-                turn.put(volume.withStandby(
-                        volume.standby().orElseThrow().withRoundSucceeded(Duration.ZERO, Duration.ZERO, "", turn.now())));
+                turn.put(volume.withStandby(volume.standby()
+                        .orElseThrow()
+                        .withRoundSucceeded(Duration.ZERO, Duration.ZERO, "", turn.now())));
             } else {
                 volume.transfer()
                         .filter(transfer -> !transfer.progress().isDone())

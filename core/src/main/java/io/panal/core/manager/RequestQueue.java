@@ -70,7 +70,8 @@ final class RequestQueue {
 
     void add(Asked request, Instant now) {
         findBucket(request)
-                .ifPresentOrElse(bucket -> bucket.waiting.add(new QueuedRequest(request, now)), () -> trusted.add(request));
+                .ifPresentOrElse(
+                        bucket -> bucket.waiting.add(new QueuedRequest(request, now)), () -> trusted.add(request));
     }
 
     /// Requeues a command at the head of the sender's queue, because the turn that applied the command was
@@ -78,7 +79,8 @@ final class RequestQueue {
     void putBack(Asked request, Instant now) {
         findBucket(request)
                 .ifPresentOrElse(
-                        bucket -> bucket.waiting.addFirst(new QueuedRequest(request, now)), () -> trusted.addFirst(request));
+                        bucket -> bucket.waiting.addFirst(new QueuedRequest(request, now)),
+                        () -> trusted.addFirst(request));
     }
 
     private Optional<Bucket> findBucket(Asked request) {
@@ -90,7 +92,10 @@ final class RequestQueue {
     /// Returns when the next queued command may run; [Instant#MAX] if no command is queued.
     Instant wakeAt() {
         return trusted.isEmpty()
-                ? findEarliestDueBucket().map(Bucket::dueAt).map(pacer::earliestStart).orElse(Instant.MAX)
+                ? findEarliestDueBucket()
+                        .map(Bucket::dueAt)
+                        .map(pacer::earliestStart)
+                        .orElse(Instant.MAX)
                 : Instant.EPOCH;
     }
 
@@ -141,8 +146,8 @@ final class RequestQueue {
                 .filter(other -> other.creditAt.isAfter(busyFrom))
                 .count();
         long sharers = bucket.creditAt.isAfter(busyFrom) ? busy : 1;
-        Instant paidAt =
-                Collections.max(List.of(bucket.creditAt, now.minus(BURST))).plus(cost.multipliedBy(CPU_SHARE_DIVISOR * sharers));
+        Instant paidAt = Collections.max(List.of(bucket.creditAt, now.minus(BURST)))
+                .plus(cost.multipliedBy(CPU_SHARE_DIVISOR * sharers));
         bucket.creditAt = Collections.min(List.of(paidAt, now.plus(DELAY_MAX)));
     }
 

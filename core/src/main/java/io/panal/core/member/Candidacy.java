@@ -130,7 +130,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// @param timeouts the number of consecutive connection attempts that have timed out
     /// @param pause the delay before the next attempt, if the last attempt got a response
     /// @param nextProbeAt the time of the next attempt; empty while an attempt is in progress
-    private record Suspicion(Id<Node> node, Instant since, int timeouts, Duration pause, Optional<Instant> nextProbeAt) {
+    private record Suspicion(
+            Id<Node> node, Instant since, int timeouts, Duration pause, Optional<Instant> nextProbeAt) {
         /// Returns whether a probe of the leader is in progress or the last probe has timed out.
         boolean isUndecided() {
             return timeouts > 0 || nextProbeAt.isEmpty();
@@ -161,9 +162,19 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// @param latestSlotAt the latest time to which other members can postpone the slot, because a member that can
     ///     never win may request votes again and again
     /// @param lastElectionAt the start of this member's last election; empty once the result is known
-    private record ElectionSchedule(Optional<Id<Node>> lostLeader, int round, Instant slotAt, Instant latestSlotAt, Optional<Instant> lastElectionAt) {
+    private record ElectionSchedule(
+            Optional<Id<Node>> lostLeader,
+            int round,
+            Instant slotAt,
+            Instant latestSlotAt,
+            Optional<Instant> lastElectionAt) {
         ElectionSchedule withSlotPostponed(Instant until) {
-            return new ElectionSchedule(lostLeader, round, later(slotAt, until.isBefore(latestSlotAt) ? until : latestSlotAt), latestSlotAt, lastElectionAt);
+            return new ElectionSchedule(
+                    lostLeader,
+                    round,
+                    later(slotAt, until.isBefore(latestSlotAt) ? until : latestSlotAt),
+                    latestSlotAt,
+                    lastElectionAt);
         }
 
         /// Returns when to check the result of this member's last election; empty if no result is pending.
@@ -206,7 +217,9 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     @Override
     public Optional<Instant> wakeAt() {
         return Stream.of(
-                        suspicion.flatMap(Suspicion::nextProbeAt), vacancy.map(ElectionSchedule::slotAt), vacancy.flatMap(ElectionSchedule::resultCheckAt))
+                        suspicion.flatMap(Suspicion::nextProbeAt),
+                        vacancy.map(ElectionSchedule::slotAt),
+                        vacancy.flatMap(ElectionSchedule::resultCheckAt))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
     }
@@ -223,7 +236,9 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             vacancy = Optional.empty();
             // The leader is back, or one of its last messages was late.
             boolean isBack = lostLeader.isPresent() && lostLeader.equals(status.leader());
-            return isBack ? suspectLeader(lostLeader.get(), now) : checkLeaderHeartbeat(now.minus(status.silence()), now);
+            return isBack
+                    ? suspectLeader(lostLeader.get(), now)
+                    : checkLeaderHeartbeat(now.minus(status.silence()), now);
         }
         suspicion = Optional.empty();
         if (!status.members().contains(self)) {
@@ -244,8 +259,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     private List<Effect> checkLeaderHeartbeat(Instant lastMessageAt, Instant now) {
         suspicion = suspicion.filter(
                 doubt -> isCurrentLeader(doubt.node()) && doubt.since().isAfter(lastMessageAt));
-        boolean isSilent =
-                raftStatus.role() != Role.LEADER && lastMessageAt.plus(SILENCE_LIMIT).isBefore(now);
+        boolean isSilent = raftStatus.role() != Role.LEADER
+                && lastMessageAt.plus(SILENCE_LIMIT).isBefore(now);
         return isSilent ? suspectLeader(raftStatus.leader().orElseThrow(), now) : List.of();
     }
 
@@ -283,22 +298,26 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             return List.of();
         }
         Suspicion doubt = suspicion.get();
-        if (response == ProbeResult.REFUSES || (response == ProbeResult.SILENT && doubt.timeouts() + 1 >= PROBE_TIMEOUTS_MAX)) {
+        if (response == ProbeResult.REFUSES
+                || (response == ProbeResult.SILENT && doubt.timeouts() + 1 >= PROBE_TIMEOUTS_MAX)) {
             suspicion = Optional.empty();
             vacancy = Optional.of(firstRoundSchedule(Optional.of(node), now));
             return List.of(new ForgetLeader(node), new QueryRaftStatus());
         }
         // If a process listens, the leader is alive, or is just closing its connections one after the other.
-        suspicion = Optional.of(response == ProbeResult.SILENT ? doubt.withProbeTimeout(now) : doubt.withProbeSuccess(now));
+        suspicion =
+                Optional.of(response == ProbeResult.SILENT ? doubt.withProbeTimeout(now) : doubt.withProbeSuccess(now));
         return List.of();
     }
 
     private ElectionSchedule firstRoundSchedule(Optional<Id<Node>> lostLeader, Instant now) {
-        return scheduleSlotAt(later(now.plus(slotOffset(0, lostLeader)), electionDeferredUntil), lostLeader, 0, Optional.empty());
+        return scheduleSlotAt(
+                later(now.plus(slotOffset(0, lostLeader)), electionDeferredUntil), lostLeader, 0, Optional.empty());
     }
 
     /// Returns an election schedule whose slot can be postponed by at most the slot length of the next round.
-    private static ElectionSchedule scheduleSlotAt(Instant slotAt, Optional<Id<Node>> lostLeader, int round, Optional<Instant> lastElectionAt) {
+    private static ElectionSchedule scheduleSlotAt(
+            Instant slotAt, Optional<Id<Node>> lostLeader, int round, Optional<Instant> lastElectionAt) {
         return new ElectionSchedule(lostLeader, round, slotAt, slotAt.plus(slotLength(round + 1)), lastElectionAt);
     }
 
@@ -311,10 +330,20 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             return schedule;
         }
         Instant lastElectionAt = schedule.lastElectionAt().orElseThrow();
-        boolean isInTime = raftStatus.role() == Role.FOLLOWER && now.isBefore(lastElectionAt.plus(FIRST_SLOT_LENGTH.multipliedBy(2)));
+        boolean isInTime = raftStatus.role() == Role.FOLLOWER
+                && now.isBefore(lastElectionAt.plus(FIRST_SLOT_LENGTH.multipliedBy(2)));
         return isInTime
-                ? scheduleSlotAt(later(lastElectionAt.plus(delayUntilNextSlot(0, schedule.lostLeader())), electionDeferredUntil), schedule.lostLeader(), 0, Optional.empty())
-                : new ElectionSchedule(schedule.lostLeader(), schedule.round(), schedule.slotAt(), schedule.latestSlotAt(), Optional.empty());
+                ? scheduleSlotAt(
+                        later(lastElectionAt.plus(delayUntilNextSlot(0, schedule.lostLeader())), electionDeferredUntil),
+                        schedule.lostLeader(),
+                        0,
+                        Optional.empty())
+                : new ElectionSchedule(
+                        schedule.lostLeader(),
+                        schedule.round(),
+                        schedule.slotAt(),
+                        schedule.latestSlotAt(),
+                        Optional.empty());
     }
 
     /// Postpones this member's own election, because another member has requested a vote. The request may arrive
@@ -323,13 +352,15 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         int round = vacancy.map(ElectionSchedule::round).orElse(0);
         // On a slow connection, requests arrive in every round. After a partition, the first one arrives after a
         // long silence.
-        boolean isContactRestored = round > 0 && lastPeerContact.isBefore(now.minus(delayUntilNextSlot(round, Optional.empty())));
+        boolean isContactRestored =
+                round > 0 && lastPeerContact.isBefore(now.minus(delayUntilNextSlot(round, Optional.empty())));
         if (isContactRestored) {
             resetElectionBackoff(now);
         }
         lastPeerContact = now;
         // All members receive this request at about the same time, so the slots stay in order.
-        electionDeferredUntil = now.plus(slotLength(isContactRestored ? 1 : round + 1)).plus(slotOffset(0, Optional.of(candidate)));
+        electionDeferredUntil =
+                now.plus(slotLength(isContactRestored ? 1 : round + 1)).plus(slotOffset(0, Optional.of(candidate)));
         vacancy = vacancy.map(schedule -> schedule.withSlotPostponed(electionDeferredUntil));
     }
 
@@ -352,7 +383,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     private List<Effect> onTimer(Instant now) {
         List<Effect> effects = new ArrayList<>();
         suspicion
-                .filter(doubt -> doubt.nextProbeAt().filter(at -> !at.isAfter(now)).isPresent())
+                .filter(doubt ->
+                        doubt.nextProbeAt().filter(at -> !at.isAfter(now)).isPresent())
                 .ifPresent(doubt -> {
                     suspicion = Optional.of(doubt.withProbeInProgress());
                     effects.add(new ProbeLeader(doubt.node()));
@@ -374,7 +406,10 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         // A candidate is still waiting for votes.
         boolean startsElection = raftStatus.role() == Role.FOLLOWER;
         vacancy = Optional.of(scheduleSlotAt(
-                now.plus(delayUntilNextSlot(next, schedule.lostLeader())), schedule.lostLeader(), next, startsElection ? Optional.of(now) : schedule.lastElectionAt()));
+                now.plus(delayUntilNextSlot(next, schedule.lostLeader())),
+                schedule.lostLeader(),
+                next,
+                startsElection ? Optional.of(now) : schedule.lastElectionAt()));
         return startsElection ? List.of(new StartElection()) : List.of();
     }
 

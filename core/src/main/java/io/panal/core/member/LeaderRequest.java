@@ -113,14 +113,18 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     private Effect nextEffect(Event event, Instant now) {
         return switch (event) {
             case Begun _ -> new SendToLeader(command);
-            case Responded(Response response) -> response.equals(Responses.NO_LEADER) ? onLeaderLost(now) : onResponse(response);
+            case Responded(Response response) ->
+                response.equals(Responses.NO_LEADER) ? onLeaderLost(now) : onResponse(response);
             case Confirmed(long version) -> awaitView(version);
             case LeaderNotReached(boolean isLeaderKnown) -> awaitLeader(isLeaderKnown, now);
             case ResponseLost _ -> onLeaderLost(now);
             case Halted(String reason, boolean isAlone) ->
                 new End(isAlone && command.isEmpty() ? successResponse(0) : new Response.Unavailable(reason));
             case ViewWaitEnded(View view) -> onViewWaitEnded(view);
-            case LeaderWaitEnded _ -> deadline.isAfter(now) ? new SendToLeader(pendingResponse.isPresent() ? Optional.empty() : command) : onDeadlineExceeded();
+            case LeaderWaitEnded _ ->
+                deadline.isAfter(now)
+                        ? new SendToLeader(pendingResponse.isPresent() ? Optional.empty() : command)
+                        : onDeadlineExceeded();
         };
     }
 

@@ -44,7 +44,8 @@ public final class LogAdmission {
     ///     beginning
     /// @param voters the number of voting members
     /// @param leader the leader that this member follows
-    public record LocalMembers(long index, Set<Id<Node>> nodes, boolean includesSelf, int voters, Optional<Id<Node>> leader) {
+    public record LocalMembers(
+            long index, Set<Id<Node>> nodes, boolean includesSelf, int voters, Optional<Id<Node>> leader) {
         public LocalMembers {
             nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
         }
@@ -106,7 +107,8 @@ public final class LogAdmission {
             Instant since = departingLeaders.computeIfAbsent(node, _ -> now);
             return since.plus(LEAVE_GRACE).isAfter(now) ? Verdict.YES : Verdict.NO;
         }
-        boolean isVouchedFor = newestPeerList.filter(peerList -> peerList.index() > localMembers.index())
+        boolean isVouchedFor = newestPeerList
+                .filter(peerList -> peerList.index() > localMembers.index())
                 .filter(peerList -> peerList.nodes().contains(node))
                 .isPresent();
         return isVouchedFor ? Verdict.YES : checkUnknownCaller(node, localMembers, wasMember, now);
@@ -134,7 +136,9 @@ public final class LogAdmission {
     /// Records a peer's response to the query for the member list, and keeps the newest list.
     public void onPeerMembers(PeerMembers peerList, Instant now) {
         lastResponseAt = now;
-        if (newestPeerList.filter(previous -> previous.index() >= peerList.index()).isEmpty()) {
+        if (newestPeerList
+                .filter(previous -> previous.index() >= peerList.index())
+                .isEmpty()) {
             newestPeerList = Optional.of(peerList);
         }
     }

@@ -70,7 +70,11 @@ public record NodeFacts(
     /// @param log the log's id; empty if there is no log or the id cannot be read
     /// @param hasRoom whether there is enough free space to open a log
     public record Disk(
-            boolean isStoredAsManager, boolean isSeatOld, boolean hasLog, Optional<Membership.LogId> log, boolean hasRoom) {}
+            boolean isStoredAsManager,
+            boolean isSeatOld,
+            boolean hasLog,
+            Optional<Membership.LogId> log,
+            boolean hasRoom) {}
 
     /// The state of this node's local Raft member.
     public enum Member {

@@ -52,7 +52,9 @@ public final class NodeReconciler {
             case NONE -> reconciler.flatMap(node -> node.requiredActions(now));
         };
         return needs.filter(need -> need != Wait.NOTHING)
-                .map(need -> need instanceof Step step && pausedSteps.contains(step) ? new MembershipAction.Retry(step) : need)
+                .map(need -> need instanceof Step step && pausedSteps.contains(step)
+                        ? new MembershipAction.Retry(step)
+                        : need)
                 .min(Comparator.comparingInt(NodeReconciler::rank))
                 .orElse(Wait.NOTHING);
     }
@@ -83,7 +85,13 @@ public final class NodeReconciler {
         if (mayBeClone()) {
             return Stream.of(reconcileSession(), Wait.IDENTITY);
         }
-        return Stream.of(reconcileAddress(), reconcileSeatFile(), reconcileKeyLock(), disk.hasLog() ? reconcileExistingLog() : reconcileMissingLog(), reconcileSession(), reconcileCertificate(now));
+        return Stream.of(
+                reconcileAddress(),
+                reconcileSeatFile(),
+                reconcileKeyLock(),
+                disk.hasLog() ? reconcileExistingLog() : reconcileMissingLog(),
+                reconcileSession(),
+                reconcileCertificate(now));
     }
 
     /// Returns whether the Raft log must stay closed because the host's address has changed, which may indicate a

@@ -66,7 +66,8 @@ public final class SessionAdmission {
     /// While the first host's daemon restarts or searches for a new leader, the containers there run without a
     /// session.
     private boolean mayRunElsewhere(Node node, String host, Upward.Hello hello) {
-        String previousHost = node.membership().report().map(Membership.Report::host).orElse("");
+        String previousHost =
+                node.membership().report().map(Membership.Report::host).orElse("");
         List<String> previousAddresses = node.description().stream()
                 .flatMap(description -> description.hostAddresses().stream())
                 .filter(address -> !address.startsWith("127.") && !address.equals("::1"))

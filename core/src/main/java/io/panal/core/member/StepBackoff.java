@@ -62,6 +62,7 @@ public final class StepBackoff {
     public Optional<String> lastingFailure(Step step, Instant now) {
         return Optional.ofNullable(failures.get(step))
                 .filter(failure -> !failure.since().plus(REPORT_DELAY).isAfter(now))
-                .map(failure -> "this node cannot %s, and keeps trying: %s".formatted(step.description(), failure.reason()));
+                .map(failure ->
+                        "this node cannot %s, and keeps trying: %s".formatted(step.description(), failure.reason()));
     }
 }

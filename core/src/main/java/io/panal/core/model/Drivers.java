@@ -5,7 +5,8 @@ import java.util.List;
 /// Lists the built-in log and volume drivers of every node. Panal has no plugins, so there are no other drivers.
 public final class Drivers {
     /// The names of the supported log drivers, except `none`, which is part of the engine.
-    public static final List<String> LOG_DRIVERS = List.of("fluentd", "gelf", "journald", "json-file", "local", "syslog");
+    public static final List<String> LOG_DRIVERS =
+            List.of("fluentd", "gelf", "journald", "json-file", "local", "syslog");
 
     public static final String VOLUME_DRIVER = "local";
 

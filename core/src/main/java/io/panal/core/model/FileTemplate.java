@@ -46,7 +46,8 @@ public final class FileTemplate {
         for (String variable : container.env()) {
             int equals = variable.indexOf('=');
             if (equals > 0) {
-                values.putIfAbsent("env " + variable.substring(0, equals), encodeBase64(variable.substring(equals + 1)));
+                values.putIfAbsent(
+                        "env " + variable.substring(0, equals), encodeBase64(variable.substring(equals + 1)));
             }
         }
         for (var secret : container.secrets()) {
@@ -86,14 +87,15 @@ public final class FileTemplate {
     /// @param data the template in Base64
     public static Optional<String> findUnsupportedPlaceholder(String data) {
         List<String> unknown = new ArrayList<>();
-        Optional<String> filled = TaskTemplate.forValidation(Map.of()).expand(decodeBase64(data), Long.MAX_VALUE, placeholder -> {
-            boolean isKnown = placeholder.startsWith(".Service.Labels.")
-                    || parseFunctionCall(placeholder).isPresent();
-            if (!isKnown) {
-                unknown.add("{{%s}}".formatted(placeholder));
-            }
-            return isKnown ? Optional.of("") : Optional.empty();
-        });
+        Optional<String> filled = TaskTemplate.forValidation(Map.of())
+                .expand(decodeBase64(data), Long.MAX_VALUE, placeholder -> {
+                    boolean isKnown = placeholder.startsWith(".Service.Labels.")
+                            || parseFunctionCall(placeholder).isPresent();
+                    if (!isKnown) {
+                        unknown.add("{{%s}}".formatted(placeholder));
+                    }
+                    return isKnown ? Optional.of("") : Optional.empty();
+                });
         return filled.isPresent()
                 ? Optional.empty()
                 : unknown.stream().findFirst().or(() -> Optional.of("{{ without its }}"));

@@ -32,7 +32,9 @@ public record Ipv6Subnet(long high, long low, int bits) {
         int bits = Integer.parseInt(length);
         return parseAddress(slash < 0 ? text : text.substring(0, slash))
                 .map(groups -> new Ipv6Subnet(
-                        packFourGroups(groups, 0) & mask(Math.min(bits, 64)), packFourGroups(groups, 4) & mask(bits - 64), bits));
+                        packFourGroups(groups, 0) & mask(Math.min(bits, 64)),
+                        packFourGroups(groups, 4) & mask(bits - 64),
+                        bits));
     }
 
     /// Returns whether the address in a CIDR string is the subnet's network address, with no host bits set.

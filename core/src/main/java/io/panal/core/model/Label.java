@@ -24,9 +24,9 @@ import static io.panal.core.setting.ValueType.oneOf;
 import io.panal.core.model.ServiceExtensions.Dependencies;
 import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.ServiceExtensions.Schedule;
+import io.panal.core.model.VolumeSettings.FailoverMode;
 import io.panal.core.model.VolumeSettings.Method;
 import io.panal.core.model.VolumeSettings.Move;
-import io.panal.core.model.VolumeSettings.FailoverMode;
 import io.panal.core.model.VolumeSettings.Writers;
 import io.panal.core.schedule.Cron;
 import io.panal.core.setting.Access;
@@ -267,7 +267,8 @@ public interface Label {
     Setting<Boolean> TRUST_DEPLOYERS =
             label("trust-deployers", BOOLEAN, SERVICE).orElse("false");
     /// Lists the options of `io.panal.host` that services may use. `panal swarm update --allow` writes this label.
-    Setting<List<String>> ALLOW = label("allow", oneOf(TaskExtensions.HOST_PRIVILEGES).list(), SWARM)
+    Setting<List<String>> ALLOW = label(
+                    "allow", oneOf(TaskExtensions.HOST_PRIVILEGES).list(), SWARM)
             .orElse("")
             .visible();
     /// The time for which nodes keep [the logs of removed tasks](services.md#logs-of-removed-tasks); 0 keeps none.

@@ -65,7 +65,8 @@ public final class LabelErrors {
                 errors.add(new LabelError(part, backupLabel.key(), NOT_PINNED_MESSAGE.formatted("is backed up")));
             }
             if (settings.find(Label.VOLUME_STANDBY).isPresent() && !mount.readOnly() && !isPinned(mount, spec)) {
-                errors.add(new LabelError(part, Label.VOLUME_STANDBY.key(), NOT_PINNED_MESSAGE.formatted("has a standby")));
+                errors.add(new LabelError(
+                        part, Label.VOLUME_STANDBY.key(), NOT_PINNED_MESSAGE.formatted("has a standby")));
             }
         }
         return errors;

@@ -122,7 +122,8 @@ public record Network(
         ///
         /// @param driver a driver from [#PREDEFINED_DRIVERS]
         public static NetworkSpec forPredefinedDriver(String driver) {
-            return new NetworkSpec(driver, PREDEFINED_LABELS, driver, Map.of(), false, false, false, false, Optional.empty());
+            return new NetworkSpec(
+                    driver, PREDEFINED_LABELS, driver, Map.of(), false, false, false, false, Optional.empty());
         }
 
         public NetworkSpec {

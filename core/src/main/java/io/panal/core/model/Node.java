@@ -71,7 +71,16 @@ public record Node(
         String addr = joinInfo.address().isEmpty() ? status.addr() : joinInfo.address();
         Status newStatus = new Status(status.state(), status.message(), addr, status.reason());
         Optional<Description> reportedDescription = Optional.of(joinInfo.description());
-        return new Node(id, meta, desired, reportedDescription, newStatus, managerAddress, attachments, observed, Optional.empty());
+        return new Node(
+                id,
+                meta,
+                desired,
+                reportedDescription,
+                newStatus,
+                managerAddress,
+                attachments,
+                observed,
+                Optional.empty());
     }
 
     /// Returns a copy with another spec, as after `docker node update`.
@@ -98,7 +107,16 @@ public record Node(
     /// connecting.
     public Node markReady(Description reportedDescription, String address) {
         var ready = new Status(State.READY, "", address, Optional.empty());
-        return new Node(id, meta, spec, Optional.of(reportedDescription), ready, managerAddress, attachments, observed, specSince);
+        return new Node(
+                id,
+                meta,
+                spec,
+                Optional.of(reportedDescription),
+                ready,
+                managerAddress,
+                attachments,
+                observed,
+                specSince);
     }
 
     /// Returns a copy with another reachability state and status message.
@@ -303,7 +321,8 @@ public record Node(
     /// @param address the advertised address; if empty, the leader uses the connection's address
     /// @param udpPorts the UDP ports in use on the host, sent because only the managers have the swarm's data path
     ///     port
-    public record JoinInfo(Description description, Availability availability, String address, List<UsedPort> udpPorts) {
+    public record JoinInfo(
+            Description description, Availability availability, String address, List<UsedPort> udpPorts) {
         public JoinInfo {
             udpPorts = List.copyOf(udpPorts);
         }
@@ -335,7 +354,9 @@ public record Node(
         }
 
         public Status {
-            reason = message.isEmpty() ? Optional.empty() : reason.or(() -> Optional.of(Reason.fromLegacyMessage(message)));
+            reason = message.isEmpty()
+                    ? Optional.empty()
+                    : reason.or(() -> Optional.of(Reason.fromLegacyMessage(message)));
         }
 
         /// Returns whether the status message belongs to the category `kind`.

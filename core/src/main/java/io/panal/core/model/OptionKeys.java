@@ -66,7 +66,8 @@ public enum OptionKeys {
                         supportedKeys(DOCKER_PREFIX, "driver.mtu", "driver.overlay.vxlanid_list"),
                         advertisementKeys());
             case MACVLAN -> concat(supportedKeys("", "parent", "macvlan_mode"), ipFamilyKeys(), advertisementKeys());
-            case IPVLAN -> concat(supportedKeys("", "parent", "ipvlan_mode", "ipvlan_flag"), ipFamilyKeys(), advertisementKeys());
+            case IPVLAN ->
+                concat(supportedKeys("", "parent", "ipvlan_mode", "ipvlan_flag"), ipFamilyKeys(), advertisementKeys());
             case IPAM_OF_HOST -> List.of();
             case IPAM_OF_SWARM ->
                 List.of(rejectedKey("ipam.serial", "the swarm always assigns addresses in turn; leave it out", "true"));
@@ -80,8 +81,14 @@ public enum OptionKeys {
 
     private static List<Key> bridgeKeys() {
         return concat(
-                supportedKeys(DOCKER_PREFIX + "bridge.", "name", "enable_icc", "enable_ip_masquerade", "host_binding_ipv4"),
-                supportedKeys(DOCKER_PREFIX, "bridge.gateway_mode_ipv4", "bridge.gateway_mode_ipv6", "host_ipv4", "host_ipv6"),
+                supportedKeys(
+                        DOCKER_PREFIX + "bridge.", "name", "enable_icc", "enable_ip_masquerade", "host_binding_ipv4"),
+                supportedKeys(
+                        DOCKER_PREFIX,
+                        "bridge.gateway_mode_ipv4",
+                        "bridge.gateway_mode_ipv6",
+                        "host_ipv4",
+                        "host_ipv6"),
                 supportedKeys(DOCKER_PREFIX, "driver.mtu"),
                 List.of(
                         new Key.Refused(
@@ -95,7 +102,8 @@ public enum OptionKeys {
                         rejectedKey("bridge.trusted_host_interfaces", "use the gateway mode routed or nat-unprotected"),
                         rejectedKey(
                                 "container_iface_prefix",
-                                "name a container's interface with the driver option " + DOCKER_PREFIX + "endpoint.ifname",
+                                "name a container's interface with the driver option " + DOCKER_PREFIX
+                                        + "endpoint.ifname",
                                 "eth")));
     }
 

@@ -45,7 +45,9 @@ public record PortConfig(
 
     /// Returns the bind address encoded in a port name; an empty string means all addresses.
     public static String addressIn(String name) {
-        return parseAddressSuffix(name).filter(address -> !address.equals(ALL_ADDRESSES)).orElse("");
+        return parseAddressSuffix(name)
+                .filter(address -> !address.equals(ALL_ADDRESSES))
+                .orElse("");
     }
 
     private static Optional<String> parseAddressSuffix(String name) {

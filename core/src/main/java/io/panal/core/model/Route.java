@@ -79,8 +79,8 @@ public record Route(
     }
 
     private static IllegalArgumentException invalidPath(String path) {
-        return new IllegalArgumentException(
-                "%s is no path: write segments of letters, digits and ._~- such as /api/v1".formatted(quoteForMessage(path)));
+        return new IllegalArgumentException("%s is no path: write segments of letters, digits and ._~- such as /api/v1"
+                .formatted(quoteForMessage(path)));
     }
 
     /// Rejects a service whose routes have more than 500,000 characters of rules in total.

@@ -62,7 +62,8 @@ public record RouteClaim(
 
         /// Returns a copy of this Traefik router with the routes replaced.
         public Router withRoutes(List<Route> newRoutes) {
-            return new Router(newRoutes, vagueHosts, priority, entryPoints, middlewares, hasTls, tlsOptions, needsGuard);
+            return new Router(
+                    newRoutes, vagueHosts, priority, entryPoints, middlewares, hasTls, tlsOptions, needsGuard);
         }
 
         /// Returns a copy of this Traefik router whose routes make the proxy connect to the tasks over TLS.
@@ -125,7 +126,8 @@ public record RouteClaim(
     public RouteClaim withFileRouters(List<Router> fileRouters) {
         boolean takesRouters = equals(NONE) || (isOfTraefik && (problem.isEmpty() || routers.isEmpty()));
         return takesRouters && !fileRouters.isEmpty()
-                ? ofRouters(Stream.concat(routers.stream(), fileRouters.stream()).toList(), warnings)
+                ? ofRouters(
+                        Stream.concat(routers.stream(), fileRouters.stream()).toList(), warnings)
                 : this;
     }
 

@@ -20,8 +20,8 @@ record RouteLabels(Settings settings) {
     static final ValueType<List<String>> HEADER_NAMES =
             ValueType.text("a header's name", "X-User", "[\\w.-]+").list();
     static final ValueType<String> HEADER = ValueType.text("one line of ASCII characters", "no-store", "[ -~]*");
-    static final ValueType<RouteRule> RATE =
-            ValueType.of("a rate such as 20/s or 100/5m", "20/s", "[1-9][0-9]{0,8}/[0-9]*[smh]", RouteLabels::parseRate);
+    static final ValueType<RouteRule> RATE = ValueType.of(
+            "a rate such as 20/s or 100/5m", "20/s", "[1-9][0-9]{0,8}/[0-9]*[smh]", RouteLabels::parseRate);
     static final ValueType<RouteRule.ForwardAuth> AUTH = new ValueType<>(
             "SERVICE:PORT/PATH",
             "login:4180/",
@@ -70,15 +70,17 @@ record RouteLabels(Settings settings) {
         if (settings.value(Label.HTTPS_COMPRESS)) {
             trailingRules.add(new RouteRule.Compress());
         }
-        List<Route> routes =
-                declared.stream().map(route -> withRules(route, leadingRules, auth, trailingRules)).toList();
+        List<Route> routes = declared.stream()
+                .map(route -> withRules(route, leadingRules, auth, trailingRules))
+                .toList();
         return hosts.isEmpty()
                 ? routes
                 : settings.tryParse(redirects, () -> withRedirects(routes, leadingRules, hosts))
                         .orElse(routes);
     }
 
-    private Route withRules(Route route, List<RouteRule> leadingRules, Optional<RouteRule> auth, List<RouteRule> trailingRules) {
+    private Route withRules(
+            Route route, List<RouteRule> leadingRules, Optional<RouteRule> auth, List<RouteRule> trailingRules) {
         List<RouteRule> rules = new ArrayList<>(leadingRules);
         if (settings.find(Label.HTTPS_USERS).isPresent()) {
             rules.add(new RouteRule.Passwords(List.of(), route.host(), ""));

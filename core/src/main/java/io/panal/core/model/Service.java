@@ -83,7 +83,10 @@ public record Service(
     }
 
     private Service withRollback(
-            ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status, Optional<ServiceSpec> newPreviousSpec) {
+            ServiceSpec previous,
+            Id<Revision> previousRevision,
+            UpdateStatus status,
+            Optional<ServiceSpec> newPreviousSpec) {
         return new Service(
                 id,
                 meta,
@@ -177,7 +180,17 @@ public record Service(
     /// Returns a copy with the published ports and virtual IPs that the allocator has chosen.
     public Service withEndpoint(Endpoint newEndpoint) {
         return new Service(
-                id, meta, spec, revision, previousSpec, newEndpoint, updateStatus, jobStatus, rebalance, deployment, scaling);
+                id,
+                meta,
+                spec,
+                revision,
+                previousSpec,
+                newEndpoint,
+                updateStatus,
+                jobStatus,
+                rebalance,
+                deployment,
+                scaling);
     }
 
     /// Returns a copy with another status of the rolling update or rollback.

@@ -24,7 +24,8 @@ public record ServiceHostOptions(
         String ipcMode,
         String networkMode,
         long shmSize) {
-    public static final ServiceHostOptions NONE = new ServiceHostOptions(false, List.of(), List.of(), List.of(), "", "", "", 0);
+    public static final ServiceHostOptions NONE =
+            new ServiceHostOptions(false, List.of(), List.of(), List.of(), "", "", "", 0);
 
     public ServiceHostOptions {
         devices = List.copyOf(devices);

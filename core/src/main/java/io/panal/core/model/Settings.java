@@ -160,7 +160,8 @@ public final class Settings {
     private void parse(String key, String text, LabelPlace place) {
         Optional<Setting<?>> found = definition(key);
         if (found.isEmpty()) {
-            recordError(key, "it is not known" + (errors.size() < SUGGESTIONS_MAX ? suggestNearestKey(key, place) : ""));
+            recordError(
+                    key, "it is not known" + (errors.size() < SUGGESTIONS_MAX ? suggestNearestKey(key, place) : ""));
         } else if (!found.get().places().contains(place)) {
             recordError(key, "it has no effect here: give it to " + found.get().directions());
         } else if (!text.isEmpty() || !found.get().mayBeEmpty()) {

@@ -87,7 +87,8 @@ public record Standbys(
     /// @param isMoved whether the volume has the same data as before; otherwise all copies are invalidated
     Standbys forNewEpoch(Optional<Id<Node>> owner, boolean isMoved) {
         Standbys kept = isMoved
-                ? new Standbys(current.map(Standby::withRoundCancelled), previous, takeover, lastWriteAt, Optional.empty())
+                ? new Standbys(
+                        current.map(Standby::withRoundCancelled), previous, takeover, lastWriteAt, Optional.empty())
                 : new Standbys(
                         current.map(Standby::withoutCopy),
                         previous.stream().map(Standby::withoutCopy).toList(),

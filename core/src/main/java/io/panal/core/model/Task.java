@@ -52,7 +52,8 @@ public record Task(
             List<Instant> restarts,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashes,
             Optional<Fence> fence) {
-        public static final Timing AT_ONCE = new Timing(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
+        public static final Timing AT_ONCE =
+                new Timing(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
 
         /// The run time after which a task counts as stable, which ends the slot's crash loop.
         public static final Duration STABLE_RUN = Duration.ofMinutes(1);
@@ -218,14 +219,19 @@ public record Task(
     /// Returns the task with a status reported by the node, or by the leader on the node's behalf. Ignores a
     /// status with an earlier state, and every status after the task's end.
     public Task withReportedStatus(TaskStatus reportedStatus) {
-        if (reportedStatus.state().compareTo(status.state()) < 0 || status.state().isTerminal()) {
+        if (reportedStatus.state().compareTo(status.state()) < 0
+                || status.state().isTerminal()) {
             return this;
         }
-        boolean begins =
-                reportedStatus.state() == TaskState.RUNNING && pace.runningSince().isEmpty();
+        boolean begins = reportedStatus.state() == TaskState.RUNNING
+                && pace.runningSince().isEmpty();
         Timing next = begins
                 ? new Timing(
-                        pace.startAfter(), Optional.of(reportedStatus.timestamp()), pace.restarts(), pace.crashes(), pace.fence())
+                        pace.startAfter(),
+                        Optional.of(reportedStatus.timestamp()),
+                        pace.restarts(),
+                        pace.crashes(),
+                        pace.fence())
                 : pace;
         return new Task(id, meta, origin, nodeId, desiredState, next, reportedStatus, networksAttachments);
     }
@@ -270,7 +276,8 @@ public record Task(
     /// Returns the task in the terminal state `orphaned`, after the task's node was deleted. An ended task stays
     /// unchanged.
     public Task markOrphaned(Instant now) {
-        return withReportedStatus(TaskStatus.of(now, TaskState.ORPHANED, "Task belonged to a node that has been deleted"));
+        return withReportedStatus(
+                TaskStatus.of(now, TaskState.ORPHANED, "Task belonged to a node that has been deleted"));
     }
 
     /// Returns whether the task's addresses can be reused: the task has ended, or was stopped before being

@@ -161,7 +161,9 @@ public final class TaskTemplate {
     }
 
     private Optional<String> expandWithin(String text, WorkBudget work) {
-        return text.contains("{{") ? GoTemplate.renderUntrusted(text, FUNCTIONS, buildContext(""), work) : Optional.of(text);
+        return text.contains("{{")
+                ? GoTemplate.renderUntrusted(text, FUNCTIONS, buildContext(""), work)
+                : Optional.of(text);
     }
 
     /// Builds the template data for the known placeholders under a path such as `.Node`; an empty path gives the

@@ -153,7 +153,8 @@ public record TraefikFiles(
             for (String term : alternative.split("&&", -1)) {
                 Matcher parts = CONSTRAINT.matcher(term);
                 if (!parts.matches()) {
-                    return Optional.of("Panal does not understand Traefik's constraints " + Route.quoteForMessage(constraints));
+                    return Optional.of(
+                            "Panal does not understand Traefik's constraints " + Route.quoteForMessage(constraints));
                 }
                 matchesAll &=
                         parts.group(1).isEmpty() == parts.group(3).equals(labels.getOrDefault(parts.group(2), ""));

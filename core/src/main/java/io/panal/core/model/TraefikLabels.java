@@ -47,7 +47,8 @@ final class TraefikLabels {
             "traefik\\.(?!(http|tcp|udp)\\.)([^.]+\\.)?(port|protocol|weight|domain|backend|frontend|redirectorservice)(\\..*)?");
 
     /// Matches the custom `traefik.*` label keys that Traefik reads only in provider constraints.
-    private static final Pattern CONSTRAINT_MARKER = Pattern.compile("(?s)traefik\\.(?!http|tcp|udp|tls|docker|swarm|enable).*");
+    private static final Pattern CONSTRAINT_MARKER =
+            Pattern.compile("(?s)traefik\\.(?!http|tcp|udp|tls|docker|swarm|enable).*");
 
     private static final Pattern HEALTH_CHECK =
             Pattern.compile("traefik\\.http\\.services\\.[^.]+\\.loadbalancer\\.healthcheck\\..+");
@@ -195,7 +196,9 @@ final class TraefikLabels {
         } else if (NOT_HTTP.matcher(name).matches()) {
             warnings.add(
                     "Panal does not serve its routers for TCP or UDP: these ports stay closed unless it publishes them");
-        } else if (name.startsWith("traefik.") && !CONSTRAINT_MARKER.matcher(name).matches() && !isHarmless(name, value)) {
+        } else if (name.startsWith("traefik.")
+                && !CONSTRAINT_MARKER.matcher(name).matches()
+                && !isHarmless(name, value)) {
             problems.add(unsupportedLabelMessage(originalKey, value));
         } else if (port.matches()) {
             ports.put(port.group(1), Integer.valueOf(value));

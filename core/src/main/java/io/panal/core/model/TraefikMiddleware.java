@@ -187,7 +187,8 @@ public record TraefikMiddleware(Map<String, String> options) {
         NavigableSet<String> types = new TreeSet<>();
         options.forEach((name, value) -> {
             if (!SUPPORTED_OPTION.matcher(name + "=" + value).matches() || name.contains("=")) {
-                throw new IllegalArgumentException("Panal does not understand its option " + Route.quoteForMessage(name));
+                throw new IllegalArgumentException(
+                        "Panal does not understand its option " + Route.quoteForMessage(name));
             }
             if (name.endsWith(".depth")
                     && value.equals("1")
@@ -208,7 +209,8 @@ public record TraefikMiddleware(Map<String, String> options) {
             case "addprefix" -> List.of(new RouteRule.AddPrefix(stringOption("addprefix.prefix")));
             case "replacepathregex" -> List.of(replacePrefix());
             case "errors" -> validateErrorPages();
-            case "stripprefix" -> List.of(new RouteRule.StripPrefix(ValueType.split(stringOption("stripprefix.prefixes"))));
+            case "stripprefix" ->
+                List.of(new RouteRule.StripPrefix(ValueType.split(stringOption("stripprefix.prefixes"))));
             case "redirectregex" -> redirectRules(host);
             case "headers" -> headerRules(host);
             case "compress" -> List.of(new RouteRule.Compress());
@@ -259,7 +261,8 @@ public record TraefikMiddleware(Map<String, String> options) {
         int average = intOption("ratelimit.average");
         return average == 0
                 ? List.of()
-                : List.of(new RouteRule.RateLimit(period.dividedBy(average), Math.max(1, intOption("ratelimit.burst"))));
+                : List.of(
+                        new RouteRule.RateLimit(period.dividedBy(average), Math.max(1, intOption("ratelimit.burst"))));
     }
 
     private List<RouteRule> basicAuthRules() {
@@ -291,7 +294,8 @@ public record TraefikMiddleware(Map<String, String> options) {
             if (other.matches()) {
                 return other.group(1).equals(host)
                         ? List.of()
-                        : List.of(new RouteRule.Redirect(other.group(1), booleanOption("redirectregex.permanent") ? 301 : 302));
+                        : List.of(new RouteRule.Redirect(
+                                other.group(1), booleanOption("redirectregex.permanent") ? 301 : 302));
             }
         }
         throw new IllegalArgumentException("Panal understands only redirects from one host to another");
@@ -300,7 +304,8 @@ public record TraefikMiddleware(Map<String, String> options) {
     private List<RouteRule> headerRules(String host) {
         List<String> allowed = listOption("headers.allowedhosts");
         if ((!allowed.isEmpty() && !allowed.contains(host))
-                || (booleanOption("headers.sslforcehost") && !List.of("", host).contains(stringOption("headers.sslhost")))) {
+                || (booleanOption("headers.sslforcehost")
+                        && !List.of("", host).contains(stringOption("headers.sslhost")))) {
             throw new IllegalArgumentException("it does not allow the host " + host);
         }
         List<RouteRule> rules = new ArrayList<>();
@@ -318,18 +323,21 @@ public record TraefikMiddleware(Map<String, String> options) {
                 rules.add(new RouteRule.ResponseHeader(name, value.replace('\n', ' ')));
             }
         };
-        POLICY_HEADERS.forEach(name ->
-                respond.accept(name, stringOption("headers." + name.replace("-", "").toLowerCase(Locale.ROOT))));
+        POLICY_HEADERS.forEach(name -> respond.accept(
+                name, stringOption("headers." + name.replace("-", "").toLowerCase(Locale.ROOT))));
         respond.accept(
-                "X-Frame-Options", options.getOrDefault("headers.customframeoptionsvalue", headerValueIfEnabled("framedeny", "DENY")));
+                "X-Frame-Options",
+                options.getOrDefault("headers.customframeoptionsvalue", headerValueIfEnabled("framedeny", "DENY")));
         respond.accept(
                 "X-XSS-Protection",
-                options.getOrDefault("headers.custombrowserxssvalue", headerValueIfEnabled("browserxssfilter", "1; mode=block")));
+                options.getOrDefault(
+                        "headers.custombrowserxssvalue", headerValueIfEnabled("browserxssfilter", "1; mode=block")));
         respond.accept("X-Content-Type-Options", headerValueIfEnabled("contenttypenosniff", "nosniff"));
         if (intOption("headers.stsseconds") > 0) {
             respond.accept(
                     "Strict-Transport-Security",
-                    "max-age=" + intOption("headers.stsseconds") + headerValueIfEnabled("stsincludesubdomains", "; includeSubDomains")
+                    "max-age=" + intOption("headers.stsseconds")
+                            + headerValueIfEnabled("stsincludesubdomains", "; includeSubDomains")
                             + headerValueIfEnabled("stspreload", "; preload"));
         }
         options.forEach((option, value) -> {

@@ -223,7 +223,8 @@ final class TraefikRule {
         if (consumeIfNext("!")) {
             return parseTerm(depth + 1, !isNegated);
         }
-        List<Match> matches = consumeIfNext("(") ? parseOr(depth + 1, isNegated) : parseMatcher(tokens.remove(), isNegated);
+        List<Match> matches =
+                consumeIfNext("(") ? parseOr(depth + 1, isNegated) : parseMatcher(tokens.remove(), isNegated);
         isUnderstood &= consumeIfNext(")");
         return matches;
     }

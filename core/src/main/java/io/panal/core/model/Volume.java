@@ -502,7 +502,8 @@ public record Volume(
     /// epoch.
     public Volume completeTransfer(Node target, Instant now) {
         Transfer done = transfer().orElseThrow();
-        Ownership next = home.nextEpoch(Optional.of(target), done.id(), done.backup().isEmpty());
+        Ownership next =
+                home.nextEpoch(Optional.of(target), done.id(), done.backup().isEmpty());
         return withNewEpoch(next, condition.sizeBytes())
                 .withStandbys(standbys().forNewEpoch(next.node(), done.backup().isEmpty()))
                 .withTransferEnded("", now);
@@ -603,7 +604,8 @@ public record Volume(
         List<PreviousOwner> rest = home.former().stream()
                 .filter(owner -> !owner.node().equals(node))
                 .toList();
-        return withHome(new Ownership(home.node(), home.hostname(), home.epoch(), home.arrival(), rest, home.isRestored()));
+        return withHome(
+                new Ownership(home.node(), home.hostname(), home.epoch(), home.arrival(), rest, home.isRestored()));
     }
 
     private Volume withHome(Ownership next) {
@@ -620,7 +622,8 @@ public record Volume(
     /// @param error the error message; empty if the transfer has succeeded
     public Volume withTransferEnded(String error, Instant now) {
         Transfer over = transfer().orElseThrow();
-        return withTransferEnded(new Outcome(over.id(), now, error, over.target().value()));
+        return withTransferEnded(
+                new Outcome(over.id(), now, error, over.target().value()));
     }
 
     /// Returns the volume with no running transfer and `outcome` as the last result. An unsuccessful failback

@@ -59,8 +59,10 @@ public record CertificatePlan(
             Optional<Certificate.Failure> previous = present.failure()
                     .filter(failure -> failure.source().equals(source.key()) && (failure.isCounted() || !isCounted));
             int count = previous.map(Certificate.Failure::count).orElse(0) + 1;
-            Duration wait = (isCounted ? RATE_LIMITED_BACKOFF_INITIAL : BACKOFF_INITIAL).multipliedBy(1L << Math.min(count - 1, 20));
-            Instant retryAt = now.plus(Collections.min(List.of(wait, isCounted ? RATE_LIMITED_BACKOFF_MAX : BACKOFF_MAX)));
+            Duration wait = (isCounted ? RATE_LIMITED_BACKOFF_INITIAL : BACKOFF_INITIAL)
+                    .multipliedBy(1L << Math.min(count - 1, 20));
+            Instant retryAt =
+                    now.plus(Collections.min(List.of(wait, isCounted ? RATE_LIMITED_BACKOFF_MAX : BACKOFF_MAX)));
             return present.withFailure(new Certificate.Failure(
                     source.key(),
                     Printable.line(reason, REASON_CHARACTERS_MAX),
@@ -78,7 +80,8 @@ public record CertificatePlan(
         /// ahead at issuance.
         private boolean isNotYetValid(Instant now) {
             return source instanceof CertificateSource.PrivateCa
-                    && certificateFromSource().filter(issued -> issued.end()
+                    && certificateFromSource()
+                            .filter(issued -> issued.end()
                                     .minus(LOCAL_VALIDITY)
                                     .minus(BACKDATING)
                                     .isAfter(now))
@@ -113,8 +116,8 @@ public record CertificatePlan(
             if (!(source instanceof CertificateSource.None)) {
                 var job = new Job(
                         view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.forHost(host)), source);
-                Optional<Instant> askAt =
-                        job.certificateFromSource().flatMap(issued -> issued.renewal().askAt());
+                Optional<Instant> askAt = job.certificateFromSource()
+                        .flatMap(issued -> issued.renewal().askAt());
                 if (isDue(job.obtainAt(now), now, times)) {
                     obtain.add(job);
                 } else if (isDue(askAt, now, times)) {

@@ -155,7 +155,8 @@ public record RouteResolver(
                 .map(ServiceSpec::name)
                 .toList();
         return Stream.of(referrer.labels().getOrDefault(STACK, "") + "_" + name, name)
-                .filter(full -> candidates.stream().anyMatch(other -> other.name().equals(full)))
+                .filter(full ->
+                        candidates.stream().anyMatch(other -> other.name().equals(full)))
                 .findFirst()
                 .or(() -> aliasMatches.size() == 1 ? Optional.of(aliasMatches.getFirst()) : Optional.empty());
     }

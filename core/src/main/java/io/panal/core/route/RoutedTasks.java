@@ -18,7 +18,8 @@ import java.util.Set;
 
 /// Derives the information that proxies need while the tasks behind a route are being replaced.
 public final class RoutedTasks {
-    private static final Set<TaskState> UNPLANNED_END_STATES = EnumSet.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED);
+    private static final Set<TaskState> UNPLANNED_END_STATES =
+            EnumSet.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED);
 
     private RoutedTasks() {}
 
@@ -43,9 +44,11 @@ public final class RoutedTasks {
                 && (isUpdating
                         || view.tasksOf(service.id()).stream()
                                 .filter(task -> !task.isDesired()
-                                        || UNPLANNED_END_STATES.contains(task.status().state()))
+                                        || UNPLANNED_END_STATES.contains(
+                                                task.status().state()))
                                 .max(Comparator.comparing(task -> task.meta().createdAt()))
-                                .filter(task -> !UNPLANNED_END_STATES.contains(task.status().state()))
+                                .filter(task -> !UNPLANNED_END_STATES.contains(
+                                        task.status().state()))
                                 .isPresent());
     }
 

@@ -58,14 +58,16 @@ public final class Routes {
             return claim;
         }
         if (traefikFiles(view.httpsSettings(), view).isEmpty()) {
-            return claim.withRejection("the secret with Traefik's files is lost: run `panal route settings --traefik-file`");
+            return claim.withRejection(
+                    "the secret with Traefik's files is lost: run `panal route settings --traefik-file`");
         }
         boolean isExtended =
                 isTargetOfFiles(spec, view) || claim.routes().stream().anyMatch(Route::hasExtendedName);
         Optional<String> release = isExtended ? Optional.of(Route.EXTENDED_RELEASE) : Release.neededBy(claim.routes());
         return release.filter(view::hasNodeOlderThan)
                 .map("its routers or middlewares need Panal %s on all nodes"::formatted)
-                .or(() -> release.filter(Route.EXTENDED_RELEASE::equals).flatMap(_ -> findRouteConflict(spec, claim, view)))
+                .or(() -> release.filter(Route.EXTENDED_RELEASE::equals)
+                        .flatMap(_ -> findRouteConflict(spec, claim, view)))
                 .map(claim::withRejection)
                 .orElse(claim);
     }

@@ -41,10 +41,12 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
             return claim.withRejection(
                     "a deployer has written the service, so each of its routers must be in its labels, and name a Host");
         }
-        Optional<String> exclusion = ofLabels.routes().isEmpty() ? Optional.empty() : files.exclusionReason(spec, settings);
+        Optional<String> exclusion =
+                ofLabels.routes().isEmpty() ? Optional.empty() : files.exclusionReason(spec, settings);
         List<Router> serving = effectiveRouters(claim);
-        Optional<String> reason = exclusion.or(() ->
-                serving.stream().flatMap(router -> exposureError(router).stream()).findFirst());
+        Optional<String> reason = exclusion.or(() -> serving.stream()
+                .flatMap(router -> exposureError(router).stream())
+                .findFirst());
         if (reason.isPresent()) {
             return claim.withRejection(reason.get());
         }
@@ -164,7 +166,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                 entryPointNames(router).stream().filter(name -> !isPublic(name)).findFirst();
         boolean isOpenToAll = router.entryPoints().isEmpty()
                 && !router.hasTls()
-                && publicEntryPoints(router).anyMatch(entry -> entry.middlewares().isEmpty())
+                && publicEntryPoints(router)
+                        .anyMatch(entry -> entry.middlewares().isEmpty())
                 && router.middlewares().isEmpty();
         if (hidden.isPresent() && !isOpenToAll) {
             return Optional.of(
@@ -177,12 +180,17 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
     }
 
     private Stream<EntryPoint> publicEntryPoints(Router router) {
-        return entryPointNames(router).stream().filter(this::isPublic).flatMap(this::find).filter(entry -> !entry.redirects());
+        return entryPointNames(router).stream()
+                .filter(this::isPublic)
+                .flatMap(this::find)
+                .filter(entry -> !entry.redirects());
     }
 
     private boolean isPlainHttp(Router router) {
         return !router.hasTls()
-                && entryPointNames(router).stream().flatMap(this::find).anyMatch(entry -> entry.port() == 80 || entry.redirects())
+                && entryPointNames(router).stream()
+                        .flatMap(this::find)
+                        .anyMatch(entry -> entry.port() == 80 || entry.redirects())
                 && publicEntryPoints(router).allMatch(entry -> entry.port() == 80);
     }
 

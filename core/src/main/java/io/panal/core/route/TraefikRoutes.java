@@ -61,7 +61,8 @@ final class TraefikRoutes {
         this.entryPoints = new TraefikEntryPoints(resolver.settings(), files);
         Stream<Router> ofLabels = resolver.unconfined().apply(RouteLink.COVERS, RouteLink.ANY_HOST).stream()
                 .filter(service -> service.routeClaim().routers().stream().anyMatch(TraefikRoutes::isHostless))
-                .filter(service -> files.exclusionReason(service, resolver.settings()).isEmpty())
+                .filter(service ->
+                        files.exclusionReason(service, resolver.settings()).isEmpty())
                 .flatMap(service -> service.routeClaim().routers().stream());
         this.hostlessRouters = Stream.concat(ofLabels, files.routers().values().stream())
                 .filter(router -> isHostless(router) && !entryPoints.isPrivate(router))
@@ -88,7 +89,8 @@ final class TraefikRoutes {
             warnings.addAll(entryPoints.checkTls(router));
             List<Definition> middlewares = resolveMiddlewares(entryPoints.middlewares(router), true);
             middlewares.addAll(resolveMiddlewares(router.middlewares(), false));
-            weight += router.routes().size() * Route.totalLength(middlewares.stream().map(Definition::middleware));
+            weight += router.routes().size()
+                    * Route.totalLength(middlewares.stream().map(Definition::middleware));
             Route.validateTotalRuleSize(weight);
             for (Definition used : middlewares) {
                 used.middleware().warning().ifPresent(text -> warnings.add(formatMiddlewareMessage(used, text)));
@@ -162,7 +164,8 @@ final class TraefikRoutes {
             String remedy = switch (CertificateSource.of(route.host(), resolver.settings())) {
                 case CertificateSource.PrivateCa _ -> "clients must trust the swarm's CA";
                 case CertificateSource.None(String reason) -> reason;
-                case CertificateSource.Acme _, CertificateSource.UserSupplied _ -> "the CA must be able to validate the name";
+                case CertificateSource.Acme _, CertificateSource.UserSupplied _ ->
+                    "the CA must be able to validate the name";
             };
             warnings.add(
                     "its router allows plain HTTP, but Panal redirects to HTTPS and needs a certificate: " + remedy);
@@ -237,7 +240,8 @@ final class TraefikRoutes {
     private void requireNotShadowed(Route route, Router router) {
         String key = route.keys().getFirst();
         // A rule that Panal does not understand may protect any part of what it covers.
-        if (precedingRouters(router, route, key).anyMatch(other -> !router.middlewares().containsAll(other.middlewares()))) {
+        if (precedingRouters(router, route, key)
+                .anyMatch(other -> !router.middlewares().containsAll(other.middlewares()))) {
             throw new IllegalArgumentException(
                     "another router with middlewares comes first for some requests to " + route.name());
         }
@@ -396,7 +400,8 @@ final class TraefikRoutes {
             return definition.middleware().toRules(route.host(), resolver.settings()).stream()
                     .map(rule -> definition.scope().resolveAuthRule(rule, definition.owner()));
         } catch (IllegalArgumentException wrong) {
-            throw new IllegalArgumentException(formatMiddlewareMessage(definition, String.valueOf(wrong.getMessage())), wrong);
+            throw new IllegalArgumentException(
+                    formatMiddlewareMessage(definition, String.valueOf(wrong.getMessage())), wrong);
         }
     }
 

@@ -111,11 +111,13 @@ public final class Cron {
             return runsOn(date).filter(time -> time.isAfter(after)).min(Instant::compareTo);
         }
         LocalDateTime localAfter = LocalDateTime.ofInstant(after, zone);
-        int minutesPassed = date.equals(localAfter.toLocalDate()) ? localAfter.getHour() * 60 + localAfter.getMinute() : -1;
+        int minutesPassed =
+                date.equals(localAfter.toLocalDate()) ? localAfter.getHour() * 60 + localAfter.getMinute() : -1;
         for (int hourOfDay : hour.values()) {
             Integer minuteOfHour = minute.values().higher(minutesPassed - hourOfDay * 60);
             if (minuteOfHour != null) {
-                return Optional.of(date.atTime(hourOfDay, minuteOfHour).atZone(zone).toInstant());
+                return Optional.of(
+                        date.atTime(hourOfDay, minuteOfHour).atZone(zone).toInstant());
             }
         }
         return Optional.empty();

@@ -104,7 +104,9 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
             }
             case SharingEvent.Woken _ -> {}
         }
-        transfers.values().removeIf(transfer -> !now.isBefore(transfer.lastProgressAt().plus(SILENCE_LIMIT)));
+        transfers
+                .values()
+                .removeIf(transfer -> !now.isBefore(transfer.lastProgressAt().plus(SILENCE_LIMIT)));
         assignSources(event.view(), now, effects);
         evictIdleImages(now);
         boolean isIdle = images.isEmpty() && transfers.isEmpty();
@@ -162,7 +164,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
                         && member(kept).port() > 0
                         && isManager(kept, received.view())
                         && (!isPush || isManager(node, received.view())));
-                effects.addAll(respond(new Request(node, number), isPush ? PUSH : REGISTRY, reachableRegistry, received.view()));
+                effects.addAll(respond(
+                        new Request(node, number), isPush ? PUSH : REGISTRY, reachableRegistry, received.view()));
             }
             case NodeImageMessage.Spares(long number, List<String> keys) -> {
                 NavigableSet<String> needed = NeededImages.of(received.view());
@@ -186,7 +189,11 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
-    private void onPieceRequested(SharingEvent.MessageReceived received, NodeImageMessage.Seeks seeks, Instant now, List<SharingEffect> effects) {
+    private void onPieceRequested(
+            SharingEvent.MessageReceived received,
+            NodeImageMessage.Seeks seeks,
+            Instant now,
+            List<SharingEffect> effects) {
         Id<Node> node = received.node();
         long pending = Stream.concat(waiting.keySet().stream(), transfers.keySet().stream())
                 .filter(one -> one.node().equals(node))
@@ -206,7 +213,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         waiting.put(new Request(node, seeks.request()), new Demand(seeks, copies, now));
     }
 
-    private void queryPieces(Id<Node> node, String image, PieceLocations copies, Instant now, List<SharingEffect> effects) {
+    private void queryPieces(
+            Id<Node> node, String image, PieceLocations copies, Instant now, List<SharingEffect> effects) {
         if (member(node).port() > 0) {
             copies.recordQuery(node, now.plus(RESPONSE_TIMEOUT));
             effects.add(messageTo(node, new LeaderImageMessage.Asks(image)));
@@ -243,7 +251,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
                     .filter(node -> view.nodes().find(node).isPresent())
                     .toList();
             Optional<Id<Node>> lender = lenders.stream()
-                    .filter(node -> uploadLoad(node) < UPLOADS_MAX && uploadsBetween(node, request.node()) < UPLOADS_MAX)
+                    .filter(node ->
+                            uploadLoad(node) < UPLOADS_MAX && uploadsBetween(node, request.node()) < UPLOADS_MAX)
                     .min(Comparator.comparingLong(this::uploadLoad));
             boolean mayUseRegistry = countTransfersOf(piece) < REGISTRY_FETCHES_MAX
                     || !now.isBefore(requested.since().plus(PEER_WAIT_TIMEOUT));
@@ -295,9 +304,10 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
 
     private void evictIdleImages(Instant now) {
         images.entrySet()
-                .removeIf(entry -> !now.isBefore(
-                                entry.getValue().lastRequested().plus(RETENTION))
-                        && waiting.values().stream()
-                                .noneMatch(requested -> requested.message().image().equals(entry.getKey())));
+                .removeIf(entry ->
+                        !now.isBefore(entry.getValue().lastRequested().plus(RETENTION))
+                                && waiting.values().stream()
+                                        .noneMatch(requested ->
+                                                requested.message().image().equals(entry.getKey())));
     }
 }

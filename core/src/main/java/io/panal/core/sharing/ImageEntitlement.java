@@ -37,8 +37,7 @@ final class ImageEntitlement {
     }
 
     private static boolean isMeantToRun(Task task) {
-        return task.isDesired()
-                && !task.status().state().isTerminal();
+        return task.isDesired() && !task.status().state().isTerminal();
     }
 
     private static boolean usesImage(Revision revision, String image) {

@@ -39,7 +39,8 @@ public final class NeededImages {
         NavigableSet<String> keys = new TreeSet<>();
         for (Service service : view.services().all()) {
             Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
-                    .forEach(spec -> addTaskImages(spec.taskTemplate(), spec.extensions().taskExtensions(), keys));
+                    .forEach(spec ->
+                            addTaskImages(spec.taskTemplate(), spec.extensions().taskExtensions(), keys));
         }
         // A paused update leaves tasks of older revisions.
         for (Revision revision : view.revisions().all()) {
@@ -70,7 +71,8 @@ public final class NeededImages {
         for (Member member : Stream.concat(good, history.defaultRollbackTarget().stream())
                 .flatMap(release -> history.members(release).stream())
                 .toList()) {
-            addTaskImages(member.spec().taskTemplate(), member.spec().extensions().taskExtensions(), keys);
+            addTaskImages(
+                    member.spec().taskTemplate(), member.spec().extensions().taskExtensions(), keys);
             if (!member.managerDigest().isEmpty()) {
                 keys.add(member.managerDigest());
             }

@@ -12,7 +12,8 @@ public sealed interface SharingEvent {
     /// Delivers an image distribution message from a node.
     ///
     /// @param session the node's session with this leader
-    record MessageReceived(Id<Node> node, String session, NodeImageMessage message, View view) implements SharingEvent {}
+    record MessageReceived(Id<Node> node, String session, NodeImageMessage message, View view)
+            implements SharingEvent {}
 
     /// Reports that a node's session with the leader has ended.
     record SessionClosed(Id<Node> node, String session, View view) implements SharingEvent {}

@@ -45,7 +45,8 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
     /// @param sharers the number of each address's owners beyond the first, because a [SlotAddress] belongs to
     ///     volumes and tasks
     private record UsedAddresses(UsedNumbers numbers, long latest, PSortedMap<Long, Integer> sharers) {
-        static final UsedAddresses NOTHING = new UsedAddresses(UsedNumbers.NONE, Ipv4Addresses.INVALID, TreePMap.empty());
+        static final UsedAddresses NOTHING =
+                new UsedAddresses(UsedNumbers.NONE, Ipv4Addresses.INVALID, TreePMap.empty());
 
         UsedAddresses with(long address) {
             return numbers.has(address)
@@ -58,7 +59,8 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
             if (count == 0) {
                 return new UsedAddresses(numbers.without(address), latest, sharers);
             }
-            return new UsedAddresses(numbers, latest, count == 1 ? sharers.minus(address) : sharers.plus(address, count - 1));
+            return new UsedAddresses(
+                    numbers, latest, count == 1 ? sharers.minus(address) : sharers.plus(address, count - 1));
         }
     }
 
@@ -72,7 +74,8 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
     }
 
     private AddressLeases after(Optional<? extends Stored<?>> previous, Optional<? extends Stored<?>> next) {
-        List<Task.Attachment> before = previous.map(AddressLeases::attachmentsOf).orElse(List.of());
+        List<Task.Attachment> before =
+                previous.map(AddressLeases::attachmentsOf).orElse(List.of());
         List<Task.Attachment> now = next.map(AddressLeases::attachmentsOf).orElse(List.of());
         if (previous.isPresent() && next.isEmpty() && previous.get() instanceof Network gone) {
             return new AddressLeases(networks.minus(gone.id()));
@@ -151,7 +154,8 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         for (Map.Entry<String, Long> entry : latest.entrySet()) {
             Id<Network> network = new Id<>(entry.getKey());
             UsedAddresses taken = usedIn(network);
-            remembered = remembered.plus(network, new UsedAddresses(taken.numbers(), entry.getValue(), taken.sharers()));
+            remembered =
+                    remembered.plus(network, new UsedAddresses(taken.numbers(), entry.getValue(), taken.sharers()));
         }
         return new AddressLeases(remembered);
     }

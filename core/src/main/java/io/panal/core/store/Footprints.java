@@ -30,7 +30,8 @@ import java.util.Set;
 /// Each object is measured when changed, so that admission control only reads totals. The objects of a deployer (a
 /// non-admin user) are also charged for the copies on a node, because that node may be the manager.
 public final class Footprints {
-    static final Footprints NONE = new Footprints(PersistentStringMap.empty(), PersistentStringMap.empty(), Footprint.NONE);
+    static final Footprints NONE =
+            new Footprints(PersistentStringMap.empty(), PersistentStringMap.empty(), Footprint.NONE);
 
     /// The kinds of objects that are measured, in dependency order: each size depends only on earlier kinds. Tasks
     /// are charged to the service.

@@ -92,7 +92,8 @@ final class Indexes {
         tables.put(
                 Kind.NETWORK.name(),
                 Table.<Network>empty(List.of(
-                        new Index<>(BY_STACK, network -> stackKeys(network.spec().labels())),
+                        new Index<>(
+                                BY_STACK, network -> stackKeys(network.spec().labels())),
                         new Index<>(
                                 BY_NAME,
                                 network -> network.departing()
@@ -109,7 +110,8 @@ final class Indexes {
                         new Index<>(BY_NAME, service -> List.of(service.spec().name())),
                         new Index<>(BY_NETWORK, Indexes::networkKeys),
                         new Index<>(BY_PORT, Indexes::portKeys),
-                        new Index<>(BY_STACK, service -> stackKeys(service.spec().labels())),
+                        new Index<>(
+                                BY_STACK, service -> stackKeys(service.spec().labels())),
                         new Index<>(BY_FILE, Indexes::secretAndConfigIds),
                         new Index<>(BY_SECRET_NAME, Indexes::secretNames),
                         new Index<>(BY_RESTART_TRIGGER, Indexes::restartTriggerNames),
@@ -283,7 +285,10 @@ final class Indexes {
         boolean isPublished = !service.spec().ingressPorts().isEmpty()
                 || service.spec().labels().containsKey(Label.HTTPS.key());
         Stream<String> ingress = isPublished ? Stream.of(INGRESS) : Stream.empty();
-        return Stream.of(named, allocated, ingress).flatMap(keys -> keys).distinct().toList();
+        return Stream.of(named, allocated, ingress)
+                .flatMap(keys -> keys)
+                .distinct()
+                .toList();
     }
 
     private static List<String> hostKeys(Service service) {

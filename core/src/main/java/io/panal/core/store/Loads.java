@@ -67,7 +67,11 @@ public final class Loads implements DerivedIndex<Loads> {
 
     private static final PersistentSortedSet<Share> NO_SHARES = PersistentSortedSet.empty(SHARES);
 
-    static final Loads NONE = new Loads(PersistentStringMap.empty(), PersistentStringMap.empty(), PersistentSortedSet.empty(BY_TASKS), PersistentStringMap.empty());
+    static final Loads NONE = new Loads(
+            PersistentStringMap.empty(),
+            PersistentStringMap.empty(),
+            PersistentSortedSet.empty(BY_TASKS),
+            PersistentStringMap.empty());
 
     /// The task count and reservation of each revision, by revision id.
     private final PersistentStringMap<RevisionUsage> usageByRevision;
@@ -78,7 +82,11 @@ public final class Loads implements DerivedIndex<Loads> {
     /// The per-node task counts of each service, by service id.
     private final PersistentStringMap<PersistentSortedSet<Share>> sharesByService;
 
-    private Loads(PersistentStringMap<RevisionUsage> uses, PersistentStringMap<Load> nodes, PersistentSortedSet<Load> ranking, PersistentStringMap<PersistentSortedSet<Share>> shares) {
+    private Loads(
+            PersistentStringMap<RevisionUsage> uses,
+            PersistentStringMap<Load> nodes,
+            PersistentSortedSet<Load> ranking,
+            PersistentStringMap<PersistentSortedSet<Share>> shares) {
         this.usageByRevision = uses;
         this.loadByNode = nodes;
         this.ranking = ranking;
@@ -136,10 +144,12 @@ public final class Loads implements DerivedIndex<Loads> {
                 case Node node when move.countDelta() < 0 -> next.rankingEditor.remove(of(node.id()));
                 case Revision revision
                 when move.countDelta() > 0 ->
-                    next.changedUsages.put(revision.id().value(), useOf(revision.id()).withRevisionStored(revision));
+                    next.changedUsages.put(
+                            revision.id().value(), useOf(revision.id()).withRevisionStored(revision));
                 case Revision revision
                 when move.countDelta() < 0 ->
-                    next.changedUsages.put(revision.id().value(), useOf(revision.id()).withRevisionDeleted());
+                    next.changedUsages.put(
+                            revision.id().value(), useOf(revision.id()).withRevisionDeleted());
                 case Stored<?> _ -> {}
             }
         }
@@ -182,7 +192,8 @@ public final class Loads implements DerivedIndex<Loads> {
             Load load = known == null ? of(part.node()) : known;
             changedLoads.put(part.node().value(), load.adjust(reserved, sign, sign * part.desiredTaskCount()));
             if (part.isDesired()) {
-                deltasByService.computeIfAbsent(service.value(), _ -> new TaskDeltas(service, new LinkedHashMap<>()))
+                deltasByService
+                        .computeIfAbsent(service.value(), _ -> new TaskDeltas(service, new LinkedHashMap<>()))
                         .tasks()
                         .merge(part.node(), sign, Integer::sum);
             }
@@ -196,7 +207,9 @@ public final class Loads implements DerivedIndex<Loads> {
                 });
             }
             return new Loads(
-                    usageByRevision.with(changedUsages, use -> use.tasks() == 0 && !use.isStored() ? Optional.empty() : Optional.of(use)),
+                    usageByRevision.with(
+                            changedUsages,
+                            use -> use.tasks() == 0 && !use.isStored() ? Optional.empty() : Optional.of(use)),
                     loadByNode.with(changedLoads, load -> load.isNone() ? Optional.empty() : Optional.of(load)),
                     rankingEditor.build(),
                     sharesByService.with(deltasByService, this::applyDeltas));

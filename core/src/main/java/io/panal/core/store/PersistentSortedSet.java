@@ -40,7 +40,8 @@ final class PersistentSortedSet<E> {
     static long sortKey(String text, int characters) {
         long number = 0;
         for (int i = 0; i < characters; i++) {
-            number = number << BITS_PER_CHARACTER | (i < text.length() ? Math.min(text.charAt(i), (1 << BITS_PER_CHARACTER) - 1) : 0);
+            number = number << BITS_PER_CHARACTER
+                    | (i < text.length() ? Math.min(text.charAt(i), (1 << BITS_PER_CHARACTER) - 1) : 0);
         }
         return number;
     }
@@ -241,8 +242,8 @@ final class PersistentSortedSet<E> {
     ///
     /// @param inside the value 1 to also count the elements in the range, and otherwise 0
     private int rank(KeyRange<E> place, int inside) {
-        KeyRange<E> edge =
-                new KeyRange<>(place.first(), place.last(), element -> place.side().applyAsInt(element) < inside ? -1 : 1);
+        KeyRange<E> edge = new KeyRange<>(
+                place.first(), place.last(), element -> place.side().applyAsInt(element) < inside ? -1 : 1);
         int rank = 0;
         Branch branch = root;
         while (!branch.isLeaf()) {

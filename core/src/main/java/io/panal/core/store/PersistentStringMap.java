@@ -28,7 +28,8 @@ final class PersistentStringMap<V> {
     }
 
     Optional<V> find(String key) {
-        return entries.find(new PersistentSortedSet.KeyRange<>(key.hashCode(), key.hashCode(), entry -> compare(entry.key(), key)))
+        return entries.find(new PersistentSortedSet.KeyRange<>(
+                        key.hashCode(), key.hashCode(), entry -> compare(entry.key(), key)))
                 .map(Entry::value);
     }
 

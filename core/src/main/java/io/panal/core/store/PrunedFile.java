@@ -37,7 +37,9 @@ public record PrunedFile(Stored<?> object, String name, Map<String, String> labe
 
     /// Returns the pruned secrets, or configs, of all stacks.
     public static <T> Stream<T> all(Class<T> type, View view) {
-        return prunedObjectsWithPrefix(StackHistory.PRUNED, view).filter(type::isInstance).map(type::cast);
+        return prunedObjectsWithPrefix(StackHistory.PRUNED, view)
+                .filter(type::isInstance)
+                .map(type::cast);
     }
 
     private static Stream<Stored<?>> prunedObjectsWithPrefix(String prefix, View view) {

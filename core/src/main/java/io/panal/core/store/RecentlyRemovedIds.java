@@ -39,6 +39,7 @@ final class RecentlyRemovedIds {
             return this;
         }
         OrderedPSet<String> more = ids.plus(id.value());
-        return new RecentlyRemovedIds(more.size() > IDS_MAX ? more.minus(more.iterator().next()) : more);
+        return new RecentlyRemovedIds(
+                more.size() > IDS_MAX ? more.minus(more.iterator().next()) : more);
     }
 }

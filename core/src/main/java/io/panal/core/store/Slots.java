@@ -70,7 +70,8 @@ public final class Slots implements DerivedIndex<Slots> {
                 services.with(counts, count -> count.equals(Count.NONE) ? Optional.empty() : Optional.of(count)));
     }
 
-    private void recordTaskChange(Id<Service> service, Optional<Task> previous, Optional<Task> next, Map<String, Count> counts) {
+    private void recordTaskChange(
+            Id<Service> service, Optional<Task> previous, Optional<Task> next, Map<String, Count> counts) {
         if (previous.isPresent() && next.isPresent() && countsTheSame(previous.get(), next.get())) {
             return;
         }

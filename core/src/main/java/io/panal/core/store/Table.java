@@ -20,7 +20,8 @@ public final class Table<T extends Stored<T>> {
     ///
     /// @param order the order of the objects with the same key
     /// @param <T> the kind of object
-    record Index<T extends Stored<T>>(String name, Function<T, Collection<String>> keys, PersistentSortedSet.Order<T> order) {
+    record Index<T extends Stored<T>>(
+            String name, Function<T, Collection<String>> keys, PersistentSortedSet.Order<T> order) {
         Index(String name, Function<T, Collection<String>> keys) {
             this(name, keys, byId());
         }
@@ -40,7 +41,10 @@ public final class Table<T extends Stored<T>> {
     private final PersistentSortedSet<T> rows;
     private final List<PersistentStringMap<PersistentSortedSet<T>>> indexContents;
 
-    private Table(List<Index<T>> indexes, PersistentSortedSet<T> rows, List<PersistentStringMap<PersistentSortedSet<T>>> entries) {
+    private Table(
+            List<Index<T>> indexes,
+            PersistentSortedSet<T> rows,
+            List<PersistentStringMap<PersistentSortedSet<T>>> entries) {
         this.indexes = indexes;
         this.rows = rows;
         this.indexContents = entries;
@@ -55,7 +59,8 @@ public final class Table<T extends Stored<T>> {
     /// Returns the object with this id; empty if there is none.
     public Optional<T> find(Id<T> id) {
         long number = PersistentSortedSet.sortKey(id.value(), SORT_KEY_CHARACTERS);
-        return rows.find(new PersistentSortedSet.KeyRange<>(number, number, row -> row.id().compareTo(id)));
+        return rows.find(new PersistentSortedSet.KeyRange<>(
+                number, number, row -> row.id().compareTo(id)));
     }
 
     /// Returns the object with this id, which must exist.
@@ -125,7 +130,8 @@ public final class Table<T extends Stored<T>> {
     }
 
     private PersistentSortedSet<T> rowsWithKey(int index, String key) {
-        return indexContents.get(index)
+        return indexContents
+                .get(index)
                 .find(key)
                 .orElseGet(() -> PersistentSortedSet.empty(indexes.get(index).order()));
     }
@@ -151,7 +157,8 @@ public final class Table<T extends Stored<T>> {
     private PersistentStringMap<PersistentSortedSet<T>> updateIndex(int index, List<ObjectChange<T>> moves) {
         Function<T, Collection<String>> keysOf = indexes.get(index).keys();
         Map<String, PersistentSortedSet.Editor<T>> editors = new LinkedHashMap<>();
-        Function<String, PersistentSortedSet.Editor<T>> begin = key -> rowsWithKey(index, key).edit();
+        Function<String, PersistentSortedSet.Editor<T>> begin =
+                key -> rowsWithKey(index, key).edit();
         for (ObjectChange<T> move : moves) {
             Collection<String> newKeys = move.next().map(keysOf).orElse(List.of());
             newKeys = newKeys.size() > SEARCHED_KEYS_MAX ? new LinkedHashSet<>(newKeys) : newKeys;

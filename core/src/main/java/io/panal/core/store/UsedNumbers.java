@@ -52,25 +52,35 @@ public final class UsedNumbers {
 
     UsedNumbers with(long number) {
         return has(number)
-                ? new UsedNumbers(words, extraReferences.plus(number, extraReferences.getOrDefault(number, 0) + 1), count)
-                : new UsedNumbers(words.plus(wordStart(number), word(number) | 1L << number), extraReferences, count + 1);
+                ? new UsedNumbers(
+                        words, extraReferences.plus(number, extraReferences.getOrDefault(number, 0) + 1), count)
+                : new UsedNumbers(
+                        words.plus(wordStart(number), word(number) | 1L << number), extraReferences, count + 1);
     }
 
     UsedNumbers without(long number) {
         Integer others = extraReferences.get(number);
         if (others != null) {
-            return new UsedNumbers(words, others == 1 ? extraReferences.minus(number) : extraReferences.plus(number, others - 1), count);
+            return new UsedNumbers(
+                    words,
+                    others == 1 ? extraReferences.minus(number) : extraReferences.plus(number, others - 1),
+                    count);
         }
         if (!has(number)) {
             return this;
         }
         long left = word(number) & ~(1L << number);
-        return new UsedNumbers(left == 0 ? words.minus(wordStart(number)) : words.plus(wordStart(number), left), extraReferences, count - 1);
+        return new UsedNumbers(
+                left == 0 ? words.minus(wordStart(number)) : words.plus(wordStart(number), left),
+                extraReferences,
+                count - 1);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof UsedNumbers numbers && words.equals(numbers.words) && extraReferences.equals(numbers.extraReferences);
+        return other instanceof UsedNumbers numbers
+                && words.equals(numbers.words)
+                && extraReferences.equals(numbers.extraReferences);
     }
 
     @Override

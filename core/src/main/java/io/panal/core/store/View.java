@@ -42,8 +42,13 @@ import java.util.stream.Stream;
 /// The complete cluster state at a single version, with indexed queries. Immutable; the next version shares the
 /// unchanged parts.
 public final class View {
-    public static final View EMPTY =
-            new View(0, Indexes.emptyTables(), Aggregates.NONE, RecentlyRemovedIds.NONE, DecisionHistory.EMPTY, Optional.empty());
+    public static final View EMPTY = new View(
+            0,
+            Indexes.emptyTables(),
+            Aggregates.NONE,
+            RecentlyRemovedIds.NONE,
+            DecisionHistory.EMPTY,
+            Optional.empty());
 
     private final long version;
     private final List<Table<?>> tables;
@@ -70,7 +75,8 @@ public final class View {
 
     /// The aggregates that are maintained incrementally beside the tables' indexes; see [DerivedIndex].
     private record Aggregates(AddressLeases leases, Slots slots, Loads loads, Mounts mounts, Footprints footprints) {
-        static final Aggregates NONE = new Aggregates(AddressLeases.NONE, Slots.NONE, Loads.NONE, Mounts.NONE, Footprints.NONE);
+        static final Aggregates NONE =
+                new Aggregates(AddressLeases.NONE, Slots.NONE, Loads.NONE, Mounts.NONE, Footprints.NONE);
 
         <T extends Stored<T>> Aggregates after(List<ObjectChange<T>> moves) {
             return new Aggregates(
@@ -644,7 +650,8 @@ public final class View {
     private <T extends Stored<T>> ObjectChange<T> toObjectChange(Optional<T> previous, T object) {
         return new ObjectChange<>(
                 previous,
-                Optional.of(object instanceof Task task ? (T) internIds(task, previous.map(Task.class::cast)) : object));
+                Optional.of(
+                        object instanceof Task task ? (T) internIds(task, previous.map(Task.class::cast)) : object));
     }
 
     /// Replaces a task's ids with instances that the state already holds, to save memory. The duplicate ids make
@@ -674,7 +681,8 @@ public final class View {
     /// all objects.
     ///
     /// @param latest the last allocated address of each network
-    View completeSnapshotLoad(long version, Map<String, Long> latest, RecentlyRemovedIds removed, DecisionHistory decisions) {
+    View completeSnapshotLoad(
+            long version, Map<String, Long> latest, RecentlyRemovedIds removed, DecisionHistory decisions) {
         return new View(
                 version,
                 tables,

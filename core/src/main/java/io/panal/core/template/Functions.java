@@ -111,7 +111,8 @@ public final class Functions {
                 case List<?> list -> {
                     int at = key instanceof Long number ? number.intValue() : -1;
                     if (at < 0 || at >= list.size()) {
-                        throw TemplateFailure.executionError("error calling index: index out of range: " + GoText.format(key));
+                        throw TemplateFailure.executionError(
+                                "error calling index: index out of range: " + GoText.format(key));
                     }
                     yield list.get(at);
                 }
@@ -128,8 +129,9 @@ public final class Functions {
     private static Object slice(List<@Nullable Object> arguments) {
         int from = arguments.size() > 1 ? intArgument(arguments, 1) : 0;
         Object value = arguments.getFirst();
-        int size =
-                value instanceof List<?> list ? list.size() : stringArgument(arguments, 0).length();
+        int size = value instanceof List<?> list
+                ? list.size()
+                : stringArgument(arguments, 0).length();
         int to = arguments.size() > 2 ? intArgument(arguments, 2) : size;
         if (from < 0 || to > size || from > to) {
             throw TemplateFailure.executionError("error calling slice: index out of range: " + to);

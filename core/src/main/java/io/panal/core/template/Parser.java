@@ -107,7 +107,8 @@ final class Parser {
     private List<TemplatePart> parseBlockUntilEnd(String keyword) {
         List<TemplatePart> parts = parseBlock();
         if (!closedBy.equals("end")) {
-            throw TemplateFailure.syntaxError(closedBy.isEmpty() ? "unexpected EOF" : "unexpected {{else}} in " + keyword);
+            throw TemplateFailure.syntaxError(
+                    closedBy.isEmpty() ? "unexpected EOF" : "unexpected {{else}} in " + keyword);
         }
         closedBy = "";
         return parts;

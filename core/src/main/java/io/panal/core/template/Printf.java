@@ -114,7 +114,8 @@ final class Printf {
             case 'T' -> GoText.typeOf(value);
             case 't' -> value instanceof Boolean ? GoText.format(value) : formatBadVerb(value, verb);
             case 'd' -> value instanceof Long number ? Long.toString(number) : formatBadVerb(value, verb);
-            case 'c' -> value instanceof Long number ? Character.toString(number.intValue()) : formatBadVerb(value, verb);
+            case 'c' ->
+                value instanceof Long number ? Character.toString(number.intValue()) : formatBadVerb(value, verb);
             case 'o' -> value instanceof Long number ? Long.toString(number, 8) : formatBadVerb(value, verb);
             case 'b' -> value instanceof Long number ? Long.toString(number, 2) : formatBadVerb(value, verb);
             case 'x', 'X' -> formatHex(value, verb);

@@ -69,10 +69,14 @@ final class TemplateExecution {
     /// Charges the work budget, before a function call, for the longest string that the call can produce.
     private void charge(String name, List<@Nullable Object> arguments) {
         for (Object argument : arguments) {
-            spend(name.equals("index") ? STEP_COST : STEP_COST + GoText.format(argument).length());
+            spend(
+                    name.equals("index")
+                            ? STEP_COST
+                            : STEP_COST + GoText.format(argument).length());
         }
         if (name.equals("join")) {
-            spend((long) arguments.size() * Functions.stringArgument(arguments, 0).length());
+            spend((long) arguments.size()
+                    * Functions.stringArgument(arguments, 0).length());
         } else if (name.equals("printf")) {
             for (String verb : Functions.stringArgument(arguments, 0).split("%", -1)) {
                 spend(Printf.maxPadding(verb));

@@ -109,7 +109,8 @@ sealed interface TemplatePart {
         /// The operand `.`, which is the template's current value.
         record Dot() implements Operand {
             @Override
-            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object evaluate(
+                    TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return dot;
             }
 
@@ -122,7 +123,8 @@ sealed interface TemplatePart {
         /// A constant operand: a string, a number, a boolean or `nil`.
         record Literal(@Nullable Object constant) implements Operand {
             @Override
-            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object evaluate(
+                    TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return constant;
             }
 
@@ -135,7 +137,8 @@ sealed interface TemplatePart {
         /// A chain of field accesses on the current value, such as `.Spec.Name`.
         record Field(List<String> names) implements Operand {
             @Override
-            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object evaluate(
+                    TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return run.evaluateFieldChain(dot, names, arguments);
             }
 
@@ -148,7 +151,8 @@ sealed interface TemplatePart {
         /// A template variable with optional field accesses, such as `$task.Name`.
         record Variable(String name, List<String> names) implements Operand {
             @Override
-            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object evaluate(
+                    TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return run.evaluateFieldChain(run.variable(name), names, arguments);
             }
 
@@ -161,7 +165,8 @@ sealed interface TemplatePart {
         /// The name of a built-in or custom function to call.
         record FunctionName(String name) implements Operand {
             @Override
-            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object evaluate(
+                    TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return run.callFunction(name, arguments);
             }
 
@@ -174,7 +179,8 @@ sealed interface TemplatePart {
         /// A parenthesized pipeline with optional field accesses, such as `(index .Ports 0).Name`.
         record Nested(Pipeline pipeline, List<String> names) implements Operand {
             @Override
-            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object evaluate(
+                    TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return run.evaluateFieldChain(run.evaluateAndAssign(pipeline, dot), names, arguments);
             }
 

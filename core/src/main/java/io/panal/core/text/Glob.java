@@ -96,7 +96,8 @@ public final class Glob {
         while (i < letters.length) {
             boolean isDouble = letters[i] == '*' && i + 1 < letters.length && letters[i + 1] == '*';
             if (isDouble && i + 2 < letters.length && letters[i + 2] == '/') {
-                parts.addAll(List.of(new Part.OptionalGroup(2), new Part.Many(Glob::matchesAnyCharacter), literal('/')));
+                parts.addAll(
+                        List.of(new Part.OptionalGroup(2), new Part.Many(Glob::matchesAnyCharacter), literal('/')));
                 i += 3;
             } else if (isDouble) {
                 parts.add(new Part.Many(Glob::matchesAnyCharacter));
@@ -247,7 +248,8 @@ public final class Glob {
     /// expansions. Not for path patterns.
     public String trimMatch(String value, boolean isEnd, boolean isLongest) {
         int[] letters = value.codePoints().toArray();
-        BitSet fitting = isEnd ? new Glob(parts.reversed()).matchEnds(reverse(letters), 0, false) : matchEnds(letters, 0, false);
+        BitSet fitting =
+                isEnd ? new Glob(parts.reversed()).matchEnds(reverse(letters), 0, false) : matchEnds(letters, 0, false);
         if (fitting.isEmpty()) {
             return value;
         }

@@ -107,7 +107,10 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
     ///
     /// To prevent flapping, a failure ends or becomes less severe only at half the starting threshold.
     private RouteHistory evaluateFailure(Instant now) {
-        double toleratedTimeouts = totalOf(samplesSince(now.minus(RETENTION), hour)).slow() > 0 ? TOLERATED_LONG_POLL_TIMEOUT_SHARE : TOLERATED_TIMEOUT_SHARE;
+        double toleratedTimeouts =
+                totalOf(samplesSince(now.minus(RETENTION), hour)).slow() > 0
+                        ? TOLERATED_LONG_POLL_TIMEOUT_SHARE
+                        : TOLERATED_TIMEOUT_SHARE;
         RequestCounts latest = totalOf(last(TICKS_OF_RECOVERY, recent));
         if (failure.isPresent() && failedShare(latest, toleratedTimeouts / 2) < BAD_SHARE / 2) {
             return withoutFailure();
@@ -123,8 +126,10 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         double share = Math.max(failedShare(counts, toleratedTimeouts), failedShare(latest, toleratedTimeouts));
         boolean isCritical =
                 share >= CRITICAL_SHARE / (failure.filter(Failure::isCritical).isPresent() ? 2 : 1);
-        boolean isLasting = bad.size() >= BAD_TICKS_MIN && !since.plus(FAILURE_DURATION_MIN).isAfter(now);
-        boolean isMany = isCritical || (share >= BAD_SHARE && counts.errors() + counts.timeouts() >= FAILED_REQUESTS_MIN);
+        boolean isLasting =
+                bad.size() >= BAD_TICKS_MIN && !since.plus(FAILURE_DURATION_MIN).isAfter(now);
+        boolean isMany =
+                isCritical || (share >= BAD_SHARE && counts.errors() + counts.timeouts() >= FAILED_REQUESTS_MIN);
         return failure.isPresent() || (isLasting && isMany)
                 ? new RouteHistory(total, hour, recent, Optional.of(new Failure(since, now, counts, isCritical)))
                 : this;

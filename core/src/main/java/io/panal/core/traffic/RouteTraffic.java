@@ -84,8 +84,8 @@ public final class RouteTraffic {
         }
         histories.replaceAll((key, history) -> {
             Service service = view.services().require(key.service());
-            RouteHistory next =
-                    history.sinceCurrentTasksStarted(service, view).withTick(countsSinceTick.getOrDefault(key, RequestCounts.NONE), now);
+            RouteHistory next = history.sinceCurrentTasksStarted(service, view)
+                    .withTick(countsSinceTick.getOrDefault(key, RequestCounts.NONE), now);
             return isStopped(service) ? next.withoutFailure() : next;
         });
         boolean goesOn = !countsSinceTick.isEmpty()

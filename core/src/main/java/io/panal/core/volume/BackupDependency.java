@@ -66,7 +66,9 @@ public enum BackupDependency {
                 .flatMap(view.nodes()::find)
                 .filter(node -> node.status().state() == Node.State.READY)
                 .isPresent();
-        return isOwnerUp ? Optional.empty() : of(volume, view).map(dependency -> "its backup " + dependency.description);
+        return isOwnerUp
+                ? Optional.empty()
+                : of(volume, view).map(dependency -> "its backup " + dependency.description);
     }
 
     private static int defaultPort(String location) {

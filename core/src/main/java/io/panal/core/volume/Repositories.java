@@ -52,7 +52,8 @@ public final class Repositories {
     /// Returns the settings file for a volume's own repository, derived from the user's secret, in Base64.
     public static String ofVolume(Secret secret, String volume) {
         String file = new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8);
-        return Base64.getEncoder().encodeToString(deriveSettings(file, pathOf(volume)).getBytes(StandardCharsets.UTF_8));
+        return Base64.getEncoder()
+                .encodeToString(deriveSettings(file, pathOf(volume)).getBytes(StandardCharsets.UTF_8));
     }
 
     /// Returns the value of `RESTIC_REPOSITORY` in a secret; empty if the variable is missing.

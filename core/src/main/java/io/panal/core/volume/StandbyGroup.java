@@ -53,8 +53,9 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
     private record GroupOf(String volume, Id<Node> owner) implements Memo.Key<StandbyGroup> {}
 
     private static Optional<StandbyGroup> computeGroup(Volume volume, View view) {
-        VolumeClaims.Group group =
-                isUnmountedWithStandby(volume, view) ? groupByStandbyId(volume, view) : VolumeClaims.group(volume.name(), view);
+        VolumeClaims.Group group = isUnmountedWithStandby(volume, view)
+                ? groupByStandbyId(volume, view)
+                : VolumeClaims.group(volume.name(), view);
         List<Volume> volumes = group.volumes(view).stream()
                 .filter(other -> other.owner().equals(volume.owner()))
                 .toList();
@@ -75,7 +76,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         Optional<String> id = volume.standby().map(Standby::id);
         return new VolumeClaims.Group(
                 view.volumesOn(volume.owner().orElseThrow()).stream()
-                        .filter(other -> other.standby().map(Standby::id).equals(id) && isUnmountedWithStandby(other, view))
+                        .filter(other ->
+                                other.standby().map(Standby::id).equals(id) && isUnmountedWithStandby(other, view))
                         .map(Volume::name)
                         .collect(Collectors.toCollection(TreeSet::new)),
                 List.of());

@@ -189,8 +189,8 @@ public final class VolumeClaims {
                 .flatMap(place -> place.slots().isEmpty()
                         ? view.tasksOf(place.service()).stream()
                         : place.slots().stream().flatMap(slot -> view.tasksIn(place.service(), slot, "").stream()))
-                .filter(task ->
-                        uses(task, view).stream().anyMatch(use -> volumes.contains(use.name()) && bindsToNode(use, view)));
+                .filter(task -> uses(task, view).stream()
+                        .anyMatch(use -> volumes.contains(use.name()) && bindsToNode(use, view)));
     }
 
     /// Returns a volume's labels, merged from the mounts of all services, without the label that controls pinning.

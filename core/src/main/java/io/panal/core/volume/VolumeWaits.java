@@ -78,12 +78,14 @@ public final class VolumeWaits {
     private static String formatLossMessage(Volume volume, View view, String faultFormat) {
         if (volume.standby().flatMap(Standby::copy).isPresent()) {
             return "volume %1$s %2$s start its standby with `panal volume takeover %1$s`"
-                    .formatted(volume.name(), faultFormat.formatted(volume.home().hostname()));
+                    .formatted(
+                            volume.name(), faultFormat.formatted(volume.home().hostname()));
         }
         Optional<String> obstacle = BackupDependency.obstacleToRestore(volume, view);
         if (obstacle.isPresent()) {
             return "volume %1$s %2$s give the data up with `panal volume forget %1$s`; %3$s"
-                    .formatted(volume.name(), faultFormat.formatted(volume.home().hostname()), obstacle.get());
+                    .formatted(
+                            volume.name(), faultFormat.formatted(volume.home().hostname()), obstacle.get());
         }
         return "volume %1$s %2$s restore a backup with `panal volume restore %1$s`, or give the data up with `panal volume forget %1$s`"
                 .formatted(volume.name(), faultFormat.formatted(volume.home().hostname()));

@@ -50,7 +50,8 @@ public final class VolumeWriters {
                         .filter(other -> mayWriteTogether(previous, other) && bothWrite(previous, other))
                         .forEach(other -> companions.add(other.spec().name())));
         servicesSharingVolumes(next, view)
-                .filter(other -> other.deployment().filter(requestedDeployment::isSameAs).isPresent())
+                .filter(other ->
+                        other.deployment().filter(requestedDeployment::isSameAs).isPresent())
                 .forEach(other -> (bothWrite(next, other) ? companions : neighbours)
                         .add(other.spec().name()));
         return next.withDeployment(requestedDeployment.withSharers(companions, neighbours));
@@ -93,7 +94,9 @@ public final class VolumeWriters {
     }
 
     private static boolean mayWriteTogether(Service one, Service other) {
-        return (one.deployment().isEmpty() && other.deployment().isEmpty()) || listsAsCoWriter(one, other) || listsAsCoWriter(other, one);
+        return (one.deployment().isEmpty() && other.deployment().isEmpty())
+                || listsAsCoWriter(one, other)
+                || listsAsCoWriter(other, one);
     }
 
     private static boolean listsAsCoWriter(Service one, Service other) {
@@ -127,14 +130,14 @@ public final class VolumeWriters {
                     boolean isRefused = several.isPresent()
                             && Optional.ofNullable(previous.get(use.name()))
                                     .map(VolumeUse::isPinned)
-                                    .orElseGet(() ->
-                                            !hasSharers(next, view) && !(isDeploymentIncomplete(next) && !hasRun(next, view)));
+                                    .orElseGet(() -> !hasSharers(next, view)
+                                            && !(isDeploymentIncomplete(next) && !hasRun(next, view)));
                     if (isRefused) {
                         return several.stream();
                     }
                     return conflictingWriters(next, use, view)
-                            .filter(rival ->
-                                    !(wasActive && previous.containsKey(use.name())) && !mayBeInSameFile(next, rival.service()))
+                            .filter(rival -> !(wasActive && previous.containsKey(use.name()))
+                                    && !mayBeInSameFile(next, rival.service()))
                             .limit(1)
                             .map(ConflictingWriter::conflictMessage);
                 })
@@ -195,7 +198,9 @@ public final class VolumeWriters {
     /// Returns whether `other` is an exclusive writable mount, and either mount pins the volume. Unpinned volumes
     /// behave as in Docker, and never conflict.
     private static boolean conflicts(VolumeUse one, VolumeUse other) {
-        return other.isWritable() && !VolumeUse.allowsManyWriters(other.labels()) && (one.isPinned() || other.isPinned());
+        return other.isWritable()
+                && !VolumeUse.allowsManyWriters(other.labels())
+                && (one.isPinned() || other.isPinned());
     }
 
     private static boolean isActive(Service service, View view) {

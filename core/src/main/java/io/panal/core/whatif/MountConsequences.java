@@ -37,7 +37,8 @@ final class MountConsequences {
     /// fence against a second writer.
     private static Optional<Consequence> of(ContainerSpec.Mount mount, Service service, Task task, Scenario scenario) {
         boolean needsFence = !scenario.isDrain()
-                && FenceWarnings.findDoubleWriterRisk(service.spec(), mount::equals).isPresent();
+                && FenceWarnings.findDoubleWriterRisk(service.spec(), mount::equals)
+                        .isPresent();
         String fence = "`docker service update --label-add %s=true %s`"
                 .formatted(Label.FENCE, service.spec().name());
         Map<String, String> options = VolumeUse.driverOptions(mount);
@@ -85,7 +86,8 @@ final class MountConsequences {
     private static boolean isShared(ContainerSpec.Mount mount, Task task) {
         Map<String, String> options = VolumeUse.driverOptions(mount);
         return VolumeUse.boundPath(options).isPresent()
-                ? VolumeUse.writableBindDirectory(mount).isPresent() && !task.status().hasLocalData()
+                ? VolumeUse.writableBindDirectory(mount).isPresent()
+                        && !task.status().hasLocalData()
                 : FenceWarnings.hasSharedOptions(mount);
     }
 

@@ -58,7 +58,8 @@ final class ServiceConsequences {
                                             Kind.TASKS_FENCED,
                                             Severity.CRITICAL,
                                             Subject.of(service),
-                                            formatTaskCount(tasks, "stop") + " on other nodes, because a fence needs a quorum")
+                                            formatTaskCount(tasks, "stop")
+                                                    + " on other nodes, because a fence needs a quorum")
                                     .withTasks(tasks.size()))));
         }
         return all;
@@ -169,7 +170,8 @@ final class ServiceConsequences {
             return consequence(Kind.TASKS_WAIT, Severity.NOTE, effect + " for the node to return");
         }
         if (!volumes.isEmpty()) {
-            return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + " for volume " + Problems.summarizeNames(volumes));
+            return shortage(
+                    Kind.TASKS_WAIT, Severity.WARNING, effect + " for volume " + Problems.summarizeNames(volumes));
         }
         if (NodeSuitability.isBoundToDisk(first, after)) {
             return shortage(
@@ -194,7 +196,10 @@ final class ServiceConsequences {
     private Consequence describeRejectedTasks(List<Task> successors) {
         String reason = NodeSuitability.expectedRejection(successors.getFirst(), scenario.after())
                 .orElseThrow();
-        return shortage(Kind.TASKS_WAIT, Severity.WARNING, formatTaskCount(successors, "find") + " no suitable node: " + reason)
+        return shortage(
+                        Kind.TASKS_WAIT,
+                        Severity.WARNING,
+                        formatTaskCount(successors, "find") + " no suitable node: " + reason)
                 .withRemedy("provide that on another node");
     }
 
@@ -210,7 +215,9 @@ final class ServiceConsequences {
                                         + absence.phrase())
                         .withRemedy("leave the node running, and bring that task back"))
                 .orElseGet(() -> consequence(
-                        Kind.TASKS_STAY, Severity.NOTE, formatTaskCount(tasks, "stay") + " until the other members are ready"));
+                        Kind.TASKS_STAY,
+                        Severity.NOTE,
+                        formatTaskCount(tasks, "stay") + " until the other members are ready"));
     }
 
     /// Describes tasks that would end without a replacement.
@@ -254,8 +261,10 @@ final class ServiceConsequences {
         boolean isFatal = lasting > budget && 2 * lasting >= members.size();
         String effect = "%d of its %d members are missing at once, and it can spare %d%s"
                 .formatted(missing, members.size(), budget, isFatal ? "; no majority returns" : "");
-        boolean isCrowded =
-                scenario.before().loads().taskCount(service.id(), scenario.node().id()) > budget;
+        boolean isCrowded = scenario.before()
+                        .loads()
+                        .taskCount(service.id(), scenario.node().id())
+                > budget;
         consequences.add(consequence(Kind.MEMBERS_LOST, isFatal ? Severity.CRITICAL : Severity.WARNING, effect)
                 .withRemedy((isCrowded
                                 ? "give each member a node of its own: `panal node rebalance %s`"

@@ -49,7 +49,8 @@ final class SwarmConsequences {
     static boolean hasQuorumWithout(Node node, View view) {
         return !node.membership().hasVote()
                 || Voters.isMajority(
-                        reachableVotersWithout(node, view), voters(view).map(Node::id).toList());
+                        reachableVotersWithout(node, view),
+                        voters(view).map(Node::id).toList());
     }
 
     private static Stream<Node> voters(View view) {
@@ -74,7 +75,8 @@ final class SwarmConsequences {
         View view = scenario.before();
         Node node = scenario.node();
         long voters = voters(view).count();
-        String left = "%d of %d managers".formatted(reachableVotersWithout(node, view).size(), voters);
+        String left =
+                "%d of %d managers".formatted(reachableVotersWithout(node, view).size(), voters);
         if (hasQuorumWithout(node, view)) {
             return scenario.isDrain() || !node.membership().hasVote()
                     ? Optional.empty()
@@ -137,7 +139,8 @@ final class SwarmConsequences {
                                         Kind.ADDRESS_MOVES,
                                         Severity.NOTE,
                                         object,
-                                        "it moves to " + (candidates.size() == 1 ? "" : "one of ") + Problems.summarizeNames(candidates))
+                                        "it moves to " + (candidates.size() == 1 ? "" : "one of ")
+                                                + Problems.summarizeNames(candidates))
                                 .withDestinations(candidates));
     }
 }

@@ -104,7 +104,8 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     /// @param next the volume after the simulated drain
     /// @param newOwner the host name of the new owner, if the owner has changed
     private Consequence predictDrain(Volume next, Optional<String> newOwner) {
-        Optional<String> target = newOwner.or(() -> next.transfer().map(transfer -> scenario.hostname(transfer.target())));
+        Optional<String> target =
+                newOwner.or(() -> next.transfer().map(transfer -> scenario.hostname(transfer.target())));
         if (target.isPresent()) {
             return consequence(
                             Kind.VOLUME_MOVES,
@@ -181,7 +182,9 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         String effect = "its last backup is %s old".formatted(formatAge(age.get()));
         Optional<BackupDependency> dependency = BackupDependency.of(volume, scenario.before());
         if (dependency.isPresent()) {
-            return describeUnavailableVolume(effect + ", but " + dependency.get().description()).withRemedy(adviseBackup() + "; " + standby);
+            return describeUnavailableVolume(
+                            effect + ", but " + dependency.get().description())
+                    .withRemedy(adviseBackup() + "; " + standby);
         }
         return describeUnavailableVolume(effect)
                 .withDataAge(age.get())

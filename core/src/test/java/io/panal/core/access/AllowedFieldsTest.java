@@ -2,9 +2,9 @@ package io.panal.core.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Network;
 import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.ServiceSpec;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -65,7 +65,8 @@ class AllowedFieldsTest {
     @ParameterizedTest
     @CsvSource({"scale.max,true", "https.request-header.X,true", "backup.to,true", "alert.format,false", "new,false"})
     void theLabelTableDeterminesWhichLabelsADeployerMaySet(String name, boolean isAllowed) {
-        assertThat(AllowedFields.findForbiddenLabel(Map.of("io.panal." + name, "")).isEmpty())
+        assertThat(AllowedFields.findForbiddenLabel(Map.of("io.panal." + name, ""))
+                        .isEmpty())
                 .isEqualTo(isAllowed);
     }
 }

@@ -241,7 +241,8 @@ class AgentTest {
         startTaskAwaitingHealth();
         deliver(new AgentEvent.Unhealthy(TASK, ""));
 
-        assertThat(deliver(new AgentEvent.Exited(TASK, 0))).containsExactly("tell failed dockerexec: unhealthy container");
+        assertThat(deliver(new AgentEvent.Exited(TASK, 0)))
+                .containsExactly("tell failed dockerexec: unhealthy container");
     }
 
     @Test

@@ -26,7 +26,8 @@ class FileTemplateTest {
             {"ContainerSpec": {"Image": "web:1", "Env": ["COLOUR=blue=green", "EMPTY="],
               "Secrets": [{"SecretID": "s1", "SecretName": "db-3", "File": {"Name": "db", "Mode": 292}}],
               "Configs": [{"ConfigID": "c1", "ConfigName": "motto", "File": {"Name": "/etc/motto", "Mode": 292}}]}}""".getBytes(StandardCharsets.UTF_8), TaskSpec.class);
-    private static final Map<String, String> FILES = Map.of("s1", encodeBase64("hunter2"), "c1", encodeBase64("festina lente"));
+    private static final Map<String, String> FILES =
+            Map.of("s1", encodeBase64("hunter2"), "c1", encodeBase64("festina lente"));
 
     private static String encodeBase64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
@@ -55,7 +56,9 @@ class FileTemplateTest {
                 List.of());
         var template = new FileTemplate(order.template(new Id<>("n1"), here), container, FILES);
         return new String(
-                Base64.getDecoder().decode(template.expand(encodeBase64(text), 1000).orElseThrow()), StandardCharsets.UTF_8);
+                Base64.getDecoder()
+                        .decode(template.expand(encodeBase64(text), 1000).orElseThrow()),
+                StandardCharsets.UTF_8);
     }
 
     @Test
@@ -83,8 +86,10 @@ class FileTemplateTest {
     @ParameterizedTest
     @ValueSource(strings = {"{{if true}}", "{{.Node.Colour}}", "{{env COLOUR}}", "{{ .Task.ID"})
     void anUnknownPlaceholderIsDetected(String text) {
-        assertThat(FileTemplate.findUnsupportedPlaceholder(encodeBase64("a " + text))).isPresent();
-        assertThat(FileTemplate.findUnsupportedPlaceholder(encodeBase64("{{.Task.ID}} {{.Service.Labels.any}} {{env \"A\"}} } {")))
+        assertThat(FileTemplate.findUnsupportedPlaceholder(encodeBase64("a " + text)))
+                .isPresent();
+        assertThat(FileTemplate.findUnsupportedPlaceholder(
+                        encodeBase64("{{.Task.ID}} {{.Service.Labels.any}} {{env \"A\"}} } {")))
                 .isEmpty();
     }
 

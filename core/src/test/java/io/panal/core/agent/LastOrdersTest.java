@@ -58,7 +58,8 @@ class LastOrdersTest {
                 generation,
                 tasks,
                 List.of(),
-                new NetworkOrders("192.168.0.1", 4789, overlays, randomGuests(), randomNetworks(), randomNames("192.168.0.")),
+                new NetworkOrders(
+                        "192.168.0.1", 4789, overlays, randomGuests(), randomNetworks(), randomNames("192.168.0.")),
                 randomNames("manager"),
                 Duration.ofSeconds(1 + random.nextInt(3)),
                 random.nextBoolean() ? Node.Role.MANAGER : Node.Role.WORKER,

@@ -30,11 +30,16 @@ class LogRetentionTest {
         "0, 310, 0, 1234",
         "99, 0, 0, 2341"
     })
-    void expiredLogsAreEvictedFirstAndThenTheOldestOfTheLargestStack(int seconds, long bytes, long lacking, String expected) {
-        var logs = List.of(retainedLog("noisy", 4, 100), retainedLog("quiet", 1, 10), retainedLog("noisy", 2, 100), retainedLog("noisy", 3, 100));
+    void expiredLogsAreEvictedFirstAndThenTheOldestOfTheLargestStack(
+            int seconds, long bytes, long lacking, String expected) {
+        var logs = List.of(
+                retainedLog("noisy", 4, 100),
+                retainedLog("quiet", 1, 10),
+                retainedLog("noisy", 2, 100),
+                retainedLog("noisy", 3, 100));
 
-        var surplus =
-                new LogRetention(Duration.ofSeconds(seconds), bytes).selectForDeletion(logs, lacking, Instant.ofEpochSecond(10));
+        var surplus = new LogRetention(Duration.ofSeconds(seconds), bytes)
+                .selectForDeletion(logs, lacking, Instant.ofEpochSecond(10));
 
         assertThat(surplus.stream()
                         .map(log -> "" + log.removedAt().getEpochSecond())
@@ -47,6 +52,7 @@ class LogRetentionTest {
         var logs = new ArrayList<>(List.of(retainedLog("quiet", 0, 300 << 20)));
         IntStream.rangeClosed(1, LogRetention.LOGS_MAX).forEach(second -> logs.add(retainedLog("noisy", second, 1)));
 
-        assertThat(LogRetention.DEFAULT.selectForDeletion(logs, 0, Instant.EPOCH)).containsExactly(retainedLog("noisy", 1, 1));
+        assertThat(LogRetention.DEFAULT.selectForDeletion(logs, 0, Instant.EPOCH))
+                .containsExactly(retainedLog("noisy", 1, 1));
     }
 }

@@ -62,7 +62,8 @@ class ClusterApiTest {
         JsonNode mixed = ((ObjectNode) inspected.deepCopy()).setAll((ObjectNode) inspected.path("Spec"));
         String target = path + "/update?version=1";
 
-        var plain = (ApiResult.Submit) send("POST", target, inspected.path("Spec").toString());
+        var plain =
+                (ApiResult.Submit) send("POST", target, inspected.path("Spec").toString());
 
         assertThat(((ApiResult.Submit) send("POST", target, mixed.toString())).command())
                 .isEqualTo(plain.command());
@@ -390,7 +391,8 @@ class ClusterApiTest {
                         503,
                         "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" "
                                 + "to connect this node to swarm and try again."));
-        assertThat(api.handle(ApiRequest.get("/containers/json", ""), Swarm.viewWithoutService(), new SwarmStanding.Worker()))
+        assertThat(api.handle(
+                        ApiRequest.get("/containers/json", ""), Swarm.viewWithoutService(), new SwarmStanding.Worker()))
                 .isEqualTo(new ApiResult.ForHost());
         assertThat(api.handle(ApiRequest.get("/services/web/logs", ""), Swarm.view(), Swarm.STANDING))
                 .isEqualTo(new ApiResult.ForHost());

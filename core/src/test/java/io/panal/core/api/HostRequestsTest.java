@@ -248,10 +248,20 @@ class HostRequestsTest {
         String mount = "{'Image':'a','HostConfig':{'Mounts':[{'Type':'image','Source':'b','Target':'/c'}]}}";
         String way = "{'Image':'a','NetworkingConfig':{'EndpointsConfig':{'n':{'GwPriority':5}}}}";
 
-        assertThat(parseCreateRequest(mount).hostConfig().files().mounts().getFirst().type())
+        assertThat(parseCreateRequest(mount)
+                        .hostConfig()
+                        .files()
+                        .mounts()
+                        .getFirst()
+                        .type())
                 .isEqualTo("image");
-        assertThatThrownBy(() -> parseCreateRequest(mount, 47)).hasMessage("Mount type \"Image\" needs API v1.48 or newer");
-        assertThat(parseCreateRequest(way).networkingConfig().endpointsConfig().get("n").gwPriority())
+        assertThatThrownBy(() -> parseCreateRequest(mount, 47))
+                .hasMessage("Mount type \"Image\" needs API v1.48 or newer");
+        assertThat(parseCreateRequest(way)
+                        .networkingConfig()
+                        .endpointsConfig()
+                        .get("n")
+                        .gwPriority())
                 .isEqualTo(5);
         assertThat(parseCreateRequest(way, 47)
                         .body()
@@ -267,7 +277,10 @@ class HostRequestsTest {
         String body = "{'Image':'a','HostConfig':{'PortBindings':{'80/tcp':[]}}}";
 
         assertThat(parseCreateRequest(body, 51).warnings()).isEmpty();
-        assertThat(parseCreateRequest(body, 52).warnings()).singleElement().asString().contains("80/tcp");
+        assertThat(parseCreateRequest(body, 52).warnings())
+                .singleElement()
+                .asString()
+                .contains("80/tcp");
     }
 
     @Test

@@ -68,7 +68,8 @@ class JsonShapeTest {
     @Test
     void nullIsAcceptedAsAnUnsetValue() {
         assertThat(normalizeServiceSpec("null").toString()).isEqualTo("{}");
-        assertThat(normalizeServiceSpec("{\"Name\":null,\"Mode\":null}").toString()).isEqualTo("{\"Name\":null,\"Mode\":null}");
+        assertThat(normalizeServiceSpec("{\"Name\":null,\"Mode\":null}").toString())
+                .isEqualTo("{\"Name\":null,\"Mode\":null}");
     }
 
     @ParameterizedTest(name = "{0}: {1}")

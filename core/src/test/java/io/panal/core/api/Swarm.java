@@ -40,8 +40,8 @@ final class Swarm {
 
     static View view() {
         var api = new ClusterApi(() -> "m2pvvvr5pe89fft5yqj7874at", new FakeKeys());
-        var created = (ApiResult.Submit)
-                api.handle(new ApiRequest("POST", "/services/create", Query.parse(""), SPEC, ""), viewWithoutService(), STANDING);
+        var created = (ApiResult.Submit) api.handle(
+                new ApiRequest("POST", "/services/create", Query.parse(""), SPEC, ""), viewWithoutService(), STANDING);
         var command = (Command.CreateService) created.command();
         var revision = new Id<Revision>("r1");
         return withObjects(

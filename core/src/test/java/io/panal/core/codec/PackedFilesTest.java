@@ -23,7 +23,10 @@ class PackedFilesTest {
     @ValueSource(strings = {"", "..", "../x", "/x", "d/..", "d/../x", "d//x", "link/x", "link", "missing/x", "a\0b"})
     void aPathThatEscapesTheTreeOrCrossesASymlinkIsRejected(String path) {
         List<Entry> entries = List.of(
-                ROOT_ENTRY, entry("d", Kind.DIRECTORY, 0755), entry("link", Kind.LINK, 0777), entry(path, Kind.FILE, 0644));
+                ROOT_ENTRY,
+                entry("d", Kind.DIRECTORY, 0755),
+                entry("link", Kind.LINK, 0777),
+                entry(path, Kind.FILE, 0644));
 
         assertThatThrownBy(() -> new PackedFiles(entries)).hasMessageContaining("is not allowed");
     }

@@ -46,7 +46,10 @@ class DecisionHistoryTest {
         List<DecisionEntry> failover = entries(1, Category.FAILOVER, _ -> "shop");
         List<DecisionEntry> flood = entries(2 * CAPACITY, category, _ -> stack);
 
-        assertThat(DecisionHistory.EMPTY.withEntries(failover).withEntries(flood).entries())
+        assertThat(DecisionHistory.EMPTY
+                        .withEntries(failover)
+                        .withEntries(flood)
+                        .entries())
                 .hasSize(size)
                 .startsWith(failover.getFirst())
                 .endsWith(flood.getLast());
@@ -55,7 +58,8 @@ class DecisionHistoryTest {
     @Test
     void manyOldStacksLeaveRoomForANewOne() {
         List<DecisionEntry> recent = entries(100, Category.ROUTINE, _ -> "shop");
-        DecisionHistory full = DecisionHistory.EMPTY.withEntries(entries(CAPACITY, Category.ROUTINE, number -> "test" + number));
+        DecisionHistory full =
+                DecisionHistory.EMPTY.withEntries(entries(CAPACITY, Category.ROUTINE, number -> "test" + number));
 
         assertThat(full.withEntries(recent).entries()).hasSize(CAPACITY).containsAll(recent);
     }

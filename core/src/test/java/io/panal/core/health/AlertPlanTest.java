@@ -31,7 +31,8 @@ class AlertPlanTest {
     private static final Node NODE = Node.create(new Id<>("w"), Node.Role.WORKER, "10.0.0.2");
     private static final Problem NODE_DOWN =
             Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.NODES, "down", ""));
-    private static final Problem DISK_FULL = Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.DISK, "full", ""));
+    private static final Problem DISK_FULL =
+            Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.DISK, "full", ""));
     private static final Problem SERVICE_PENDING = Problem.of(
                     new Problem.Subject("service", "s", "web"), Condition.critical(Kind.SERVICES, "waits", ""))
             .withRootCause(Optional.of(NODE));
@@ -128,7 +129,8 @@ class AlertPlanTest {
         receiver = receiver(Map.of(Label.ALERT_FORMAT.key(), "ping"));
 
         assertThat(alertsDuring(100, NODE_DOWN)).hasSize(2);
-        assertThat(alertsDuring(100, Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.LEADER, "stuck", ""))))
+        assertThat(alertsDuring(
+                        100, Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.LEADER, "stuck", ""))))
                 .isEmpty();
     }
 
@@ -177,14 +179,16 @@ class AlertPlanTest {
 
     @Test
     void allCriticalProblemsAreSentAlthoughNotAllAreStored() {
-        assertThat(String.join("", alertsDuring(200, manyProblems(600, Condition.critical(Kind.SERVICES, "fails", "")))))
+        assertThat(String.join(
+                        "", alertsDuring(200, manyProblems(600, Condition.critical(Kind.SERVICES, "fails", "")))))
                 .isEqualTo("+fails".repeat(600));
         assertThat(plan.state().problems()).hasSize(500);
     }
 
     @Test
     void aFullListKeepsItsCriticalProblemsAndCountsTheRest() {
-        List<Problem> listed = Problems.truncate(List.of(manyProblems(600, Condition.warning(Kind.VOLUMES, "late", ""), SERVICE_PENDING)));
+        List<Problem> listed = Problems.truncate(
+                List.of(manyProblems(600, Condition.warning(Kind.VOLUMES, "late", ""), SERVICE_PENDING)));
         assertThat(listed).hasSize(501).contains(SERVICE_PENDING);
         assertThat(listed.getLast().cause()).contains("101 more");
     }
@@ -204,7 +208,8 @@ class AlertPlanTest {
     void aRejectedAlertBlocksNoOtherAlert() {
         Condition refused = Condition.critical(Kind.SERVICES, "forbidden", "");
         assertThat(alertsDuring(60, manyProblems(1, refused, DISK_FULL))).containsExactly("+full");
-        assertThat(alertsDuring(60, manyProblems(1, refused, DISK_FULL, NODE_DOWN))).containsExactly("+down");
+        assertThat(alertsDuring(60, manyProblems(1, refused, DISK_FULL, NODE_DOWN)))
+                .containsExactly("+down");
         assertThat(plan.state().error()).isEqualTo("refused");
     }
 

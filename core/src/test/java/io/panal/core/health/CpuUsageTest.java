@@ -34,7 +34,8 @@ class CpuUsageTest {
 
         assertThat(use.conditions().stream()
                         .map(found -> "%s %s > %s"
-                                .formatted(found.severity(), found.cause(), Remedy.sanitize(found.cure(), "web"::equals)))
+                                .formatted(
+                                        found.severity(), found.cause(), Remedy.sanitize(found.cure(), "web"::equals)))
                         .collect(Collectors.joining("\n")))
                 .as(state)
                 .matches(expected);

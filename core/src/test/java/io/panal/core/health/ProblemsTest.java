@@ -46,7 +46,8 @@ class ProblemsTest {
         var report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "", List.of(conditions));
         return Node.create(new Id<>(name), phase.shouldBeVoter() ? Node.Role.MANAGER : Node.Role.WORKER, "")
                 .markReady(description, "")
-                .withMembership(new Membership(phase, Optional.empty(), responds, Optional.empty(), Optional.of(report)));
+                .withMembership(
+                        new Membership(phase, Optional.empty(), responds, Optional.empty(), Optional.of(report)));
     }
 
     private List<Problem> problemsAfter(int seconds, Kind kind) {
@@ -71,7 +72,8 @@ class ProblemsTest {
             3 | 2 | 20 | WARNING only 2 of 3 managers respond: if one more fails.*
             5 | 4 | 20 | WARNING only 4 of 5 managers respond > repair m5
             """)
-    void anUnreachableManagerIsReportedAfterTheRestartGracePeriod(int managers, int responding, int seconds, String expected) {
+    void anUnreachableManagerIsReportedAfterTheRestartGracePeriod(
+            int managers, int responding, int seconds, String expected) {
         IntStream.rangeClosed(1, managers)
                 .forEach(number -> objects.add(node("m" + number, Phase.VOTER, number <= responding)));
 
@@ -105,7 +107,8 @@ class ProblemsTest {
                     case "move failed", "long ago" -> volume.withTransferEnded(failure);
                     case "no backup" -> volume.withBackups(volume.backups().withRunEnded(failure));
                     case "late" ->
-                        volume.withBackups(volume.backups().withSettledUntil(Optional.of(NOW.minus(Duration.ofHours(3)))));
+                        volume.withBackups(
+                                volume.backups().withSettledUntil(Optional.of(NOW.minus(Duration.ofHours(3)))));
                     default -> volume;
                 });
 

@@ -64,8 +64,8 @@ class AddressesTest {
     void aNodeLocalNetworkIsAttachedWithoutAllocatingAddresses() {
         FakeCluster cluster = FakeCluster.of(1);
         Network host = cluster.view.networkNamed("host").orElseThrow();
-        Id<Service> web =
-                cluster.create(replicatedSpec("web", 1, "web:1", networksJson(host.id().value())));
+        Id<Service> web = cluster.create(
+                replicatedSpec("web", 1, "web:1", networksJson(host.id().value())));
         cluster.settle();
 
         assertThat(host.spec().labels()).containsEntry("com.docker.swarm.predefined", "true");
@@ -87,7 +87,8 @@ class AddressesTest {
         cluster.submit(createNetworkCommand("between", "10.0.1.0/24"));
 
         for (int i = 1; i < 1100; i++) {
-            cluster.submit(new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
+            cluster.submit(
+                    new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
         }
 
         assertThat(cluster.view
@@ -282,9 +283,11 @@ class AddressesTest {
         cluster.nodes.values().forEach(node -> node.stopsTasks = false);
 
         cluster.submit(new Command.RemoveService(web));
-        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid"))))
+                .isInstanceOf(Response.Done.class);
         assertThat(cluster.view.networkNamed("back")).isEmpty();
-        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Missing.class);
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid"))))
+                .isInstanceOf(Response.Missing.class);
         assertThat(cluster.nodes.values())
                 .allMatch(node -> node.lastOrders.orElseThrow().network().overlays().stream()
                         .anyMatch(overlay -> overlay.name().equals("back")));
@@ -315,10 +318,12 @@ class AddressesTest {
             String name = "n" + random.nextInt(3);
             cluster.submit(new Command.CreateNetwork(
                     new Id<>(name + step),
-                    createNetworkCommand(name, "10.7%s.0.0/28".formatted(name.substring(1))).spec()));
+                    createNetworkCommand(name, "10.7%s.0.0/28".formatted(name.substring(1)))
+                            .spec()));
             Id<Service> previous = services.remove(name);
             if (previous == null) {
-                services.put(name, cluster.create(replicatedSpec(name, random.nextInt(16), "web:1", networksJson(name))));
+                services.put(
+                        name, cluster.create(replicatedSpec(name, random.nextInt(16), "web:1", networksJson(name))));
             } else {
                 cluster.submit(new Command.RemoveService(previous));
                 cluster.view
@@ -369,7 +374,8 @@ class AddressesTest {
                         new Response.Refused("rpc error: code = FailedPrecondition desc = network backid is in use by"
                                 + " service service1"));
         cluster.submit(new Command.RemoveService(web));
-        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid"))))
+                .isInstanceOf(Response.Done.class);
         cluster.settle();
 
         assertThat(cluster.view.tasks().size()).isZero();
@@ -431,13 +437,17 @@ class AddressesTest {
         cluster.update(web, replicatedSpec("web", 1, "web:1", networksJson("back")));
 
         assertThat(backendCounts(cluster)).containsOnly(1);
-        assertThat(cluster.nodes.values().stream().mapToLong(FakeNode::runningCount).sum())
+        assertThat(cluster.nodes.values().stream()
+                        .mapToLong(FakeNode::runningCount)
+                        .sum())
                 .isEqualTo(2);
         assertThat(cluster.nodes.values())
-                .allMatch(node ->
-                        node.lastOrders.orElseThrow().tasks().stream().allMatch(task -> task.desired() == TaskState.RUNNING));
+                .allMatch(node -> node.lastOrders.orElseThrow().tasks().stream()
+                        .allMatch(task -> task.desired() == TaskState.RUNNING));
         cluster.advance(Duration.ofMillis(600));
-        assertThat(cluster.nodes.values().stream().mapToLong(FakeNode::runningCount).sum())
+        assertThat(cluster.nodes.values().stream()
+                        .mapToLong(FakeNode::runningCount)
+                        .sum())
                 .isEqualTo(1);
     }
 

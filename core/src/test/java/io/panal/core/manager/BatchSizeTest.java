@@ -25,7 +25,8 @@ class BatchSizeTest {
     private static final int BATCH_CHANGES_MAX = 10;
     private static final int WORKERS = 60;
 
-    private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.withBatchChanges(BATCH_CHANGES_MAX)));
+    private final FakeCluster cluster =
+            FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.withBatchChanges(BATCH_CHANGES_MAX)));
 
     /// Asserts that no committed batch exceeds twice the limit. Unresponsive nodes and the addresses of services
     /// have a separate allowance, so that a busy leader still stores these changes.
@@ -100,8 +101,8 @@ class BatchSizeTest {
         cluster.submit(new Command.CreateNetwork(new Id<>("net"), overlay()));
 
         cluster.submitConcurrently(IntStream.range(0, 100)
-                .mapToObj(i ->
-                        cluster.createServiceCommand(replicatedSpec("web" + i, 0, "web:1", ", \"Networks\": [{\"Target\": \"net\"}]")))
+                .mapToObj(i -> cluster.createServiceCommand(
+                        replicatedSpec("web" + i, 0, "web:1", ", \"Networks\": [{\"Target\": \"net\"}]")))
                 .toList());
 
         assertThat(cluster.settle().view.services().all())

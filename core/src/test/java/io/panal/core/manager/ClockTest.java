@@ -136,6 +136,9 @@ class ClockTest {
         cluster.advance(Duration.ofMinutes(9));
         Id<Service> late = cluster.create(FakeCluster.replicatedSpec("late", 1, "web:1"));
         assertThat(cluster.service(late).meta().createdAt()).isBeforeOrEqualTo(cluster.now);
-        assertThat(cluster.runningTasks(web)).hasSize(2).extracting(Task::isEnded).containsOnly(false);
+        assertThat(cluster.runningTasks(web))
+                .hasSize(2)
+                .extracting(Task::isEnded)
+                .containsOnly(false);
     }
 }

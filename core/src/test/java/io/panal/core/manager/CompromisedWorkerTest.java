@@ -86,10 +86,12 @@ class CompromisedWorkerTest {
         TaskStatus failed = TaskStatus.of(cluster.now, TaskState.FAILED, "forged");
 
         report(HOSTILE, honestTask, failed);
-        assertThat(cluster.view.tasks().require(honestTask.id()).status().state()).isEqualTo(TaskState.RUNNING);
+        assertThat(cluster.view.tasks().require(honestTask.id()).status().state())
+                .isEqualTo(TaskState.RUNNING);
 
         report(HONEST, honestTask, failed);
-        assertThat(cluster.view.tasks().require(honestTask.id()).status().state()).isEqualTo(TaskState.FAILED);
+        assertThat(cluster.view.tasks().require(honestTask.id()).status().state())
+                .isEqualTo(TaskState.FAILED);
     }
 
     @Test

@@ -15,12 +15,12 @@ import io.panal.core.manager.control.Response;
 import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Config;
-import io.panal.core.model.Remedy;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
+import io.panal.core.model.Remedy;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -85,18 +85,22 @@ class ContainmentTest {
 
     @Test
     void templatesHaveABudgetForATaskForTheReplicasAndForTheSwarm() {
-        assertThat(cluster.tryCreate(spec("a", 1, containerSpecWithTemplate("often"))).toString())
+        assertThat(cluster.tryCreate(spec("a", 1, containerSpecWithTemplate("often")))
+                        .toString())
                 .contains("more than 4 MiB");
-        assertThat(cluster.tryCreate(spec("a", 100, containerSpecWithTemplate("once"))).toString())
+        assertThat(cluster.tryCreate(spec("a", 100, containerSpecWithTemplate("once")))
+                        .toString())
                 .contains("more than 48 MiB");
         Id<Service> first = cluster.create(spec("a", 2, containerSpecWithTemplate("once")));
 
-        assertThat(cluster.update(first, spec("a", 100, containerSpecWithTemplate("once")))).isInstanceOf(Response.Refused.class);
+        assertThat(cluster.update(first, spec("a", 100, containerSpecWithTemplate("once"))))
+                .isInstanceOf(Response.Refused.class);
         assertThat(ExpansionBudget.refusal(spec("a", 75, containerSpecWithTemplate("once")), cluster.view))
                 .isEmpty();
         assertThat(ExpansionBudget.refusal(spec("b", 75, containerSpecWithTemplate("once")), cluster.view))
                 .isPresent();
-        assertThat(ExpansionBudget.excessOfStack(spec("b", 13, containerSpecWithTemplate("once")), "shop", cluster.view))
+        assertThat(ExpansionBudget.excessOfStack(
+                        spec("b", 13, containerSpecWithTemplate("once")), "shop", cluster.view))
                 .isPresent();
     }
 
@@ -105,7 +109,8 @@ class ContainmentTest {
     void plainFilesOfAStackCountForEachTask(int replicas, boolean isTooMuch) {
         createConfig("small", "x", "");
 
-        assertThat(ExpansionBudget.excessOfStack(spec("a", replicas, containerSpecWithTemplate("small")), "shop", cluster.view)
+        assertThat(ExpansionBudget.excessOfStack(
+                                spec("a", replicas, containerSpecWithTemplate("small")), "shop", cluster.view)
                         .isPresent())
                 .isEqualTo(isTooMuch);
     }
@@ -127,7 +132,8 @@ class ContainmentTest {
 
     static List<String> taskSpecsThatMakeTheLeaderThrow() {
         return List.of(
-                containerSpecWithTemplate("often"), "'ContainerSpec': {'Image': 'web:1'}, 'Placement': {'Constraints': ['nonsense']}");
+                containerSpecWithTemplate("often"),
+                "'ContainerSpec': {'Image': 'web:1'}, 'Placement': {'Constraints': ['nonsense']}");
     }
 
     /// Verifies that the leader quarantines a stored service that causes an exception, and keeps serving other
@@ -193,7 +199,8 @@ class ContainmentTest {
                 .filteredOn(ManagerEffect.EndSession.class::isInstance)
                 .extracting("node")
                 .containsExactly(WORKER, WORKER);
-        assertThat(cluster.tryCreate(FakeCluster.replicatedSpec("a", 1, "web:1"))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.tryCreate(FakeCluster.replicatedSpec("a", 1, "web:1")))
+                .isInstanceOf(Response.Done.class);
     }
 
     @ParameterizedTest
@@ -235,7 +242,8 @@ class ContainmentTest {
 
     @Test
     void aWorkersReportedAddressDoesNotBlockOtherJoins() {
-        cluster.deliver(new ManagerEvent.SessionOpened(WORKER, "next", cluster.nodes.get(WORKER).description, "fd00::2"));
+        cluster.deliver(
+                new ManagerEvent.SessionOpened(WORKER, "next", cluster.nodes.get(WORKER).description, "fd00::2"));
 
         assertThat(cluster.submit(
                         new Command.AdmitNode(new Id<>("new"), Node.Role.WORKER, "192.168.0.9", Optional.empty())))

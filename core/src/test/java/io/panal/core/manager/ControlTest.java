@@ -286,8 +286,8 @@ class ControlTest {
                 id("wide"),
                 new Network.NetworkSpec(
                         "wide", Map.of(), "overlay", Map.of(), false, false, false, false, Optional.of(ipam))));
-        Id<Service> web =
-                cluster.create(FakeCluster.replicatedSpec("web", 1, "web:1", ", \"Networks\": [{\"Target\": \"wide\"}]"));
+        Id<Service> web = cluster.create(
+                FakeCluster.replicatedSpec("web", 1, "web:1", ", \"Networks\": [{\"Target\": \"wide\"}]"));
         cluster.settle();
 
         assertThat(cluster.service(web).endpoint().virtualIps().getFirst().addr())
@@ -392,7 +392,8 @@ class ControlTest {
         assertThat(during.rotation()).contains(rotation);
         assertThat(during.caCertificate()).isEmpty();
         assertThat(during.desiredTlsInfo()).isEqualTo(new Node.TlsInfo("", "subject", "key"));
-        assertThat(cluster.nodes.get(MANAGER).lastOrders.orElseThrow().trust()).isEqualTo(new Assignments.Trust("", "key"));
+        assertThat(cluster.nodes.get(MANAGER).lastOrders.orElseThrow().trust())
+                .isEqualTo(new Assignments.Trust("", "key"));
 
         cluster.renewCertificate(MANAGER, next);
         assertThat(cluster.view.cluster().orElseThrow().authority().rotation()).isPresent();
@@ -535,7 +536,8 @@ class ControlTest {
 
         assertThat(cluster.update(web, specWithPort("web", "")).toString())
                 .contains("port 8080/tcp is published only on 127.0.0.1");
-        assertThat(cluster.update(web, specWithPort("web", "", 8081)).toString()).contains("would open it");
+        assertThat(cluster.update(web, specWithPort("web", "", 8081)).toString())
+                .contains("would open it");
         assertThat(cluster.update(web, specWithPort("web", "@0.0.0.0"))).isInstanceOf(Response.Done.class);
         assertThat(cluster.update(web, specWithPort("web", ""))).isInstanceOf(Response.Done.class);
     }

@@ -62,7 +62,8 @@ class DependenciesTest {
         Id<Service> db = cluster.create(dependent("db", "slow:1", ""));
         cluster.advance(Duration.ofSeconds(10));
         assertThat(pendingReasons(web)).isEqualTo("waits for service db to be healthy: 0 of 2 tasks");
-        assertThat(cluster.liveTasks(web)).allMatch(task -> task.status().timestamp().equals(since));
+        assertThat(cluster.liveTasks(web))
+                .allMatch(task -> task.status().timestamp().equals(since));
 
         cluster.changeLeader();
         cluster.update(db, dependent("db", "db:1", ""));
@@ -158,7 +159,9 @@ class DependenciesTest {
         cluster.deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
         cluster.advance(Duration.ofSeconds(8));
 
-        assertThat(cluster.runningTasks(web)).hasSize(2).noneMatch(task -> task.id().equals(lost.id()));
+        assertThat(cluster.runningTasks(web))
+                .hasSize(2)
+                .noneMatch(task -> task.id().equals(lost.id()));
     }
 
     @ParameterizedTest(name = "restart {0}")

@@ -246,13 +246,19 @@ class DeployerTest {
     @Test
     void noObjectChangesItsStack() {
         assertDeniedForDeployer(
-                command("update", "/configs/bank_a/update", "{'Name':'bank_a','Labels':{%s}}".formatted(SHOP_STACK_LABEL)),
+                command(
+                        "update",
+                        "/configs/bank_a/update",
+                        "{'Name':'bank_a','Labels':{%s}}".formatted(SHOP_STACK_LABEL)),
                 "--deploy bank");
         assertDeniedForDeployer(
                 command("update", "/configs/shop_a/update", "{'Name':'shop_a','Labels':{}}"),
                 "com.docker.stack.namespace");
         assertDeniedForDeployer(
-                command("new", "/configs/create", "{'Name':'bank_b','Data':'eA==','Labels':{%s}}".formatted(SHOP_STACK_LABEL)),
+                command(
+                        "new",
+                        "/configs/create",
+                        "{'Name':'bank_b','Data':'eA==','Labels':{%s}}".formatted(SHOP_STACK_LABEL)),
                 "Name bank_b");
     }
 
@@ -281,9 +287,11 @@ class DeployerTest {
                 .revisions()
                 .require(cluster.service(creation.id()).revision())
                 .registryAuth();
-        assertAccepted(command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'corp.test/web:2'")));
+        assertAccepted(
+                command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'corp.test/web:2'")));
         assertThat(login.get()).isEqualTo("login");
-        assertAccepted(command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'127.0.0.1:8090/x'")));
+        assertAccepted(
+                command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'127.0.0.1:8090/x'")));
         assertThat(login.get()).isEmpty();
         cluster.settle();
         assertAccepted(command("rollback", "/services/shop_web/update", spec("", "")));
@@ -376,7 +384,8 @@ class DeployerTest {
     void aReferenceMatchingBothADeployersAndAnAdminsSecretIsRejected() {
         assertAcceptedForDeployer(secret("shop_ops", "ana" + BCRYPT_HASH));
         assertAccepted(secret("ops", "root" + BCRYPT_HASH));
-        assertThat(cluster.submit(createServiceCommand("shop_web", specWithRoute("users", "ops"))).toString())
+        assertThat(cluster.submit(createServiceCommand("shop_web", specWithRoute("users", "ops")))
+                        .toString())
                 .contains("could mean ops");
         assertAccepted(createServiceCommand("shop_web", specWithRoute("users", "shop_ops")));
     }
@@ -438,7 +447,9 @@ class DeployerTest {
     void aBackupVerificationRunsOnlyInTheServiceThatDefinedItsCommand(String label) {
         assertAcceptedForDeployer(createServiceCommand(
                 "shop_web",
-                spec("container", volume("shop_data", MANY_WRITERS_LABEL + ",'io.panal.backup.%s':'true'".formatted(label)))));
+                spec(
+                        "container",
+                        volume("shop_data", MANY_WRITERS_LABEL + ",'io.panal.backup.%s':'true'".formatted(label)))));
         assertAccepted(createServiceCommand("shop_agent", spec("container", volume("shop_data", MANY_WRITERS_LABEL))));
         requestBackupVerification("");
         assertThat(servicesInBackupVerification()).containsOnly("shop_web");
@@ -446,7 +457,8 @@ class DeployerTest {
 
     @Test
     void aVerifyCommandRunsNeitherInACompanionVolumesServiceNorInALaterService() {
-        assertAcceptedForDeployer(createServiceCommand("shop_web", spec("container", volumes(Stream.of("shop_data", "shop_logs")))));
+        assertAcceptedForDeployer(
+                createServiceCommand("shop_web", spec("container", volumes(Stream.of("shop_data", "shop_logs")))));
         assertAccepted(createServiceCommand("shop_agent", spec("container", volume("shop_logs", MANY_WRITERS_LABEL))));
         requestBackupVerification("true");
         assertAccepted(createServiceCommand("shop_later", spec("container", volume("shop_data", MANY_WRITERS_LABEL))));
@@ -513,7 +525,8 @@ class DeployerTest {
         assertThat(Routes.resolve(service("shop_site").spec(), cluster.view).problem())
                 .contains("no service defines");
 
-        assertAcceptedForDeployer(createServiceCommand("shop_web", spec("labels", router + "'traefik.http.middlewares.shop-sso.compress':'true'")));
+        assertAcceptedForDeployer(createServiceCommand(
+                "shop_web", spec("labels", router + "'traefik.http.middlewares.shop-sso.compress':'true'")));
         assertAcceptedForDeployer(createServiceCommand("shop_login", spec("", "")));
         assertAccepted(createServiceCommand("login", spec("", "")));
         assertThat(Routes.resolve(service("shop_web").spec(), cluster.view)
@@ -573,7 +586,8 @@ class DeployerTest {
     @Test
     void expandedVariablesAreLimitedToTheSpecSizeOnLeaderAndNode() {
         String wide = "{{printf `%70000s` `x`}}";
-        assertDeniedForDeployer(createServiceCommand("shop_web", spec("container", "'Env':['A=%s']".formatted(wide))), "Env");
+        assertDeniedForDeployer(
+                createServiceCommand("shop_web", spec("container", "'Env':['A=%s']".formatted(wide))), "Env");
         assertAcceptedForDeployer(createServiceCommand("shop_web", spec("", "")));
         assertAccepted(createServiceCommand("bank_web", spec("container", "'Env':['A=%s']".formatted(wide))));
 
@@ -597,7 +611,8 @@ class DeployerTest {
         assertAccepted(createServiceCommand("login", spec("", "")));
         assertAccepted(createServiceCommand("shop_web", specWithRoute("auth", "login:80/")));
         assertDeniedForDeployer(
-                createServiceCommand("shop_login", spec("task", "'Networks':[{'Target':'shop_a','Aliases':['login']}]")),
+                createServiceCommand(
+                        "shop_login", spec("task", "'Networks':[{'Target':'shop_a','Aliases':['login']}]")),
                 "name login");
     }
 
@@ -613,7 +628,8 @@ class DeployerTest {
 
     @Test
     void aDeployerMayExecIntoATaskWithItsServicesAliasInAGrantedNetwork() {
-        assertAcceptedForDeployer(createServiceCommand("shop_web", spec("task", "'Networks':[{'Target':'shared','Aliases':['web']}]")));
+        assertAcceptedForDeployer(
+                createServiceCommand("shop_web", spec("task", "'Networks':[{'Target':'shared','Aliases':['web']}]")));
         cluster.settle();
         var deployer = new Deployer(cluster.view.users().find(ANA).orElseThrow(), cluster.view);
         assertThat(cluster.view.tasksOf(new Id<>("shop_web")))
@@ -731,7 +747,8 @@ class DeployerTest {
                         "shop_" + at,
                         spec(
                                 "container",
-                                volumes(IntStream.range(0, 70).mapToObj(volumeIndex -> "shop_%d-%d".formatted(at, volumeIndex))))),
+                                volumes(IntStream.range(0, 70)
+                                        .mapToObj(volumeIndex -> "shop_%d-%d".formatted(at, volumeIndex))))),
                 "200 volumes");
     }
 
@@ -742,7 +759,8 @@ class DeployerTest {
 
     @Test
     void aStacksRollbackIsAuthorizedAgain() {
-        assertAccepted(createCommandWithDeployment("web", spec("container", "'CapabilityAdd':['ALL']"), "", Deployment.ofId("1")));
+        assertAccepted(createCommandWithDeployment(
+                "web", spec("container", "'CapabilityAdd':['ALL']"), "", Deployment.ofId("1")));
         assertAccepted(new Command.RemoveService(new Id<>("web"), Optional.of(Deployment.ofId("2"))));
 
         assertDeniedForDeployer(new Command.RollBackStack("shop", 1, Deployment.ofId("3")), "CapabilityAdd");

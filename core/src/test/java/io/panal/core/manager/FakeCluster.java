@@ -110,7 +110,8 @@ final class FakeCluster {
     void startNewTerm() {
         termCount++;
         deliver(new ManagerEvent.MembersSeen(Voters.of(List.of(MANAGER))));
-        deliver(new ManagerEvent.Led(termCount, view, MANAGER, new ManagerEvent.RandomSeeds(42 + termCount, "seed " + termCount)));
+        deliver(new ManagerEvent.Led(
+                termCount, view, MANAGER, new ManagerEvent.RandomSeeds(42 + termCount, "seed " + termCount)));
     }
 
     /// Simulates a leader failover. The new leader has only the committed state, and all nodes that are up
@@ -178,7 +179,8 @@ final class FakeCluster {
         sessionCount++;
         FakeNode node = previous.withSession("session" + sessionCount);
         nodes.put(node.id, node);
-        deliver(new ManagerEvent.SessionOpened(node.id, node.session, node.description, node.address, membershipReport));
+        deliver(new ManagerEvent.SessionOpened(
+                node.id, node.session, node.description, node.address, membershipReport));
         deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
         return node;
     }
@@ -313,8 +315,8 @@ final class FakeCluster {
                 if (node.isUp) {
                     deliver(new ManagerEvent.HeartbeatReceived(node.id, node.session));
                     node.leaseRequest()
-                            .ifPresent(
-                                    request -> deliver(new ManagerEvent.LeasesRequested(node.id, node.session, request)));
+                            .ifPresent(request ->
+                                    deliver(new ManagerEvent.LeasesRequested(node.id, node.session, request)));
                 }
             }
             if (manager.wakeAt().filter(at -> !at.isAfter(now)).isPresent()) {

@@ -62,7 +62,8 @@ final class FakeNode {
     }
 
     void onOrders(Assignments assignments) {
-        if (lastOrders.filter(previous -> previous.generation() >= assignments.generation())
+        if (lastOrders
+                .filter(previous -> previous.generation() >= assignments.generation())
                 .isPresent()) {
             throw new IllegalStateException("generation %d after %s".formatted(assignments.generation(), lastOrders));
         }

@@ -25,7 +25,8 @@ class FaultsTest {
     private static final String PORT = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80}]}";
     private static final String START_FIRST =
             ", \"UpdateConfig\": {\"Parallelism\": 2, \"Order\": \"start-first\", \"FailureAction\": \"continue\"}";
-    private static final String STOP_FIRST = ", \"UpdateConfig\": {\"Parallelism\": 2, \"FailureAction\": \"continue\"}";
+    private static final String STOP_FIRST =
+            ", \"UpdateConfig\": {\"Parallelism\": 2, \"FailureAction\": \"continue\"}";
 
     private final FakeCluster cluster = FakeCluster.of(4);
     private View previousView = cluster.view;
@@ -92,7 +93,8 @@ class FaultsTest {
             case 10 -> crashRandomTask(node, random);
             case 11 -> cluster.changeLeader();
             case 12 -> {
-                cluster.nextCommitOutcome = random.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
+                cluster.nextCommitOutcome =
+                        random.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
                 if (random.nextBoolean()) {
                     createRandomService(random);
                 } else {
@@ -172,11 +174,13 @@ class FaultsTest {
                             case Mode.ReplicatedJob _, Mode.GlobalJob _ -> 0;
                         })
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals(image));
-        long runningOnNodes =
-                cluster.nodes.values().stream().mapToLong(FakeNode::runningCount).sum();
+        long runningOnNodes = cluster.nodes.values().stream()
+                .mapToLong(FakeNode::runningCount)
+                .sum();
         assertThat(runningOnNodes)
                 .isEqualTo(cluster.view.services().all().stream()
-                        .mapToLong(anyService -> cluster.runningTasks(anyService.id()).size())
+                        .mapToLong(anyService ->
+                                cluster.runningTasks(anyService.id()).size())
                         .sum());
         service.updateStatus()
                 .ifPresent(status -> assertThat(status.state())

@@ -107,7 +107,9 @@ class FencesTest {
         cluster.update(task.serviceId(), spec(""));
         assertThat(Fences.isFenced(task, advanceSeconds(3).view)).isFalse();
         int entries = cluster.log.size();
-        assertThat(advanceSeconds(60).runningTasks(task.serviceId())).extracting(Task::id).containsExactly(task.id());
+        assertThat(advanceSeconds(60).runningTasks(task.serviceId()))
+                .extracting(Task::id)
+                .containsExactly(task.id());
         assertThat(cluster.log).hasSize(entries);
     }
 

@@ -1,8 +1,8 @@
 package io.panal.core.manager;
 
 import static io.panal.core.manager.TenantCluster.ADMIN;
-import static io.panal.core.manager.TenantCluster.nameAndLabelsJson;
 import static io.panal.core.manager.TenantCluster.fileReferenceJson;
+import static io.panal.core.manager.TenantCluster.nameAndLabelsJson;
 import static io.panal.core.manager.TenantCluster.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -82,7 +82,8 @@ class GrantsTest {
                 spec(
                         "shop/shop_web",
                         "",
-                        fileReferenceJson(kind, swarm.assertAccepted(ADMIN, file).id(), "shop_a")));
+                        fileReferenceJson(
+                                kind, swarm.assertAccepted(ADMIN, file).id(), "shop_a")));
     }
 
     private static String mount(String labels) {
@@ -103,7 +104,8 @@ class GrantsTest {
     @Test
     void escapedBracesAndNonPanalLabelsNeedNoGrant() {
         swarm.assertAccepted(
-                "ana", swarm.createCommand(spec("shop/shop_web", "", mount("'team':'a'") + ",'Env':['A={{\\'{{\\'}}x}}']")));
+                "ana",
+                swarm.createCommand(spec("shop/shop_web", "", mount("'team':'a'") + ",'Env':['A={{\\'{{\\'}}x}}']")));
     }
 
     @Test

@@ -81,7 +81,8 @@ class GuestsTest {
         String ip = address("g1").substring(0, address("g1").indexOf('/'));
         for (Id<Node> node : cluster.nodes.keySet()) {
             NetworkOrders.Overlay overlay = overlay(node, "back").orElseThrow();
-            assertThat(overlay.named()).containsExactly(new NetworkOrders.NamedAddress(ip, List.of("shell", "shell-alias")));
+            assertThat(overlay.named())
+                    .containsExactly(new NetworkOrders.NamedAddress(ip, List.of("shell", "shell-alias")));
             assertThat(overlay.peers().stream().anyMatch(peer -> peer.ip().equals(ip)))
                     .isEqualTo(!node.equals(FIRST));
             assertThat(overlay.services())
@@ -114,7 +115,8 @@ class GuestsTest {
         cluster.settle();
         assertThat(overlay(FIRST, "back")).isEmpty();
         assertThat(orders(FIRST).guests()).isEmpty();
-        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid"))))
+                .isInstanceOf(Response.Done.class);
     }
 
     @Test
@@ -128,7 +130,8 @@ class GuestsTest {
                                 "Could not attach to network closed: rpc error: code = PermissionDenied desc = network closed not manually attachable"));
         assertThat(attachGuest("g1", FIRST, "shell", "nothing", ""))
                 .isEqualTo(new Response.Missing("network nothing not found"));
-        assertThat(attachGuest("g1", FIRST, "shell", "host", "")).isEqualTo(new Response.Missing("network host not found"));
+        assertThat(attachGuest("g1", FIRST, "shell", "host", ""))
+                .isEqualTo(new Response.Missing("network host not found"));
         assertThat(attachGuest("g1", FIRST, "shell", "small", "10.8.0.1")).isInstanceOf(Response.Refused.class);
         assertThat(attachGuest("g1", FIRST, "shell", "small", "10.7.1.2")).isInstanceOf(Response.Done.class);
         assertThat(attachGuest("g2", SECOND, "other", "small", "10.7.1.2"))

@@ -41,7 +41,8 @@ class HandoverTest {
     /// Returns the tasks that should stop, but whose nodes still have orders to run the tasks.
     private List<Task> drainingTasks() {
         return cluster.view.tasksOf(web).stream()
-                .filter(task -> !task.isDesired() && nodeOf(task).isUp && desiredStateInOrders(task) == TaskState.RUNNING)
+                .filter(task ->
+                        !task.isDesired() && nodeOf(task).isUp && desiredStateInOrders(task) == TaskState.RUNNING)
                 .toList();
     }
 
@@ -118,7 +119,8 @@ class HandoverTest {
         cluster.settle();
         unresponsiveNode.isUp = false;
         cluster.advance(Duration.ofSeconds(20));
-        assertThat(cluster.view.nodes().require(unresponsiveNode.id).status().state()).isEqualTo(Node.State.DOWN);
+        assertThat(cluster.view.nodes().require(unresponsiveNode.id).status().state())
+                .isEqualTo(Node.State.DOWN);
         scaleDown(1);
 
         cluster.advance(Duration.ofSeconds(1));
@@ -156,7 +158,9 @@ class HandoverTest {
 
         unresponsiveNode.isUp = false;
         cluster.advance(Duration.ofSeconds(4));
-        assertThat(endpointsAt(unresponsiveNode)).as("while it is merely silent").isEqualTo(before);
+        assertThat(endpointsAt(unresponsiveNode))
+                .as("while it is merely silent")
+                .isEqualTo(before);
 
         cluster.advance(Duration.ofSeconds(20));
         assertThat(endpointsAt(unresponsiveNode)).as("its own alone").hasSize(1);

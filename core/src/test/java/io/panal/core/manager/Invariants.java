@@ -101,17 +101,19 @@ final class Invariants {
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
                 task.networksAttachments()
-                        .forEach(attachment -> allocations.add(attachment.network().value() + attachment.addresses()));
+                        .forEach(attachment ->
+                                allocations.add(attachment.network().value() + attachment.addresses()));
             }
         }
         view.nodes()
                 .all()
                 .forEach(node -> node.attachments()
-                        .forEach(attachment -> allocations.add(attachment.network().value() + attachment.addresses())));
+                        .forEach(attachment ->
+                                allocations.add(attachment.network().value() + attachment.addresses())));
         view.guests()
                 .all()
-                .forEach(guest ->
-                        allocations.add(guest.network().value() + guest.attachment().addresses()));
+                .forEach(guest -> allocations.add(
+                        guest.network().value() + guest.attachment().addresses()));
         for (Service service : view.services().all()) {
             service.endpoint()
                     .virtualIps()

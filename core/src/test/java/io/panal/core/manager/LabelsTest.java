@@ -84,7 +84,8 @@ class LabelsTest {
     void aReaderCannotContradictTheWriter(String label, String reason) {
         cluster.create(specWithVolume("db", BACKUP_LABELS));
 
-        assertThat(cluster.tryCreate(specWithVolume("reader", label)).toString()).contains(reason, "service db");
+        assertThat(cluster.tryCreate(specWithVolume("reader", label)).toString())
+                .contains(reason, "service db");
         assertThat(cluster.view.serviceNamed("reader")).isEmpty();
     }
 
@@ -93,7 +94,9 @@ class LabelsTest {
         Id<Service> db = cluster.create(specWithVolume("db", BACKUP_LABELS));
         Id<Service> reader = cluster.create(specWithVolume("reader", BACKUP_LABELS));
 
-        assertThat(cluster.update(db, specWithVolume("db", BACKUP_LABELS + "all")).toString()).contains("until service reader");
+        assertThat(cluster.update(db, specWithVolume("db", BACKUP_LABELS + "all"))
+                        .toString())
+                .contains("until service reader");
         assertThat(problems()).singleElement().asString().contains("two values");
         cluster.update(reader, specWithVolume("reader", BACKUP_LABELS + "all"));
         assertThat(problems()).isEmpty();

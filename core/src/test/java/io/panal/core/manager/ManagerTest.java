@@ -43,7 +43,8 @@ class ManagerTest {
         cluster.settle();
 
         assertThat(cluster.runningTasks(web)).hasSize(3);
-        assertThat(cluster.runningTasks(web).stream().map(Task::nodeId).distinct()).hasSize(3);
+        assertThat(cluster.runningTasks(web).stream().map(Task::nodeId).distinct())
+                .hasSize(3);
         assertThat(slots(cluster.runningTasks(web))).containsExactly(1, 2, 3);
     }
 
@@ -100,7 +101,8 @@ class ManagerTest {
         cluster.settle();
 
         assertThat(cluster.runningTasks(web)).hasSize(3);
-        assertThat(cluster.runningTasks(web).stream().map(Task::nodeId).distinct()).hasSize(3);
+        assertThat(cluster.runningTasks(web).stream().map(Task::nodeId).distinct())
+                .hasSize(3);
         assertThat(cluster.view.tasksOf(web)).hasSize(3);
     }
 

@@ -55,10 +55,12 @@ class MemberReconcilerTest {
     @CsvSource({"1, true", "2, false"})
     void onlyALogOfTheLeadersGenerationIsDismissed(long generation, boolean isDismissed) {
         membershipEffectsAfter(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER))));
-        membershipEffectsAfter(new ManagerEvent.MembersSeen(new Voters(generation, Map.of(LEADER, "node0"), Set.of(LEADER), true)));
+        membershipEffectsAfter(
+                new ManagerEvent.MembersSeen(new Voters(generation, Map.of(LEADER, "node0"), Set.of(LEADER), true)));
 
         assertThat(otherNodesMembership().phase()).isEqualTo(Phase.WORKER);
-        assertThat(otherNodesMembership().dismissed()).isEqualTo(isDismissed ? Optional.of(new LogId("node1", 1)) : Optional.empty());
+        assertThat(otherNodesMembership().dismissed())
+                .isEqualTo(isDismissed ? Optional.of(new LogId("node1", 1)) : Optional.empty());
     }
 
     @Test
@@ -73,7 +75,8 @@ class MemberReconcilerTest {
                 node.withRole(Node.Role.MANAGER).spec()));
         cluster.submit(new Command.EnlistMember(OTHER, "host:2377"));
 
-        assertThat(membershipEffectsAfter(new ManagerEvent.MemberOffered(OTHER, "node1", 1))).isEmpty();
+        assertThat(membershipEffectsAfter(new ManagerEvent.MemberOffered(OTHER, "node1", 1)))
+                .isEmpty();
         assertThat(membershipEffectsAfter(new ManagerEvent.MemberOffered(OTHER, "node1.2", 1)))
                 .containsExactly(new ManagerEffect.AddMember("node1.2", "host:2377", 1));
     }

@@ -36,8 +36,7 @@ class MixedReleasesTest {
                 new Node.Engine(release, Map.of(), List.of()),
                 new Node.TlsInfo("", "", ""),
                 List.of());
-        return new Change.Put(
-                Node.create(new Id<>(name), Node.Role.WORKER, "").markReady(description, ""));
+        return new Change.Put(Node.create(new Id<>(name), Node.Role.WORKER, "").markReady(description, ""));
     }
 
     private static View swarm(String... releases) {
@@ -54,7 +53,8 @@ class MixedReleasesTest {
                         "this needs Panal 0.3.0 on all nodes, and node-2 runs 0.2.9: upgrade it first"));
         assertThat(MixedReleases.checkSupported(new Wish("job", "daily"), swarm("0.3.0", "0.4.0")))
                 .isEmpty();
-        assertThat(MixedReleases.checkSupported(new Wish("job", ""), swarm("0.1.0"))).isEmpty();
+        assertThat(MixedReleases.checkSupported(new Wish("job", ""), swarm("0.1.0")))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -67,7 +67,9 @@ class MixedReleasesTest {
                 ServiceSpec.class);
         var command = new Command.OfUser(new Id<>("pipeline"), new Command.CreateService(new Id<>("db"), spec, ""));
 
-        assertThat(MixedReleases.checkSupported(command, swarm("0.3.0", "0.2.0"))).isPresent();
-        assertThat(MixedReleases.checkSupported(command, swarm("0.3.0", "0.3.0"))).isEmpty();
+        assertThat(MixedReleases.checkSupported(command, swarm("0.3.0", "0.2.0")))
+                .isPresent();
+        assertThat(MixedReleases.checkSupported(command, swarm("0.3.0", "0.3.0")))
+                .isEmpty();
     }
 }

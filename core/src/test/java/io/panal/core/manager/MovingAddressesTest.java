@@ -173,7 +173,10 @@ class MovingAddressesTest {
         cluster.view = cluster.view.after(new Batch(cluster.now, List.of(change)));
 
         assertThat(AddressStatus.all(cluster.view).getFirst().candidates()).hasSize(3);
-        assertThat(problemCausesAfter(0)).singleElement().asString().contains("workers get its hook's secret: host-node1");
+        assertThat(problemCausesAfter(0))
+                .singleElement()
+                .asString()
+                .contains("workers get its hook's secret: host-node1");
     }
 
     @Test

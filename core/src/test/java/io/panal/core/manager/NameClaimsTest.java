@@ -37,14 +37,17 @@ class NameClaimsTest {
         swarm.assertAccepted(ADMIN, swarm.createCommand(spec(owner + "/" + name, "", "")));
         swarm.assertAccepted(ADMIN, swarm.createCommand(specWithAuthService(name)));
         swarm.assertAccepted(ADMIN, swarm.removeCommand("/services/" + name));
-        swarm.assertAccepted(ADMIN, swarm.updateCommand("bank_site", "", specWithAuthService(name).replace("'web'", "'web:2'")));
+        swarm.assertAccepted(
+                ADMIN,
+                swarm.updateCommand("bank_site", "", specWithAuthService(name).replace("'web'", "'web:2'")));
         swarm.cluster.changeLeader();
 
         swarm.assertDenied("ana", swarm.createCommand(spec(intruder + "/" + name, "", "")), "calls its auth service");
         assertThat(routeProblem()).contains("503");
 
         swarm.putUser("ana", owner, "");
-        swarm.assertAccepted(name.startsWith(owner) ? "ana" : ADMIN, swarm.createCommand(spec(owner + "/" + name, "", "")));
+        swarm.assertAccepted(
+                name.startsWith(owner) ? "ana" : ADMIN, swarm.createCommand(spec(owner + "/" + name, "", "")));
         assertThat(routeProblem()).isEmpty();
     }
 
@@ -81,8 +84,8 @@ class NameClaimsTest {
     @Test
     void aNewReferenceToADeployersObjectGetsAResponseNamingTheOwner() {
         swarm.assertAccepted("ana", swarm.createCommand(spec("shop/shop_sso_login", "", "")));
-        String ofStockClient =
-                specWithAuthService("shop_sso_login").replace("'Labels':{", "'Labels':{'com.docker.stack.image':'web',");
+        String ofStockClient = specWithAuthService("shop_sso_login")
+                .replace("'Labels':{", "'Labels':{'com.docker.stack.image':'web',");
         assertThat(swarm.send(ADMIN, swarm.createCommand(ofStockClient))).isInstanceOf(Response.Refused.class);
         assertThat(swarm.assertAccepted(ADMIN, swarm.createCommand(specWithAuthService("shop_sso_login")))
                         .warnings())
@@ -108,7 +111,8 @@ class NameClaimsTest {
 
     private Command network(String stack) {
         return swarm.command(
-                "POST /networks/create", "{%s,'Driver':'overlay'}".formatted(nameAndLabelsJson(stack + "/shop_sso_net", "")));
+                "POST /networks/create",
+                "{%s,'Driver':'overlay'}".formatted(nameAndLabelsJson(stack + "/shop_sso_net", "")));
     }
 
     @Test

@@ -56,7 +56,9 @@ class NetworkKeysTest {
         FakeCluster cluster = clusterWithEncryptedNetwork();
 
         assertThat(cluster.view.networks().require(new Id<>("plain")).sealing()).isEmpty();
-        assertThat(encryptionKeys(cluster).keys()).extracting(Network.Key::generation).containsExactly(1, 2);
+        assertThat(encryptionKeys(cluster).keys())
+                .extracting(Network.Key::generation)
+                .containsExactly(1, 2);
         assertThat(overlaysInOrders(cluster, "plain"))
                 .isNotEmpty()
                 .allSatisfy(overlay -> assertThat(overlay.sealing()).isEmpty());
@@ -76,7 +78,8 @@ class NetworkKeysTest {
             before.keys().forEach(key -> secrets.add(key.secret()));
             cluster.advance(ROTATION_PERIOD.plusSeconds(6));
 
-            assertThat(encryptionKeys(cluster).currentKey()).isEqualTo(before.keys().getLast());
+            assertThat(encryptionKeys(cluster).currentKey())
+                    .isEqualTo(before.keys().getLast());
             assertThat(encryptionKeys(cluster).keys()).hasSize(3).contains(before.currentKey());
             assertThat(overlaysInOrders(cluster, "safe"))
                     .isNotEmpty()

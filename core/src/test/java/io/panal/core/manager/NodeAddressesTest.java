@@ -46,7 +46,8 @@ class NodeAddressesTest {
 
         cluster.connectNode(LATE, "192.168.0.9", Map.of());
         cluster.setHostAddresses(LATE, List.of("10.9.0.9", "127.0.0.1", "fd00::9"));
-        assertThat(nodeAddressesInOrders()).containsExactly("10.9.0.9", "192.168.0.1", "192.168.0.2", "192.168.0.9", "fd00::9");
+        assertThat(nodeAddressesInOrders())
+                .containsExactly("10.9.0.9", "192.168.0.1", "192.168.0.2", "192.168.0.9", "fd00::9");
 
         cluster.submit(new Command.RemoveNode(LATE, true));
         assertThat(nodeAddressesInOrders()).containsExactly("192.168.0.1", "192.168.0.2");

@@ -60,7 +60,9 @@ class PartialLooksTest {
                 case 1 -> cluster.update(global, web(8001, "{\"Global\": {}}", ++image, order));
                 case 2 -> cluster.updateNode(node.id, Node.Availability.DRAIN);
                 case 3, 4 -> cluster.updateNode(node.id, Node.Availability.ACTIVE);
-                case 5 -> cluster.nextCommitOutcome = random.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
+                case 5 ->
+                    cluster.nextCommitOutcome =
+                            random.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
                 case 6 ->
                     cluster.view.tasksOn(node.id).stream()
                             .filter(task -> task.isLive() && task.status().state() == TaskState.RUNNING)

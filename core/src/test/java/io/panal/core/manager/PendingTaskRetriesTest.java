@@ -7,9 +7,9 @@ import io.panal.core.codec.Codec;
 import io.panal.core.manager.allocator.Allocator;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.scheduler.Scheduler;
+import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
-import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -119,7 +119,8 @@ class PendingTaskRetriesTest {
         Id<Service> other = cluster.create(spec("other", 1, 0, false));
         Turn turn = turn(cluster.settle());
 
-        assertThat(PendingTaskRetries.findDue(turn, List.of(other), new Allocator(turn))).isEmpty();
+        assertThat(PendingTaskRetries.findDue(turn, List.of(other), new Allocator(turn)))
+                .isEmpty();
         assertThat(turn.pendingTasks()).isEmpty();
         assertThat(turn.view().revisionsUnplaced()).hasSize(1);
         assertThat(turn.view().revisionsUnaddressed()).hasSize(1);

@@ -1,8 +1,8 @@
 package io.panal.core.manager;
 
 import static io.panal.core.manager.TenantCluster.ADMIN;
-import static io.panal.core.manager.TenantCluster.nameAndLabelsJson;
 import static io.panal.core.manager.TenantCluster.fileReferenceJson;
+import static io.panal.core.manager.TenantCluster.nameAndLabelsJson;
 import static io.panal.core.manager.TenantCluster.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,9 +32,11 @@ class PrunedFilesTest {
         String id = swarm.assertAccepted(
                         user,
                         swarm.command(
-                                "POST " + path + "create", "{%s,'Data':'eA=='}".formatted(nameAndLabelsJson("shop/shop_key", ""))))
+                                "POST " + path + "create",
+                                "{%s,'Data':'eA=='}".formatted(nameAndLabelsJson("shop/shop_key", ""))))
                 .id();
-        swarm.assertAccepted(user, swarm.createCommand(spec("shop/shop_web", "", fileReferenceJson(kind, id, "shop_key"))));
+        swarm.assertAccepted(
+                user, swarm.createCommand(spec("shop/shop_web", "", fileReferenceJson(kind, id, "shop_key"))));
         deployWithoutFile();
         swarm.assertAccepted(user, swarm.removeCommand(path + id + "?deployment=2"));
         return path + "shop_key";
@@ -72,7 +74,8 @@ class PrunedFilesTest {
     @Test
     void aRepeatedPruneKeepsTheCopy() {
         String path = deployAndPrune("ana", "Secret");
-        assertThat(swarm.send("ana", swarm.removeCommand(path + "?deployment=3"))).isInstanceOf(Response.Missing.class);
+        assertThat(swarm.send("ana", swarm.removeCommand(path + "?deployment=3")))
+                .isInstanceOf(Response.Missing.class);
         swarm.assertAccepted("ana", swarm.rollbackToFirstRelease("shop"));
     }
 

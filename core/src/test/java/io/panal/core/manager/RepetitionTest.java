@@ -47,8 +47,11 @@ class RepetitionTest {
         ServiceSpec spec = FakeCluster.replicatedSpec("web", 1, "nginx");
         Id<Service> id = cluster.create(spec);
 
-        assertThat(retry(new Command.CreateService(id, spec, ""))).isInstanceOfSatisfying(Response.Done.class, done -> assertThat(done.id()).isEqualTo(id.value()));
-        assertThat(retry(new Command.CreateService(new Id<>("other"), spec, ""))).isInstanceOf(Response.NameTaken.class);
+        assertThat(retry(new Command.CreateService(id, spec, "")))
+                .isInstanceOfSatisfying(
+                        Response.Done.class, done -> assertThat(done.id()).isEqualTo(id.value()));
+        assertThat(retry(new Command.CreateService(new Id<>("other"), spec, "")))
+                .isInstanceOf(Response.NameTaken.class);
     }
 
     /// Verifies that a retry does not recreate an object when the first response was lost and a user removed the

@@ -149,8 +149,8 @@ class RestartTest {
                     """)
     void aTaskIsNotReplacedIfTheRestartConditionForbidsIt(String condition, String image, int live) {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> once = cluster.create(
-                specWithTaskFields("once", image + ":1", "\"RestartPolicy\": {\"Condition\": \"%s\"}".formatted(condition)));
+        Id<Service> once = cluster.create(specWithTaskFields(
+                "once", image + ":1", "\"RestartPolicy\": {\"Condition\": \"%s\"}".formatted(condition)));
 
         cluster.advance(Duration.ofSeconds(30));
 
@@ -217,7 +217,9 @@ class RestartTest {
         assertThat(cluster.liveTasks(web)).isNotEmpty().allMatch(task -> task.desiredState() == TaskState.READY);
         cluster.nodes.get(MANAGER).stopsTasks = true;
         cluster.advance(Duration.ofSeconds(10));
-        assertThat(cluster.runningTasks(web)).hasSize(1).noneMatch(task -> task.id().equals(first.id()));
+        assertThat(cluster.runningTasks(web))
+                .hasSize(1)
+                .noneMatch(task -> task.id().equals(first.id()));
     }
 
     private static ServiceSpec specWithLongGracePeriod(String image) {
@@ -243,7 +245,8 @@ class RestartTest {
     @Test
     void aCrashLoopBacksOffFromItsDelayToAMinuteAlsoUnderANewLeader() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(specWithTaskFields("web", "bad:1", "\"RestartPolicy\": {\"Delay\": 1000000000}"));
+        Id<Service> web =
+                cluster.create(specWithTaskFields("web", "bad:1", "\"RestartPolicy\": {\"Delay\": 1000000000}"));
         Map<Integer, Long> delays = recordRestartDelays(cluster, web);
 
         cluster.advance(Duration.ofSeconds(20));
@@ -258,7 +261,8 @@ class RestartTest {
     @Test
     void aCommandThatSucceedsIsRestartedWithoutBackoff() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(specWithTaskFields("web", "done:1", "\"RestartPolicy\": {\"Delay\": 5000000000}"));
+        Id<Service> web =
+                cluster.create(specWithTaskFields("web", "done:1", "\"RestartPolicy\": {\"Delay\": 5000000000}"));
         Map<Integer, Long> delays = recordRestartDelays(cluster, web);
 
         cluster.advance(Duration.ofSeconds(70));

@@ -97,8 +97,8 @@ class RoutesTest {
         var renewal = new Certificate.Renewal(
                 Optional.of(cluster.now.plus(Duration.ofDays(4))), Optional.of(cluster.now.plus(Duration.ofHours(6))));
         return Certificate.forHost("shop.example.com")
-                .withIssued(
-                        new Certificate.Issued(ACME_DIRECTORY, "pem", "CA", cluster.now.plus(Duration.ofDays(6)), renewal));
+                .withIssued(new Certificate.Issued(
+                        ACME_DIRECTORY, "pem", "CA", cluster.now.plus(Duration.ofDays(6)), renewal));
     }
 
     @Test
@@ -106,7 +106,8 @@ class RoutesTest {
         Id<Service> web = cluster.create(specWithRoutes("web", "a.test:80"));
         cluster.create(specWithRoutes("api", "a.test/api:80"));
         assertThat(routesWithBackendCounts()).containsExactly("a.test 2", "a.test/api 2");
-        assertThat(cluster.tryCreate(specWithRoutes("other", "b.test:80,A.test:81")).toString())
+        assertThat(cluster.tryCreate(specWithRoutes("other", "b.test:80,A.test:81"))
+                        .toString())
                 .contains("route a.test is already in use by service 'web'");
 
         cluster.update(web, FakeCluster.replicatedSpec("web", 2, "web:1"));
@@ -123,7 +124,8 @@ class RoutesTest {
                 .map(NetworkOrders.BalancedService::name)
                 .toList();
         cluster.create(specWithRoutes("web", "a.test:80"));
-        cluster.create(FakeCluster.replicatedSpec("off", 0, "web:1", ", \"Labels\": {\"io.panal.https\": \"b.test:80\"}"));
+        cluster.create(
+                FakeCluster.replicatedSpec("off", 0, "web:1", ", \"Labels\": {\"io.panal.https\": \"b.test:80\"}"));
         assertThat(awaiting.get()).isEmpty();
 
         cluster.view.nodes().all().forEach(node -> cluster.updateNode(node.id(), Node.Availability.DRAIN));
@@ -161,7 +163,8 @@ class RoutesTest {
         Id<Service> web = cluster.create(specWithRoutes("web", "a.test:80", "web:1", rollsBack));
         cluster.settle().update(web, specWithRoutes("web", "b.test:80", "web:2", rollsBack));
 
-        assertThat(cluster.tryCreate(specWithRoutes("other", "a.test:80")).toString()).contains("in use by service 'web'");
+        assertThat(cluster.tryCreate(specWithRoutes("other", "a.test:80")).toString())
+                .contains("in use by service 'web'");
         assertThat(cluster.advance(Duration.ofMinutes(3)).tryCreate(specWithRoutes("other", "a.test:80")))
                 .isInstanceOf(Response.Done.class);
     }
@@ -169,7 +172,8 @@ class RoutesTest {
     @Test
     void noLetsEncryptCertificateIsOrderedForALocalDomain() {
         cluster.create(specWithRoutes("web", "shop.local:80"));
-        setSwarmLabels(Map.of(Label.HTTPS_ACCEPTED.key(), cluster.view.httpsSettings().directory()));
+        setSwarmLabels(
+                Map.of(Label.HTTPS_ACCEPTED.key(), cluster.view.httpsSettings().directory()));
         assertThat(certificatePlanAfter(Duration.ZERO).obtain()).isEmpty();
 
         setSwarmLabels(Map.of(Label.HTTPS_DIRECTORY.key(), ACME_DIRECTORY, Label.HTTPS_ACCEPTED.key(), ACME_DIRECTORY));
@@ -180,7 +184,8 @@ class RoutesTest {
     @Test
     void routesAndTheirPortsExcludeEachOther() {
         Id<Service> proxy = cluster.create(FakeCluster.replicatedSpec("proxy", 1, "proxy", PORT));
-        assertThat(cluster.tryCreate(specWithRoutes("web", "a.test:80")).toString()).contains("service 'proxy' publishes 443");
+        assertThat(cluster.tryCreate(specWithRoutes("web", "a.test:80")).toString())
+                .contains("service 'proxy' publishes 443");
 
         cluster.submit(new Command.RemoveService(proxy));
         cluster.create(specWithRoutes("web", "a.test:80"));
@@ -194,7 +199,8 @@ class RoutesTest {
     void traefikLabelsCanBeEnabledOnlyWithoutRouteConflicts() {
         cluster.create(FakeCluster.replicatedSpec("blog", 2, "blog", TRAEFIK));
         Id<Service> twin = cluster.create(FakeCluster.replicatedSpec("twin", 1, "blog", TRAEFIK));
-        assertThat(setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")).toString())
+        assertThat(setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"))
+                        .toString())
                 .contains("in use by service 'twin'");
         assertThat(routesWithBackendCounts()).isEmpty();
 
@@ -250,7 +256,9 @@ class RoutesTest {
         cluster.create(FakeCluster.replicatedSpec("blog", 1, "blog", TRAEFIK));
         assertThat(routesWithBackendCounts()).containsExactly("a.test 1");
         cluster.create(FakeCluster.replicatedSpec("vague", 1, "blog", guarded.replace("PathPrefix", "PathRegexp")));
-        assertThat(routesWithBackendCounts()).as("if nobody knows which paths it protects").isEmpty();
+        assertThat(routesWithBackendCounts())
+                .as("if nobody knows which paths it protects")
+                .isEmpty();
     }
 
     @Test
@@ -408,7 +416,8 @@ class RoutesTest {
     })
     void aGuardWithoutAHostThatComesFirstIsNotBypassed(String path, int priority, String middleware, boolean isServed) {
         setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
-        cluster.create(FakeCluster.replicatedSpec("blog", 1, "blog", TRAEFIK.replace("`)", "`) && PathPrefix(`/admin`)")));
+        cluster.create(
+                FakeCluster.replicatedSpec("blog", 1, "blog", TRAEFIK.replace("`)", "`) && PathPrefix(`/admin`)")));
         cluster.create(FakeCluster.replicatedSpec("gate", 1, "gate", """
                 , "Labels": {"traefik.enable": "true", "traefik.http.services.gate.loadbalancer.server.port": "80",
                  "traefik.http.routers.gate.rule": "PathPrefix(`%s`)", "traefik.http.routers.gate.priority": "%d",
@@ -438,7 +447,8 @@ class RoutesTest {
 
         assertThat(routesWithBackendCounts()).containsExactly("a.test 2");
         assertThat(certificatePlanAfter(Duration.ZERO).obtain()).hasSize(1);
-        assertThat(cluster.tryCreate(specWithRoutes("other", "a.test:80")).toString()).contains("in use by service 'web'");
+        assertThat(cluster.tryCreate(specWithRoutes("other", "a.test:80")).toString())
+                .contains("in use by service 'web'");
         setSwarmLabels(Map.of());
         assertThat(routesWithBackendCounts()).isEmpty();
     }

@@ -49,7 +49,8 @@ class ScaleTest {
     void aNewLeaderOfAThousandNodesWaitsHalfAMinuteForThemAndLongerWhileTheyArrive() {
         FakeCluster cluster = FakeCluster.of(0);
         for (int i = 1; i < 1_000; i++) {
-            cluster.submit(new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
+            cluster.submit(
+                    new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
         }
         cluster.changeLeader();
 

@@ -187,7 +187,8 @@ class ScalingTest {
     void aRunningUpdateScalesUpAndNotDown() {
         create();
         reportLoad(60, 6);
-        cluster.update(web, spec(DEFAULT_LABELS, "web:2", "", "'UpdateConfig': {'Parallelism': 1, 'Delay': 300000000000},"));
+        cluster.update(
+                web, spec(DEFAULT_LABELS, "web:2", "", "'UpdateConfig': {'Parallelism': 1, 'Delay': 300000000000},"));
         reportLoad(0, 100);
         assertThat(replicaCount()).isEqualTo(3);
         reportLoad(100, 6);
@@ -219,7 +220,8 @@ class ScalingTest {
     void theStockClientLearnsThatZeroReplicasStopNeitherARunningNorASleepingService(int requests, int tasks) {
         create();
         reportLoad(requests, 70);
-        var update = new Command.UpdateService(web, version(), defaultSpec("web:1").withScaledCount(0), false, "");
+        var update =
+                new Command.UpdateService(web, version(), defaultSpec("web:1").withScaledCount(0), false, "");
 
         Response response = cluster.submit(update.withDeployment(new Deployment("run", List.of(), List.of(), false)));
 
@@ -279,8 +281,8 @@ class ScalingTest {
     @Test
     void aServiceScalesUpFromZeroAlthoughALaterRunOfItsJobHasFailed() {
         Id<Service> job = cluster.create(migration("done:1"));
-        String labels =
-                DEFAULT_LABELS + " io.panal.depends-on={\\'job\\':{\\'condition\\':\\'service_completed_successfully\\'}}";
+        String labels = DEFAULT_LABELS
+                + " io.panal.depends-on={\\'job\\':{\\'condition\\':\\'service_completed_successfully\\'}}";
         web = cluster.create(spec(labels, "web:1", "", ""));
         reportLoad(0, 70);
         assertThat(cluster.view.tasksOf(web)).isEmpty();

@@ -32,9 +32,11 @@ class TaskEventsTest {
             for (ClusterEvent event : ClusterEvents.ofTasks(view, batch)) {
                 switch (event.action()) {
                     case "create" ->
-                        assertThat(statesFromEvents.put(event.id(), state(event))).isNull();
+                        assertThat(statesFromEvents.put(event.id(), state(event)))
+                                .isNull();
                     case "update" ->
-                        assertThat(statesFromEvents.put(event.id(), state(event))).isNotNull();
+                        assertThat(statesFromEvents.put(event.id(), state(event)))
+                                .isNotNull();
                     default -> assertThat(statesFromEvents.remove(event.id())).isNotNull();
                 }
             }
@@ -44,8 +46,8 @@ class TaskEventsTest {
         var statesInView = new TreeMap<String, String>();
         view.tasks()
                 .all()
-                .forEach(task ->
-                        statesInView.put(task.id().value(), task.status().state().word()));
+                .forEach(task -> statesInView.put(
+                        task.id().value(), task.status().state().word()));
         assertThat(statesFromEvents).isEqualTo(statesInView).hasSizeGreaterThanOrEqualTo(3);
     }
 

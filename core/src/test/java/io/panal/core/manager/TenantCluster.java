@@ -102,7 +102,8 @@ final class TenantCluster {
     /// @param name the stack, a slash and the service's full name
     /// @param container the additional members of the container spec, each preceded by a comma
     static String spec(String name, String labels, String container) {
-        return "{%s,'TaskTemplate':{'ContainerSpec':{'Image':'web'%s}}}".formatted(nameAndLabelsJson(name, labels), container);
+        return "{%s,'TaskTemplate':{'ContainerSpec':{'Image':'web'%s}}}"
+                .formatted(nameAndLabelsJson(name, labels), container);
     }
 
     static String fileReferenceJson(String kind, String id, String name) {

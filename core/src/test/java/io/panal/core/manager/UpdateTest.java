@@ -87,7 +87,11 @@ class UpdateTest {
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals("web:1"));
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("rollback completed");
         assertThat(cluster.submit(new Command.UpdateService(
-                        web, cluster.service(web).meta().version().index(), replicatedSpec("web", 3, "web:1"), true, "")))
+                        web,
+                        cluster.service(web).meta().version().index(),
+                        replicatedSpec("web", 3, "web:1"),
+                        true,
+                        "")))
                 .isEqualTo(new Response.Refused(
                         "rpc error: code = FailedPrecondition desc = service service1 does not have a previous spec"));
     }
@@ -116,7 +120,8 @@ class UpdateTest {
         cluster.settle();
         long version = cluster.service(web).meta().version().index();
 
-        Response first = cluster.submit(new Command.UpdateService(web, version, replicatedSpec("web", 2, "web:1"), false, ""));
+        Response first =
+                cluster.submit(new Command.UpdateService(web, version, replicatedSpec("web", 2, "web:1"), false, ""));
         Response second =
                 cluster.submit(new Command.UpdateService(web, version, replicatedSpec("web", 3, "web:1"), false, ""));
 

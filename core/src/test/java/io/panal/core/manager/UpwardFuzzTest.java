@@ -203,7 +203,8 @@ class UpwardFuzzTest {
             when kind.isRecord() -> {
                 Map<String, Object> fields = new LinkedHashMap<>();
                 for (RecordComponent field : kind.getRecordComponents()) {
-                    fields.put(Codec.nameOf(field), random.nextInt(12) == 0 ? null : randomValue(field.getGenericType()));
+                    fields.put(
+                            Codec.nameOf(field), random.nextInt(12) == 0 ? null : randomValue(field.getGenericType()));
                 }
                 yield fields;
             }

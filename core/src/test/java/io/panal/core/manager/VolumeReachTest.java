@@ -216,10 +216,14 @@ class VolumeReachTest {
         String stored = spec("shop_cron", "shop_a", "shop_x");
         deploy(stored, true);
         deployAgent();
-        assertDenied(createOrUpdateCommand(spec("shop_cron", "shop_a", "shop_x,volume.standby=5s"), true), "move together");
-        assertDenied(createOrUpdateCommand(spec("shop_new", "shop_a", "shop_new,volume.standby=5s"), true), "move together");
         assertDenied(
-                createOrUpdateCommand(stored.replace("'Networks'", "'Placement':{'Constraints':['node.id==node1']},'Networks'"), true),
+                createOrUpdateCommand(spec("shop_cron", "shop_a", "shop_x,volume.standby=5s"), true), "move together");
+        assertDenied(
+                createOrUpdateCommand(spec("shop_new", "shop_a", "shop_new,volume.standby=5s"), true), "move together");
+        assertDenied(
+                createOrUpdateCommand(
+                        stored.replace("'Networks'", "'Placement':{'Constraints':['node.id==node1']},'Networks'"),
+                        true),
                 "move together");
         assertAccepted(createOrUpdateCommand(stored.replace("v1", "v2"), true));
     }
@@ -263,7 +267,8 @@ class VolumeReachTest {
     }
 
     private Stream<String> servicesStartedByChecks() {
-        return backupChecksInOrders().flatMap(check -> Stream.concat(
+        return backupChecksInOrders()
+                .flatMap(check -> Stream.concat(
                         check.trial().services().stream(),
                         check.partners().stream().map(VolumeOrder.Partner::service)))
                 .map(task -> task.service().name());
@@ -277,12 +282,14 @@ class VolumeReachTest {
         backUp();
         if (way.endsWith("user")) {
             User ana = cluster.view.users().require(ANA);
-            assertAccepted(new Command.PutUser(ana.markRemoved(), ana.meta().version().index()));
+            assertAccepted(
+                    new Command.PutUser(ana.markRemoved(), ana.meta().version().index()));
         }
         if (way.startsWith("schedule")) {
             cluster.advance(Duration.ofMinutes(10));
         } else {
-            assertAccepted(deployerCommand(new VolumeRequest.Verify("id", "", way.equals("command") ? "wget -O- shop_tool/host" : "")));
+            assertAccepted(deployerCommand(
+                    new VolumeRequest.Verify("id", "", way.equals("command") ? "wget -O- shop_tool/host" : "")));
         }
         assertThat(servicesStartedByChecks()).containsOnly("shop_web");
         assertThat(backupChecksInOrders().flatMap(check -> check.gaps().stream()))
@@ -355,7 +362,9 @@ class VolumeReachTest {
     void theVolumesOfAnAdministratorsOtherSlotsAndNodesAreNotMounted() {
         deploy(spec("shop_tool", "shop_{{.Task.Slot}}", "shop_on-{{.Node.Hostname}},volume.pin=false"), false);
         assertDenied(createOrUpdateCommand(spec("shop_web", "shop_2"), true), "fits a template");
-        assertDenied(createOrUpdateCommand(spec("shop_web", "shop_on-host-node0,volume.pin=false"), true), "fits a template");
+        assertDenied(
+                createOrUpdateCommand(spec("shop_web", "shop_on-host-node0,volume.pin=false"), true),
+                "fits a template");
         assertAccepted(createOrUpdateCommand(spec("shop_web", "shop_a"), true));
     }
 }

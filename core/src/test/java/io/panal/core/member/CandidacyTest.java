@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.member.Candidacy.Effect;
 import io.panal.core.member.Candidacy.Event;
 import io.panal.core.member.Candidacy.ForgetLeader;
-import io.panal.core.member.Candidacy.QueryRaftStatus;
 import io.panal.core.member.Candidacy.ProbeLeader;
 import io.panal.core.member.Candidacy.ProbeResult;
-import io.panal.core.member.Candidacy.Role;
+import io.panal.core.member.Candidacy.QueryRaftStatus;
 import io.panal.core.member.Candidacy.RaftStatus;
+import io.panal.core.member.Candidacy.Role;
 import io.panal.core.member.Candidacy.StartElection;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -136,7 +136,8 @@ class CandidacyTest {
 
     @Test
     void aMemberThatFollowsNoLeaderRespondsToAPreVoteImmediately() {
-        for (RaftStatus state : List.of(leaderless(), new RaftStatus(Role.LEADER, Optional.of(B), Duration.ZERO, ALL))) {
+        for (RaftStatus state :
+                List.of(leaderless(), new RaftStatus(Role.LEADER, Optional.of(B), Duration.ZERO, ALL))) {
             raftState = state;
             deliver(raftState);
 
@@ -203,7 +204,9 @@ class CandidacyTest {
             while (!advanceTime(Duration.ofMillis(10)).contains(new StartElection())) {
                 assertThat(now).isBefore(last.plusSeconds(60));
                 boolean isCounting = round > 0 && now.isBefore(last.plus(Candidacy.FIRST_SLOT_LENGTH.multipliedBy(2)));
-                raftState = isCounting ? new RaftStatus(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL) : leaderless();
+                raftState = isCounting
+                        ? new RaftStatus(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL)
+                        : leaderless();
             }
             pauses.add(Duration.between(last, now));
             last = now;

@@ -6,12 +6,12 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.CommandRetries;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
-import io.panal.core.member.LeaderRequest.SendToLeader;
 import io.panal.core.member.LeaderRequest.AwaitLeader;
 import io.panal.core.member.LeaderRequest.AwaitView;
 import io.panal.core.member.LeaderRequest.Effect;
 import io.panal.core.member.LeaderRequest.End;
 import io.panal.core.member.LeaderRequest.Event;
+import io.panal.core.member.LeaderRequest.SendToLeader;
 import io.panal.core.model.Id;
 import io.panal.core.store.View;
 import java.time.Instant;
@@ -49,7 +49,8 @@ class LeaderRequestTest {
         deliver(new LeaderRequest.Begun());
 
         assertThat(deliver(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new AwaitLeader(DEADLINE));
-        assertThat(deliver(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(IDEMPOTENT_COMMAND)));
+        assertThat(deliver(new LeaderRequest.LeaderWaitEnded()))
+                .isEqualTo(new SendToLeader(Optional.of(IDEMPOTENT_COMMAND)));
         assertThat(deliver(new LeaderRequest.LeaderNotReached(true)))
                 .isInstanceOfSatisfying(
                         AwaitLeader.class, wait -> assertThat(wait.until()).isBefore(BEGIN.plusSeconds(1)));
@@ -59,7 +60,8 @@ class LeaderRequestTest {
     void theOutcomeAfterALostLeaderIsReadFromTheNewestState() {
         deliver(new LeaderRequest.Begun());
         deliver(new LeaderRequest.ResponseLost());
-        assertThat(deliver(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(IDEMPOTENT_COMMAND)));
+        assertThat(deliver(new LeaderRequest.LeaderWaitEnded()))
+                .isEqualTo(new SendToLeader(Optional.of(IDEMPOTENT_COMMAND)));
 
         assertThat(deliver(new LeaderRequest.Responded(MISSING))).isEqualTo(new SendToLeader(Optional.empty()));
         assertThat(deliver(new LeaderRequest.Confirmed(9))).isEqualTo(new AwaitView(9, DEADLINE));
@@ -76,7 +78,8 @@ class LeaderRequestTest {
         deliver(new LeaderRequest.Responded(MISSING));
         now = DEADLINE;
 
-        assertThat(deliver(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new End(CommandRetries.OUTCOME_UNKNOWN));
+        assertThat(deliver(new LeaderRequest.LeaderNotReached(false)))
+                .isEqualTo(new End(CommandRetries.OUTCOME_UNKNOWN));
     }
 
     @Test

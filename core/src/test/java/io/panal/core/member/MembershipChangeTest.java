@@ -9,11 +9,11 @@ import io.panal.core.member.MembershipChange.Event;
 import io.panal.core.member.MembershipChange.Failed;
 import io.panal.core.member.MembershipChange.KeyMissing;
 import io.panal.core.member.MembershipChange.ListMembers;
+import io.panal.core.member.MembershipChange.MembersListed;
 import io.panal.core.member.MembershipChange.NotLeader;
 import io.panal.core.member.MembershipChange.Pause;
 import io.panal.core.member.MembershipChange.PauseEnded;
 import io.panal.core.member.MembershipChange.Replace;
-import io.panal.core.member.MembershipChange.MembersListed;
 import io.panal.core.model.Id;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +42,8 @@ class MembershipChangeTest {
         assertThat(deliver(adding, new MembersListed(members("a.1", "b.1"))))
                 .isEqualTo(new Replace(members("a.1", "b.1"), members("a.1")));
         assertThat(deliver(adding, new Done())).isEqualTo(new ListMembers());
-        assertThat(deliver(adding, new MembersListed(members("a.1")))).isEqualTo(new Replace(members("a.1"), members("a.1", "b.2")));
+        assertThat(deliver(adding, new MembersListed(members("a.1"))))
+                .isEqualTo(new Replace(members("a.1"), members("a.1", "b.2")));
         assertThat(deliver(adding, new MembersListed(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
     }
 

@@ -75,7 +75,9 @@ class NodeReconcilerTest {
         var facts = new NodeFacts(
                 parseOptional(is.get("phase"))
                         .map(phase -> new Membership.Orders(
-                                Phase.valueOf(phase), Long.parseLong(is.get("generation")), parseLogId(is.get("dismissed")))),
+                                Phase.valueOf(phase),
+                                Long.parseLong(is.get("generation")),
+                                parseLogId(is.get("dismissed")))),
                 Long.parseLong(is.get("proven")),
                 NodeFacts.Session.valueOf(is.get("session")),
                 NodeFacts.Address.valueOf(is.get("address")),
@@ -105,7 +107,9 @@ class NodeReconcilerTest {
     }
 
     private static Optional<LogId> parseLogId(String text) {
-        return parseOptional(text).map(log -> log.split("/")).map(parts -> new LogId(parts[0], Long.parseLong(parts[1])));
+        return parseOptional(text)
+                .map(log -> log.split("/"))
+                .map(parts -> new LogId(parts[0], Long.parseLong(parts[1])));
     }
 
     @Test

@@ -59,7 +59,8 @@ class SessionAdmissionTest {
     void aRebootedHostWaitsOnlyUntilItsPreviousSessionEnds() {
         Upward.Hello rebooted = hello("rebooted", "10.0.0.2");
         tryOpenSession(NODE, ORIGINAL, 0);
-        assertThat(List.of(tryOpenSession(NODE, rebooted, 1), tryOpenSession(NODE, rebooted, 60))).containsOnly("waits");
+        assertThat(List.of(tryOpenSession(NODE, rebooted, 1), tryOpenSession(NODE, rebooted, 60)))
+                .containsOnly("waits");
         admission.onSessionClosed(NODE.id(), "session0");
 
         assertThat(tryOpenSession(NODE, rebooted, 61)).isEqualTo("admitted");
@@ -68,6 +69,7 @@ class SessionAdmissionTest {
     @Test
     void aHostWithOtherAddressesWaitsUntilTheNodeIsDown() {
         assertThat(tryOpenSession(NODE, CLONE, 0)).isEqualTo("waits");
-        assertThat(tryOpenSession(NODE.withState(Node.State.DOWN, ""), CLONE, 20)).isEqualTo("admitted");
+        assertThat(tryOpenSession(NODE.withState(Node.State.DOWN, ""), CLONE, 20))
+                .isEqualTo("admitted");
     }
 }

@@ -32,7 +32,8 @@ class RouteClaimTest {
             localhost:1, xn--ao-zja.es/.w:80 | localhost:1 xn--ao-zja.es/.w:80
             """)
     void theLabelHasNamesPathsAndPorts(String label, String routes) {
-        assertThat(formatRoutes(Settings.ofService(Map.of(Label.HTTPS.key(), label)).routeClaim()))
+        assertThat(formatRoutes(
+                        Settings.ofService(Map.of(Label.HTTPS.key(), label)).routeClaim()))
                 .isEqualTo(routes);
     }
 

@@ -81,7 +81,8 @@ class TaskTemplateTest {
             List<String> chosen = random.ints(1 + random.nextInt(4), 0, words.size())
                     .mapToObj(words::get)
                     .toList();
-            valid += newTemplate().expand("{{" + String.join(" ", chosen) + "}}").isPresent() ? 1 : 0;
+            valid +=
+                    newTemplate().expand("{{" + String.join(" ", chosen) + "}}").isPresent() ? 1 : 0;
         }
 
         assertThat(valid).isBetween(1, 10_000);

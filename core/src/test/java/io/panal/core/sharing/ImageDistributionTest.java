@@ -223,7 +223,9 @@ class ImageDistributionTest {
         nodes.forEach(node -> sendFromNode(node, new NodeImageMessage.Has(IMAGE, List.of())));
 
         int rounds = 0;
-        for (List<Id<Node>> ready = nextNodesWithSource(nodes, List.of()); !ready.isEmpty(); ready = nextNodesWithSource(nodes, ready), rounds++) {
+        for (List<Id<Node>> ready = nextNodesWithSource(nodes, List.of());
+                !ready.isEmpty();
+                ready = nextNodesWithSource(nodes, ready), rounds++) {
             ready.forEach(node -> sendFromNode(node, new NodeImageMessage.Has(IMAGE, List.of(LAYER))));
             ready.forEach(node -> sendFromNode(node, new NodeImageMessage.Ends(1)));
         }
@@ -232,7 +234,10 @@ class ImageDistributionTest {
         assertThat(nodes.stream().filter(node -> assignedSource(node, 1).equals("registry")))
                 .hasSize(ImageDistribution.REGISTRY_FETCHES_MAX);
         assertThat(rounds).as("each round has more lenders").isLessThanOrEqualTo(4);
-        assertThat(sentMessages.values().stream().mapToInt(words -> uploadCount(words)).max().orElseThrow())
+        assertThat(sentMessages.values().stream()
+                        .mapToInt(words -> uploadCount(words))
+                        .max()
+                        .orElseThrow())
                 .isLessThanOrEqualTo(ImageDistribution.UPLOADS_MAX * 3);
     }
 
@@ -241,12 +246,15 @@ class ImageDistributionTest {
     private List<Id<Node>> nextNodesWithSource(List<Id<Node>> nodes, List<Id<Node>> before) {
         finishedNodes.addAll(before);
         return nodes.stream()
-                .filter(node -> !finishedNodes.contains(node) && !assignedSource(node, 1).equals("nothing"))
+                .filter(node -> !finishedNodes.contains(node)
+                        && !assignedSource(node, 1).equals("nothing"))
                 .toList();
     }
 
     private static int uploadCount(List<LeaderImageMessage> messages) {
-        return (int) messages.stream().filter(LeaderImageMessage.Admits.class::isInstance).count();
+        return (int) messages.stream()
+                .filter(LeaderImageMessage.Admits.class::isInstance)
+                .count();
     }
 
     @Test
@@ -353,12 +361,16 @@ class ImageDistributionTest {
     @Test
     void messagesSurviveASerializationRoundTrip() {
         NodeImageMessage seeks = new NodeImageMessage.Seeks(7, IMAGE, LAYER, List.of(new Id<>("other")));
-        LeaderImageMessage source = new LeaderImageMessage.Source(7, Optional.of(new LeaderImageMessage.Lender(new Id<>("n"), "10.0.0.1", 1)));
+        LeaderImageMessage source = new LeaderImageMessage.Source(
+                7, Optional.of(new LeaderImageMessage.Lender(new Id<>("n"), "10.0.0.1", 1)));
 
-        assertThat(Codec.BINARY.read(Codec.BINARY.write(seeks), NodeImageMessage.class)).isEqualTo(seeks);
+        assertThat(Codec.BINARY.read(Codec.BINARY.write(seeks), NodeImageMessage.class))
+                .isEqualTo(seeks);
         assertThat(Codec.BINARY.read(Codec.BINARY.write(source), LeaderImageMessage.class))
                 .isEqualTo(source);
-        assertThat(Codec.BINARY.read(Codec.BINARY.write(new LeaderImageMessage.Source(7, Optional.empty())), LeaderImageMessage.class))
+        assertThat(Codec.BINARY.read(
+                        Codec.BINARY.write(new LeaderImageMessage.Source(7, Optional.empty())),
+                        LeaderImageMessage.class))
                 .isEqualTo(new LeaderImageMessage.Source(7, Optional.empty()));
     }
 
@@ -384,7 +396,8 @@ class ImageDistributionTest {
 
         setRegistryHost("early");
         Id<Node> late = addNode("late");
-        assertThat(registryHosts).containsOnly(Map.entry(early, Optional.of(early)), Map.entry(late, Optional.of(early)));
+        assertThat(registryHosts)
+                .containsOnly(Map.entry(early, Optional.of(early)), Map.entry(late, Optional.of(early)));
 
         setRegistryHost("");
         assertThat(registryHosts).containsOnly(Map.entry(early, Optional.empty()), Map.entry(late, Optional.empty()));
@@ -401,7 +414,8 @@ class ImageDistributionTest {
         setRegistryHost("keeper");
         sendFromNode(visitor, new NodeImageMessage.Visits(2, false));
         assertThat(assignedSource(visitor, 2)).isEqualTo("keeper");
-        assertThat(sentMessages.get(keeper)).containsExactly(new LeaderImageMessage.Admits(visitor, ImageDistribution.REGISTRY));
+        assertThat(sentMessages.get(keeper))
+                .containsExactly(new LeaderImageMessage.Admits(visitor, ImageDistribution.REGISTRY));
 
         deliver(new SharingEvent.SessionClosed(keeper, "session of keeper", view));
         sendFromNode(visitor, new NodeImageMessage.Visits(3, false));
@@ -422,7 +436,8 @@ class ImageDistributionTest {
 
         assertThat(List.of(assignedSource(visitor, 1), assignedSource(visitor, 2), assignedSource(visitor, 3)))
                 .containsExactly("registry", "keeper", "registry");
-        assertThat(sentMessages.get(keeper)).containsExactly(new LeaderImageMessage.Admits(visitor, ImageDistribution.PUSH));
+        assertThat(sentMessages.get(keeper))
+                .containsExactly(new LeaderImageMessage.Admits(visitor, ImageDistribution.PUSH));
     }
 
     private void setRole(Id<Node> node, Node.Role role) {
@@ -434,7 +449,8 @@ class ImageDistributionTest {
         Id<Node> builder = addNode("builder");
         Id<Node> worker = addNode("worker");
         var origin = new Task.Origin(new Id<Service>("service"), 1, REVISION, 0);
-        put(new Change.Put(Task.create(new Id<>("run"), origin, TaskState.COMPLETE, now).assignedTo(worker, now)));
+        put(new Change.Put(
+                Task.create(new Id<>("run"), origin, TaskState.COMPLETE, now).assignedTo(worker, now)));
 
         requestLayer(worker, 1);
         sendFromNode(builder, new NodeImageMessage.Has(IMAGE, List.of(IMAGE, LAYER)));

@@ -49,9 +49,17 @@ class AddressLeasesTest {
             }
             view = view.after(new Batch(Instant.EPOCH, List.of(change)));
 
-            assertIndexMatches(view.leases(), new TreeSet<>(owners.values()), FIRST_ADDRESS + random.nextInt(ADDRESS_COUNT), FIRST_ADDRESS + ADDRESS_COUNT);
+            assertIndexMatches(
+                    view.leases(),
+                    new TreeSet<>(owners.values()),
+                    FIRST_ADDRESS + random.nextInt(ADDRESS_COUNT),
+                    FIRST_ADDRESS + ADDRESS_COUNT);
         }
-        assertIndexMatches(Snapshot.read(Snapshot.write(view)).leases(), new TreeSet<>(owners.values()), FIRST_ADDRESS, FIRST_ADDRESS + ADDRESS_COUNT);
+        assertIndexMatches(
+                Snapshot.read(Snapshot.write(view)).leases(),
+                new TreeSet<>(owners.values()),
+                FIRST_ADDRESS,
+                FIRST_ADDRESS + ADDRESS_COUNT);
     }
 
     /// Verifies that an address stays allocated when a batch adds the new owner before deleting the previous
@@ -60,8 +68,8 @@ class AddressLeasesTest {
     void anAddressReassignedWithinABatchStaysAllocated() {
         View before = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(2, FIRST_ADDRESS))));
 
-        View after =
-                before.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(1, FIRST_ADDRESS), new Change.Delete("guest", "guest2"))));
+        View after = before.after(new Batch(
+                Instant.EPOCH, List.of(putGuestWithAddress(1, FIRST_ADDRESS), new Change.Delete("guest", "guest2"))));
         View free = after.after(new Batch(Instant.EPOCH, List.of(new Change.Delete("guest", "guest1"))));
 
         assertThat(after.leases().isTaken(NETWORK, FIRST_ADDRESS)).isTrue();
@@ -70,14 +78,21 @@ class AddressLeasesTest {
 
     @Test
     void theLastAllocatedAddressIsRememberedAfterItsRelease() {
-        View allocated = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(1, FIRST_ADDRESS + 4), putGuestWithAddress(2, FIRST_ADDRESS + 2))));
+        View allocated = View.EMPTY.after(new Batch(
+                Instant.EPOCH,
+                List.of(putGuestWithAddress(1, FIRST_ADDRESS + 4), putGuestWithAddress(2, FIRST_ADDRESS + 2))));
         View free = allocated.after(new Batch(Instant.EPOCH, List.of(new Change.Delete("guest", "guest2"))));
 
-        assertThat(free.leases().lastAllocated(NETWORK, FIRST_ADDRESS, FIRST_ADDRESS + ADDRESS_COUNT)).hasValue(FIRST_ADDRESS + 2);
-        assertThat(Snapshot.read(Snapshot.write(free)).leases().lastAllocated(NETWORK, FIRST_ADDRESS, FIRST_ADDRESS + ADDRESS_COUNT))
+        assertThat(free.leases().lastAllocated(NETWORK, FIRST_ADDRESS, FIRST_ADDRESS + ADDRESS_COUNT))
                 .hasValue(FIRST_ADDRESS + 2);
-        assertThat(free.leases().lastAllocated(NETWORK, FIRST_ADDRESS + 3, FIRST_ADDRESS + ADDRESS_COUNT)).hasValue(FIRST_ADDRESS + 4);
-        assertThat(free.leases().lastAllocated(NETWORK, FIRST_ADDRESS + 5, FIRST_ADDRESS + ADDRESS_COUNT)).isEmpty();
+        assertThat(Snapshot.read(Snapshot.write(free))
+                        .leases()
+                        .lastAllocated(NETWORK, FIRST_ADDRESS, FIRST_ADDRESS + ADDRESS_COUNT))
+                .hasValue(FIRST_ADDRESS + 2);
+        assertThat(free.leases().lastAllocated(NETWORK, FIRST_ADDRESS + 3, FIRST_ADDRESS + ADDRESS_COUNT))
+                .hasValue(FIRST_ADDRESS + 4);
+        assertThat(free.leases().lastAllocated(NETWORK, FIRST_ADDRESS + 5, FIRST_ADDRESS + ADDRESS_COUNT))
+                .isEmpty();
     }
 
     private static void assertIndexMatches(AddressLeases leases, TreeSet<Long> taken, long from, long to) {

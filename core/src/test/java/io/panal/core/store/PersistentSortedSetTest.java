@@ -41,8 +41,8 @@ class PersistentSortedSetTest {
             assertThat(sorted.find(ORDER.rangeOf(value)).isPresent()).isEqualTo(puts);
             if (step % 500 == 0) {
                 assertThat(sorted.all()).containsExactlyElementsOf(expected);
-                assertThat(sorted.inRange(
-                                new PersistentSortedSet.KeyRange<>(0, within, element -> Integer.compare(element / 10, value / 10))))
+                assertThat(sorted.inRange(new PersistentSortedSet.KeyRange<>(
+                                0, within, element -> Integer.compare(element / 10, value / 10))))
                         .containsExactlyElementsOf(expected.subSet(value / 10 * 10, value / 10 * 10 + 10));
             }
         }
@@ -91,7 +91,8 @@ class PersistentSortedSetTest {
             assertThat(List.copyOf(previous.all())).isEqualTo(before);
             assertThat(List.copyOf(sorted.all())).isEqualTo(List.copyOf(expected));
             assertThat(sorted.find(ORDER.rangeOf(from)).isPresent()).isEqualTo(expected.contains(from));
-            assertThat(sorted.inRange(new PersistentSortedSet.KeyRange<>(0, 2L * scale, element -> element < from ? 0 : 1)))
+            assertThat(sorted.inRange(
+                            new PersistentSortedSet.KeyRange<>(0, 2L * scale, element -> element < from ? 0 : 1)))
                     .hasSameSizeAs(expected.headSet(from));
         }
     }

@@ -111,7 +111,9 @@ public final class Caller {
             return Optional.of(response);
         }
         JsonNode tree = response instanceof JsonNode json ? json : Codec.JSON.tree(response);
-        return visibility.get().filterResponse(current().operation().orElseThrow(), tree) ? Optional.of(tree) : Optional.empty();
+        return visibility.get().filterResponse(current().operation().orElseThrow(), tree)
+                ? Optional.of(tree)
+                : Optional.empty();
     }
 
     /// Checks the size of a non-admin user's JSON body before parsing, and charges the user for the memory. A few
@@ -275,7 +277,9 @@ public final class Caller {
     /// Sets the object, the stack and the changed fields for the audit line. Keeps the previous object and stack
     /// if `next` names no object.
     void recordChange(ChangedFields next) {
-        changedFields = next.object().isEmpty() ? new ChangedFields(changedFields.object(), changedFields.stack(), next.fields()) : next;
+        changedFields = next.object().isEmpty()
+                ? new ChangedFields(changedFields.object(), changedFields.stack(), next.fields())
+                : next;
     }
 
     /// Returns whether the request is an administrator's `GET /swarm`, whose response contains the join tokens.

@@ -116,7 +116,8 @@ public final class Gate {
                                 caller.respond(endpoint, authorize(caller));
                             } finally {
                                 activeCallers.remove(caller);
-                                openRequestCounts.computeIfPresent(user.id(), (_, count) -> count == 1 ? null : count - 1);
+                                openRequestCounts.computeIfPresent(
+                                        user.id(), (_, count) -> count == 1 ? null : count - 1);
                             }
                         });
     }
@@ -187,8 +188,8 @@ public final class Gate {
         }
         Optional<Stored<?>> found =
                 caller.operation().flatMap(operation -> Lookup.find(operation.subject(), caller.objectName(), view));
-        found.ifPresent(object ->
-                caller.recordChange(new ChangedFields(Stacks.nameOf(object, view), Stacks.of(object, view), List.of())));
+        found.ifPresent(object -> caller.recordChange(
+                new ChangedFields(Stacks.nameOf(object, view), Stacks.of(object, view), List.of())));
         return found;
     }
 
@@ -345,7 +346,9 @@ public final class Gate {
                 caller.call.exchange().disconnect();
             }
         }
-        if (!activeCallers.isEmpty() && sinceLeaderConfirmation.hasReached(Duration.ofSeconds(1)) && leaseRenewalPermit.tryAcquire()) {
+        if (!activeCallers.isEmpty()
+                && sinceLeaderConfirmation.hasReached(Duration.ofSeconds(1))
+                && leaseRenewalPermit.tryAcquire()) {
             Thread.ofVirtual().start(this::renewLease);
         }
     }

@@ -61,7 +61,9 @@ public enum Metric {
     PANAL_ROUTE_READY_TASKS(Type.GAUGE, "route service", "On managers: number of tasks that get a route's requests"),
     PANAL_ROUTE_REQUESTS_TOTAL(Type.COUNTER, "route service", "On the leader: a route's requests through all nodes"),
     PANAL_ROUTE_TIMEOUTS_TOTAL(
-            Type.COUNTER, "route service", "On the leader: a route's requests whose clients gave up without a response"),
+            Type.COUNTER,
+            "route service",
+            "On the leader: a route's requests whose clients gave up without a response"),
     PANAL_ROUTE_WAIT_SECONDS_TOTAL(
             Type.COUNTER,
             "route service",

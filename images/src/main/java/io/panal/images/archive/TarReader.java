@@ -241,8 +241,12 @@ public final class TarReader {
                 kind,
                 (int) parseNumberField(block, 100, 8) & 07777,
                 new TarEntry.Owner(
-                        extended.containsKey("uid") ? parseDecimal(extended.get("uid")) : parseNumberField(block, 108, 8),
-                        extended.containsKey("gid") ? parseDecimal(extended.get("gid")) : parseNumberField(block, 116, 8)),
+                        extended.containsKey("uid")
+                                ? parseDecimal(extended.get("uid"))
+                                : parseNumberField(block, 108, 8),
+                        extended.containsKey("gid")
+                                ? parseDecimal(extended.get("gid"))
+                                : parseNumberField(block, 116, 8)),
                 parseModificationTime(extended, parseNumberField(block, 136, 12)),
                 remainingContentBytes,
                 extended.getOrDefault("linkpath", parseStringField(block, 157, 100)),

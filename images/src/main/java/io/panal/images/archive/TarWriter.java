@@ -128,7 +128,11 @@ public final class TarWriter {
     private static void putNumberField(byte[] block, int start, int length, long value) {
         String digits = Long.toOctalString(value);
         boolean fits = digits.length() < length;
-        putStringField(block, start, length, "0".repeat(fits ? length - 1 - digits.length() : length - 1) + (fits ? digits : ""));
+        putStringField(
+                block,
+                start,
+                length,
+                "0".repeat(fits ? length - 1 - digits.length() : length - 1) + (fits ? digits : ""));
     }
 
     private void copy(InputStream content, TarEntry entry) throws IOException {
@@ -137,7 +141,8 @@ public final class TarWriter {
         while (left > 0) {
             int count = content.read(piece, 0, (int) Math.min(piece.length, left));
             if (count < 0) {
-                throw new IOException("%s became shorter while it was read".formatted(FileNames.toDisplayName(entry.name())));
+                throw new IOException(
+                        "%s became shorter while it was read".formatted(FileNames.toDisplayName(entry.name())));
             }
             out.write(piece, 0, count);
             left -= count;

@@ -29,7 +29,12 @@ final class BlobUpload {
     ///
     /// @param location the upload URL from the registry's response
     /// @param progressListener a callback that receives the number of bytes sent so far
-    BlobUpload(RegistrySession session, String location, Descriptor blob, BlobSource source, LongConsumer progressListener) {
+    BlobUpload(
+            RegistrySession session,
+            String location,
+            Descriptor blob,
+            BlobSource source,
+            LongConsumer progressListener) {
         this.session = session;
         this.location = location;
         this.blob = blob;
@@ -48,7 +53,8 @@ final class BlobUpload {
                 commit();
                 return;
             } catch (RegistryException failure) {
-                boolean isTransient = failure.kind() == RegistryException.Kind.UNREACHABLE || failure.isUploadOffsetMismatch();
+                boolean isTransient =
+                        failure.kind() == RegistryException.Kind.UNREACHABLE || failure.isUploadOffsetMismatch();
                 if (!isTransient || attempt == ATTEMPTS_MAX) {
                     throw failure;
                 }
@@ -58,10 +64,12 @@ final class BlobUpload {
     }
 
     private void sendContentFrom(long offset) throws IOException {
-        Map<String, String> headers = Map.of("Content-Type", BINARY_MEDIA_TYPE, "Content-Range", offset + "-" + (blob.size() - 1));
+        Map<String, String> headers =
+                Map.of("Content-Type", BINARY_MEDIA_TYPE, "Content-Range", offset + "-" + (blob.size() - 1));
         AtomicLong lastProgressNanos = new AtomicLong();
         Call call = new Call("PATCH", location, headers);
-        HttpResponse<InputStream> response = session.upload(call, () -> body(offset, lastProgressNanos), lastProgressNanos);
+        HttpResponse<InputStream> response =
+                session.upload(call, () -> body(offset, lastProgressNanos), lastProgressNanos);
         updateLocation(RegistrySession.expect(response, 202, 201, 204));
     }
 
@@ -129,7 +137,8 @@ final class BlobUpload {
 
     private void commit() throws IOException {
         String joint = location.contains("?") ? "&" : "?";
-        Call call = new Call("PUT", location + joint + "digest=" + blob.digest(), Map.of("Content-Type", BINARY_MEDIA_TYPE));
+        Call call = new Call(
+                "PUT", location + joint + "digest=" + blob.digest(), Map.of("Content-Type", BINARY_MEDIA_TYPE));
         RegistrySession.expect(session.send(call), 201, 204).body().close();
     }
 

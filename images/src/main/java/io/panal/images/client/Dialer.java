@@ -192,7 +192,8 @@ final class Dialer {
     /// Returns the first address that accepts a TCP connection on `port`.
     ///
     /// @throws RegistryException with docker's message if no address accepts
-    private static InetSocketAddress findReachableAddress(URI url, List<InetAddress> addresses, int port) throws RegistryException {
+    private static InetSocketAddress findReachableAddress(URI url, List<InetAddress> addresses, int port)
+            throws RegistryException {
         String reason = "no address";
         for (InetAddress address : addresses) {
             InetSocketAddress peer = new InetSocketAddress(address, port);

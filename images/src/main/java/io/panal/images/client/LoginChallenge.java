@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 ///
 /// @param scheme the authentication scheme in lower case, such as `bearer`
 record LoginChallenge(String scheme, Map<String, String> parameters) {
-    private static final Pattern SCHEME_OR_PARAMETER = Pattern.compile("(?<scheme>[A-Za-z0-9!#$%&'*+.^_`|~-]+)\\s+(?=[A-Za-z])|"
-            + "(?<key>[A-Za-z0-9_-]+)\\s*=\\s*(?:\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<plain>[^\\s,]+))");
+    private static final Pattern SCHEME_OR_PARAMETER =
+            Pattern.compile("(?<scheme>[A-Za-z0-9!#$%&'*+.^_`|~-]+)\\s+(?=[A-Za-z])|"
+                    + "(?<key>[A-Za-z0-9_-]+)\\s*=\\s*(?:\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<plain>[^\\s,]+))");
 
     /// Limits the part of a header that is parsed, because the time to match is quadratic in the length.
     private static final int HEADER_CHARACTERS_MAX = 8 << 10;

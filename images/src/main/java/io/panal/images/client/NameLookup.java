@@ -42,7 +42,8 @@ final class NameLookup {
             throw lookupFailure(host, "i/o timeout");
         } catch (ExecutionException failure) {
             String causeText = String.valueOf(failure.getCause());
-            boolean isFinal = failure.getCause() instanceof UnknownHostException && !causeText.contains("Temporary failure");
+            boolean isFinal =
+                    failure.getCause() instanceof UnknownHostException && !causeText.contains("Temporary failure");
             throw lookupFailure(host, isFinal ? "no such host" : diagnoseNameServer());
         }
     }
@@ -59,7 +60,8 @@ final class NameLookup {
     }
 
     private static RegistryException lookupFailure(String host, String reason) {
-        return RegistryException.unreachable("dial tcp: lookup %s on %s:53: %s".formatted(host, firstNameServer(), reason));
+        return RegistryException.unreachable(
+                "dial tcp: lookup %s on %s:53: %s".formatted(host, firstNameServer(), reason));
     }
 
     /// Sends a test query for the DNS root to the name server, and returns docker's description of how the server

@@ -101,7 +101,8 @@ public final class RegistryClient implements AutoCloseable {
     /// @throws RegistryException with docker's message if the registry is unreachable
     public Repository repository(Reference name, RegistryCredentials credentials, Access access) throws IOException {
         return new Repository(
-                session(name.registryHost(), credentials, List.of(access.scope(name.path()))), name.withoutTagOrDigest());
+                session(name.registryHost(), credentials, List.of(access.scope(name.path()))),
+                name.withoutTagOrDigest());
     }
 
     /// Opens a repository for pushing, with permission to mount blobs from `mountedFrom`, another repository of
@@ -126,9 +127,10 @@ public final class RegistryClient implements AutoCloseable {
                     .body()
                     .close();
         } catch (RegistryException failure) {
-            String requestDescription = RegistryTransport.describeRequest(HttpRequest.newBuilder(endpoint.resolve("/v2/"))
-                    .method("GET", BodyPublishers.noBody())
-                    .build());
+            String requestDescription =
+                    RegistryTransport.describeRequest(HttpRequest.newBuilder(endpoint.resolve("/v2/"))
+                            .method("GET", BodyPublishers.noBody())
+                            .build());
             throw failure.withRequestPrefix(requestDescription);
         }
     }

@@ -78,7 +78,7 @@ final class RegistrySession {
         Optional<String> sentAuthorization = login.header();
         HttpResponse<InputStream> response = sender.send(request(call, sentAuthorization));
         // A challenge names the server that gets the password, so the target of a redirect may not send one.
- if (response.statusCode() != 401 || !isRegistryOrigin(response.uri())) {
+        if (response.statusCode() != 401 || !isRegistryOrigin(response.uri())) {
             return response;
         }
         List<LoginChallenge> challenges =
@@ -92,7 +92,8 @@ final class RegistrySession {
 
     /// Obtains a new `Authorization` header for the registry's challenges, and returns whether to retry the
     /// request.
-    private boolean authenticateForRetry(Call call, List<LoginChallenge> challenges, Optional<String> sentAuthorization) throws IOException {
+    private boolean authenticateForRetry(Call call, List<LoginChallenge> challenges, Optional<String> sentAuthorization)
+            throws IOException {
         try {
             return login.onUnauthorized(challenges, sentAuthorization);
         } catch (RegistryException failure) {
@@ -109,7 +110,7 @@ final class RegistrySession {
         call.headers().forEach(request::header);
         // An upload's address may be on another host, which must not get the login.
         if (isRegistryOrigin(url)) {
-authorization.ifPresent(value -> request.header("Authorization", value));
+            authorization.ifPresent(value -> request.header("Authorization", value));
         }
         return request;
     }

@@ -77,15 +77,16 @@ final class RegistryTransport implements AutoCloseable {
     /// Sends a single request without following redirects.
     ///
     /// @param lastProgressNanos the time of an upload's last progress; `Long.MAX_VALUE` disables the stall check
-    private HttpResponse<InputStream> sendOnce(HttpRequest request, RegistryEndpoint registry, AtomicLong lastProgressNanos)
-            throws IOException {
+    private HttpResponse<InputStream> sendOnce(
+            HttpRequest request, RegistryEndpoint registry, AtomicLong lastProgressNanos) throws IOException {
         requireAllowed(request.uri(), registry);
         try {
             return web.send(
                     request,
                     new WebClient.Trust(Optional.of(registry.base()), registry.isChecked()),
                     _ -> new TimedBody(IDLE_TIMEOUT),
-                    () -> lastProgressNanos.get() != Long.MAX_VALUE && System.nanoTime() - lastProgressNanos.get() > IDLE_TIMEOUT.toNanos());
+                    () -> lastProgressNanos.get() != Long.MAX_VALUE
+                            && System.nanoTime() - lastProgressNanos.get() > IDLE_TIMEOUT.toNanos());
         } catch (IOException failure) {
             throw translateFailure(request, failure);
         } catch (InterruptedException stopped) {
@@ -159,7 +160,8 @@ final class RegistryTransport implements AutoCloseable {
             case SettingsException wrong -> String.valueOf(wrong.getMessage());
             case HttpConnectTimeoutException _ -> "dial tcp %s: i/o timeout".formatted(hostAndPort(request));
             case HttpTimeoutException _ -> "net/http: timeout awaiting response headers";
-            case ConnectException refused -> "dial tcp %s: %s".formatted(hostAndPort(request), Dialer.describeConnectFailure(refused));
+            case ConnectException refused ->
+                "dial tcp %s: %s".formatted(hostAndPort(request), Dialer.describeConnectFailure(refused));
             default -> cause.getMessage() == null || cause.getMessage().contains("EOF") ? "EOF" : cause.getMessage();
         };
         RegistryException failure = RegistryException.unreachable(describeRequest(request), reason);

@@ -23,7 +23,8 @@ import java.util.function.LongConsumer;
 public final class Repository {
     private static final int PUSH_ATTEMPTS_MAX = 3;
     private static final Duration RETRY_BACKOFF_STEP = Duration.ofSeconds(1);
-    private static final Map<String, String> ACCEPT_ANY_MANIFEST = Map.of("Accept", String.join(", ", MediaType.MANIFESTS));
+    private static final Map<String, String> ACCEPT_ANY_MANIFEST =
+            Map.of("Accept", String.join(", ", MediaType.MANIFESTS));
 
     private final RegistrySession session;
     private final Reference name;
@@ -56,7 +57,8 @@ public final class Repository {
     ///
     /// @return empty if the manifest does not exist, or the response lacks the needed headers
     public Optional<Descriptor> resolve(String selector) throws IOException {
-        HttpResponse<InputStream> response = session.send(new Call("HEAD", manifestPath(selector), ACCEPT_ANY_MANIFEST));
+        HttpResponse<InputStream> response =
+                session.send(new Call("HEAD", manifestPath(selector), ACCEPT_ANY_MANIFEST));
         response.body().close();
         if (response.statusCode() != 200) {
             return Optional.empty();

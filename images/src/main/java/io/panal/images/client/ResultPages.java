@@ -46,7 +46,8 @@ final class ResultPages {
             } catch (JacksonException notJson) {
                 throw RegistryException.invalid("cannot read the registry's list: " + notJson.getOriginalMessage());
             }
-            Matcher link = NEXT_PAGE_LINK.matcher(response.headers().firstValue("Link").orElse(""));
+            Matcher link =
+                    NEXT_PAGE_LINK.matcher(response.headers().firstValue("Link").orElse(""));
             if (!link.find()) {
                 return names;
             }

@@ -97,7 +97,8 @@ final class ScopeLogin {
                 || (realm.getScheme().equals("https")
                         && transport.endpoint(realm.getAuthority()).isChecked());
         HttpResponse<InputStream> response = transport.send(
-                buildTokenRequest(realm, challenge), new RegistryEndpoint(endpoint.base(), isChecked, endpoint.isConfined()));
+                buildTokenRequest(realm, challenge),
+                new RegistryEndpoint(endpoint.base(), isChecked, endpoint.isConfined()));
         try (InputStream body = response.body()) {
             byte[] bytes = body.readNBytes(TOKEN_RESPONSE_BYTES_MAX);
             if (response.statusCode() == 401 || response.statusCode() == 403) {

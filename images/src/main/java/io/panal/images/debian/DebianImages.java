@@ -115,7 +115,8 @@ public final class DebianImages {
 
     /// Downloads and unpacks a recipe's packages, packs the files as a single-layer image, and moves the image
     /// atomically to `imageDirectory`.
-    private static void build(Recipe recipe, Path cache, Path imageDirectory, Consumer<String> progress) throws IOException {
+    private static void build(Recipe recipe, Path cache, Path imageDirectory, Consumer<String> progress)
+            throws IOException {
         List<Archive> archives;
         try (var _ = CacheLock.acquire(cache, "packages", () -> progress.accept("apt is fetching for another image"))) {
             archives = new Packages(cache.resolve("packages")).fetch(recipe, progress);

@@ -48,7 +48,8 @@ public final class LayoutWriter {
                 OutputStream sink = new DigestOutputStream(gzip, plain)) {
             tar.transferTo(sink);
         }
-        Descriptor blob = new Descriptor(MediaType.OCI_LAYER_GZIP, Digest.fromSha256Hash(packed.digest()), Files.size(draft));
+        Descriptor blob =
+                new Descriptor(MediaType.OCI_LAYER_GZIP, Digest.fromSha256Hash(packed.digest()), Files.size(draft));
         Files.move(draft, OciLayout.blobPath(directory, blob.digest()), StandardCopyOption.REPLACE_EXISTING);
         return new Layer(blob, Digest.fromSha256Hash(plain.digest()));
     }

@@ -76,7 +76,8 @@ public final class ConfigurationDocument {
     /// @throws tools.jackson.core.JacksonException if the document is not JSON, is too large, or names more than
     ///     500 layers
     public static JsonNode read(byte[] json) {
-        JsonNode document = normalizeFieldNames(ROOT_OBJECT, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
+        JsonNode document =
+                normalizeFieldNames(ROOT_OBJECT, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
         if (document.path("rootfs").path("diff_ids").size() > LAYERS_MAX) {
             throw new StreamConstraintsException("the image has more than %d layers".formatted(LAYERS_MAX));
         }

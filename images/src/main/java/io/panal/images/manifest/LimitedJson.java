@@ -25,7 +25,8 @@ public final class LimitedJson {
         try (JsonParser parser = JsonMapper.shared().createParser(json)) {
             for (int count = 1; json.length > TOKENS_MAX && parser.nextToken() != null; count++) {
                 if (count > TOKENS_MAX) {
-                    throw new StreamConstraintsException("%s has more than %d values".formatted(documentName, TOKENS_MAX));
+                    throw new StreamConstraintsException(
+                            "%s has more than %d values".formatted(documentName, TOKENS_MAX));
                 }
             }
         }

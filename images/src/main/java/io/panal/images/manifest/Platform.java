@@ -56,7 +56,8 @@ public record Platform(String os, String architecture, String variant) {
         Comparator<String> newest = Comparator.<String, Boolean>comparing(offered -> offered.compareTo(variant) <= 0)
                 .thenComparing(offered -> offered.compareTo(variant) <= 0 ? offered : "");
         return candidates.stream()
-                .filter(candidate -> platform.apply(candidate).filter(this::canRun).isPresent())
+                .filter(candidate ->
+                        platform.apply(candidate).filter(this::canRun).isPresent())
                 .max(Comparator.comparing(candidate -> platform.apply(candidate).orElseThrow().variant, newest));
     }
 

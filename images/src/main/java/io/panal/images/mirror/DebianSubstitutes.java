@@ -25,7 +25,8 @@ public record DebianSubstitutes(Path cache) implements Substitutes {
     }
 
     private static Substitute substitute(OciLayout image) throws IOException {
-        String origin = image.image().descriptor().annotations().getOrDefault(DESCRIPTION_ANNOTATION, "an image made here");
+        String origin =
+                image.image().descriptor().annotations().getOrDefault(DESCRIPTION_ANNOTATION, "an image made here");
         return new Substitute(
                 image,
                 image.manifest(),

@@ -63,7 +63,8 @@ public final class PublicImages implements Upstream {
         Reference mirrorName = new Reference(registry, path, Optional.of(tag), Optional.empty());
         if (now.isAfter(skipRegistryUntil)) {
             try {
-                Reference publicName = new Reference(Reference.DEFAULT_DOMAIN, path, Optional.of(tag), Optional.empty());
+                Reference publicName =
+                        new Reference(Reference.DEFAULT_DOMAIN, path, Optional.of(tag), Optional.empty());
                 Optional<Digest> digest = copy(publicName, mirrorName, last == null ? Optional.empty() : last.digest);
                 tagCache.put(key, new CachedTag(digest, now.plus(CACHE_VALIDITY)));
                 return;
@@ -82,9 +83,11 @@ public final class PublicImages implements Upstream {
 
     /// Copies an image from the public registry to the mirror, unless the tag still has the previous digest.
     /// Returns the tag's current digest.
-    private Optional<Digest> copy(Reference publicName, Reference mirrorName, Optional<Digest> previousDigest) throws IOException {
+    private Optional<Digest> copy(Reference publicName, Reference mirrorName, Optional<Digest> previousDigest)
+            throws IOException {
         Repository repository = client.repository(publicName, RegistryCredentials.anonymous(), Access.PULL);
-        Optional<Digest> currentDigest = repository.resolve(publicName.selector()).map(Descriptor::digest);
+        Optional<Digest> currentDigest =
+                repository.resolve(publicName.selector()).map(Descriptor::digest);
         if (currentDigest.isPresent() && currentDigest.equals(previousDigest)) {
             return currentDigest;
         }

@@ -29,8 +29,8 @@ record RemoteContent(
         Manifest chosen = top;
         if (top instanceof Manifest.Index index) {
             Descriptor match = index.bestMatch(Platform.ofHost())
-                    .orElseThrow(
-                            () -> RegistryException.missing("no matching manifest for %s".formatted(Platform.ofHost())));
+                    .orElseThrow(() ->
+                            RegistryException.missing("no matching manifest for %s".formatted(Platform.ofHost())));
             chosen = repository.manifest(match.digest().toString());
             manifests.put(match.digest(), chosen);
         }

@@ -10,7 +10,8 @@ public final class OutboundSettings {
     private static final Path DOCKER_CERTIFICATES_DIRECTORY = Path.of("/etc/docker/certs.d");
 
     /// The process-wide settings, taken from the environment variables and the daemon's overrides.
-    private static volatile OutboundSettings ofProcess = new OutboundSettings(System.getenv(), DOCKER_CERTIFICATES_DIRECTORY);
+    private static volatile OutboundSettings ofProcess =
+            new OutboundSettings(System.getenv(), DOCKER_CERTIFICATES_DIRECTORY);
 
     static {
         // By default the JDK keeps a password from a proxy when it asks for a tunnel. It reads this setting once.

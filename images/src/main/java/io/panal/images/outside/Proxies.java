@@ -102,7 +102,13 @@ public final class Proxies {
                         Stream.concat(noProxyEntries.stream(), Stream.of("localhost", "127.0.0.1", "::1"))
                                 .toList());
         Map<String, String> variables = new HashMap<>();
-        for (var variable : Map.of("HTTP_PROXY", normalizeProxyUrl(httpProxy), "HTTPS_PROXY", normalizeProxyUrl(httpsProxy), "NO_PROXY", direct)
+        for (var variable : Map.of(
+                        "HTTP_PROXY",
+                        normalizeProxyUrl(httpProxy),
+                        "HTTPS_PROXY",
+                        normalizeProxyUrl(httpsProxy),
+                        "NO_PROXY",
+                        direct)
                 .entrySet()) {
             variables.put(variable.getKey(), variable.getValue());
             variables.put(variable.getKey().toLowerCase(Locale.ROOT), variable.getValue());

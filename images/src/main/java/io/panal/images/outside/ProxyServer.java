@@ -43,7 +43,8 @@ record ProxyServer(String scheme, String host, int port, Optional<String> login)
 
     private static String percentDecode(String login) {
         String bytes = new String(login.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-        return PERCENT_ESCAPE.matcher(bytes.contains(":") ? bytes : bytes + ":")
+        return PERCENT_ESCAPE
+                .matcher(bytes.contains(":") ? bytes : bytes + ":")
                 .replaceAll(escape ->
                         Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
     }

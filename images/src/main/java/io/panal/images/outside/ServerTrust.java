@@ -48,7 +48,8 @@ final class ServerTrust extends X509ExtendedTrustManager {
     }
 
     private static boolean hasIssued(X509Certificate root, X509Certificate[] chain) {
-        return Stream.of(chain).anyMatch(certificate -> certificate.getIssuerX500Principal().equals(root.getSubjectX500Principal()));
+        return Stream.of(chain)
+                .anyMatch(certificate -> certificate.getIssuerX500Principal().equals(root.getSubjectX500Principal()));
     }
 
     /// Returns why a root CA cannot vouch for the server: the validity period or the name constraints. Empty if
@@ -58,14 +59,12 @@ final class ServerTrust extends X509ExtendedTrustManager {
         Instant first = root.getNotBefore().toInstant();
         Instant last = root.getNotAfter().toInstant();
         if (now.isBefore(first) || now.isAfter(last)) {
-            return Optional.of(
-                    "its CA \"%s\" is valid only from %s to %s; check this node's clock, or replace it"
-                            .formatted(root.getSubjectX500Principal(), first, last));
+            return Optional.of("its CA \"%s\" is valid only from %s to %s; check this node's clock, or replace it"
+                    .formatted(root.getSubjectX500Principal(), first, last));
         }
         return satisfiesNameConstraints(root, server)
                 ? Optional.empty()
-                : Optional.of(
-                        "its CA \"%s\" may not sign for its names".formatted(root.getSubjectX500Principal()));
+                : Optional.of("its CA \"%s\" may not sign for its names".formatted(root.getSubjectX500Principal()));
     }
 
     private static boolean satisfiesNameConstraints(X509Certificate root, X509Certificate server) {

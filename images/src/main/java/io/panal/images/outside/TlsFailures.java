@@ -72,7 +72,8 @@ public final class TlsFailures {
                             .formatted(rootMessage, host));
         }
         return causes.stream().anyMatch(CertificateException.class::isInstance)
-                ? Optional.of(VERIFICATION_FAILURE_PREFIX + "certificate is not valid for %s: %s".formatted(host, rootMessage))
+                ? Optional.of(VERIFICATION_FAILURE_PREFIX
+                        + "certificate is not valid for %s: %s".formatted(host, rootMessage))
                 : Optional.empty();
     }
 

@@ -154,7 +154,9 @@ public final class WebClient implements AutoCloseable {
         }
         return switch (failure) {
             case IOException broken ->
-                proxies.server(url).map(proxy -> translateProxyFailure(broken, proxy)).orElse(broken);
+                proxies.server(url)
+                        .map(proxy -> translateProxyFailure(broken, proxy))
+                        .orElse(broken);
             // The JDK's client throws this exception for an invalid Content-Length.
             case NumberFormatException _ -> new IOException("malformed HTTP response", failure);
             default -> throw new IllegalStateException("a request to %s failed".formatted(url.getHost()), failure);

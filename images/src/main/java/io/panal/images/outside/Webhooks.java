@@ -43,7 +43,8 @@ public final class Webhooks {
                     request, WebClient.Trust.SYSTEM, HttpResponse.BodyHandlers.ofInputStream(), () -> false);
             response.body().close();
             int status = response.statusCode();
-            var failure = new Failure("%s responds with status %d".formatted(host, status), !TRANSIENT_STATUSES.contains(status));
+            var failure = new Failure(
+                    "%s responds with status %d".formatted(host, status), !TRANSIENT_STATUSES.contains(status));
             return status / 100 == 2 ? Optional.empty() : Optional.of(failure);
         } catch (HttpTimeoutException _) {
             return unreachableFailure("%s does not respond within %d s".formatted(host, TIMEOUT.toSeconds()));

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 /// Serves the registry's HTTP endpoints for blobs: monolithic and chunked uploads, downloads, and mounts from
 /// other repositories.
 final class BlobEndpoints {
-    private static final Pattern CONTENT_RANGE_HEADER = Pattern.compile("(?:bytes[ =])?([0-9]{1,18})-([0-9]{1,18})(?:/.*)?");
+    private static final Pattern CONTENT_RANGE_HEADER =
+            Pattern.compile("(?:bytes[ =])?([0-9]{1,18})-([0-9]{1,18})(?:/.*)?");
     private static final Pattern RANGE_HEADER = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
 
     private final RegistryStorage storage;
@@ -89,12 +90,15 @@ final class BlobEndpoints {
                 "Cache-Control",
                 "max-age=31536000");
         Matcher requestedRange = RANGE_HEADER.matcher(exchange.header("Range"));
-        if (!requestedRange.matches() || (requestedRange.group(1).isEmpty() && requestedRange.group(2).isEmpty())) {
+        if (!requestedRange.matches()
+                || (requestedRange.group(1).isEmpty() && requestedRange.group(2).isEmpty())) {
             exchange.respondWithFile(200, headers, file, 0, size);
             return;
         }
         boolean isTail = requestedRange.group(1).isEmpty();
-        long from = isTail ? Math.max(0, size - Long.parseLong(requestedRange.group(2))) : Long.parseLong(requestedRange.group(1));
+        long from = isTail
+                ? Math.max(0, size - Long.parseLong(requestedRange.group(2)))
+                : Long.parseLong(requestedRange.group(1));
         boolean isOpen = isTail || requestedRange.group(2).isEmpty();
         long last = isOpen ? size - 1 : Math.min(size - 1, Long.parseLong(requestedRange.group(2)));
         if (from > last) {

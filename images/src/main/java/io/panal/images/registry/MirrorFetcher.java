@@ -66,7 +66,8 @@ final class MirrorFetcher implements AutoCloseable {
                     RegistryFailure.Code.TOOMANYREQUESTS,
                     "%d images are being fetched: try again".formatted(CONCURRENT_DOWNLOADS_MAX));
         }
-        Future<?> download = activeDownloads.computeIfAbsent(key, _ -> threads.submit(() -> fetchWithTimeout(path, tag)));
+        Future<?> download =
+                activeDownloads.computeIfAbsent(key, _ -> threads.submit(() -> fetchWithTimeout(path, tag)));
         long seconds = preference.matches("wait=\\d")
                 ? Long.parseLong(preference.substring("wait=".length()))
                 : REQUEST_WAIT_MAX.toSeconds();

@@ -58,11 +58,13 @@ final class PushPermits {
     /// the permit.
     ///
     /// @throws RegistryFailure 403 if the manifest or tag was not announced
-    void authorizeManifest(RegistryExchange exchange, String name, String selector, Digest digest) throws RegistryFailure {
+    void authorizeManifest(RegistryExchange exchange, String name, String selector, Digest digest)
+            throws RegistryFailure {
         OwnRegistry.Push push = require(exchange, name);
         boolean isAllowed = push.manifests().contains(digest.toString())
                 && (selector.equals(digest.toString())
-                        || (selector.equals(push.tag()) && openPermits.remove(exchange.header("Authorization")) != null));
+                        || (selector.equals(push.tag())
+                                && openPermits.remove(exchange.header("Authorization")) != null));
         if (!isAllowed) {
             throw new RegistryFailure(RegistryFailure.Code.DENIED, name + ":" + selector);
         }

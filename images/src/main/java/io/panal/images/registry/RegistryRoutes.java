@@ -29,7 +29,8 @@ final class RegistryRoutes implements Handler {
 
     /// Matches the `Host` headers that a restricted registry accepts: `localhost` and IP addresses. With any other
     /// name, a web page could read the registry through DNS rebinding.
-    private static final Pattern ALLOWED_HOST_HEADER = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
+    private static final Pattern ALLOWED_HOST_HEADER =
+            Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
 
     private final RegistryStorage storage;
     private final BlobEndpoints blobs;
@@ -84,7 +85,12 @@ final class RegistryRoutes implements Handler {
         try {
             route(exchange);
         } catch (RegistryFailure failure) {
-            respond(exchange, failure.code().status, failure.code().name(), failure.code().description, failure.detail());
+            respond(
+                    exchange,
+                    failure.code().status,
+                    failure.code().name(),
+                    failure.code().description,
+                    failure.detail());
         } catch (ClientGoneException | HttpRefusal | InterruptedIOException ofTheServer) {
             throw ofTheServer;
         } catch (ClosedByInterruptException _) {
@@ -103,7 +109,8 @@ final class RegistryRoutes implements Handler {
     }
 
     private void route(RegistryExchange exchange) throws IOException, RegistryFailure {
-        if (permits.isPresent() && !ALLOWED_HOST_HEADER.matcher(exchange.header("Host")).matches()) {
+        if (permits.isPresent()
+                && !ALLOWED_HOST_HEADER.matcher(exchange.header("Host")).matches()) {
             throw new HttpRefusal(403, "call this registry by its address, or as localhost");
         }
         for (Route route : routes) {
@@ -123,7 +130,8 @@ final class RegistryRoutes implements Handler {
         throw new RegistryFailure(RegistryFailure.Code.NOT_FOUND, exchange.path());
     }
 
-    private void serveVersionCheck(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
+    private void serveVersionCheck(RegistryExchange exchange, String name, String last)
+            throws IOException, RegistryFailure {
         requireMethod(exchange, "GET", "HEAD");
         exchange.respond(200, Map.of("Content-Type", JSON), "{}".getBytes(StandardCharsets.UTF_8));
     }
@@ -138,12 +146,14 @@ final class RegistryRoutes implements Handler {
         respondWithPage(exchange, Map.of("name", name), "tags", storage.listTags(name));
     }
 
-    private void serveUploadStart(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
+    private void serveUploadStart(RegistryExchange exchange, String name, String last)
+            throws IOException, RegistryFailure {
         requireMethod(exchange, "POST");
         blobs.begin(exchange, name);
     }
 
-    private void serveManifest(RegistryExchange exchange, String name, String selector) throws IOException, RegistryFailure {
+    private void serveManifest(RegistryExchange exchange, String name, String selector)
+            throws IOException, RegistryFailure {
         switch (exchange.method()) {
             case "GET", "HEAD" -> {
                 if (Reference.isTag(selector)) {
@@ -233,7 +243,8 @@ final class RegistryRoutes implements Handler {
         }
     }
 
-    private void serveReferrers(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
+    private void serveReferrers(RegistryExchange exchange, String name, String text)
+            throws IOException, RegistryFailure {
         requireMethod(exchange, "GET");
         Digest subject = BlobEndpoints.parseDigest(text);
         String requested = exchange.parameter("artifactType");
@@ -261,7 +272,8 @@ final class RegistryRoutes implements Handler {
 
     /// Responds with the page of a sorted list that the parameters `last` and `n` select, and with a `Link` header
     /// if more follows.
-    private static void respondWithPage(RegistryExchange exchange, Map<String, Object> otherFields, String field, List<String> all)
+    private static void respondWithPage(
+            RegistryExchange exchange, Map<String, Object> otherFields, String field, List<String> all)
             throws IOException, RegistryFailure {
         String last = exchange.parameter("last");
         List<String> after =
@@ -270,7 +282,8 @@ final class RegistryRoutes implements Handler {
         List<String> pageNames = after.subList(0, size);
         Map<String, String> headers = new HashMap<>(Map.of("Content-Type", JSON));
         if (size < after.size() && size > 0) {
-            headers.put("Link", "<%s?last=%s&n=%d>; rel=\"next\"".formatted(exchange.path(), pageNames.getLast(), size));
+            headers.put(
+                    "Link", "<%s?last=%s&n=%d>; rel=\"next\"".formatted(exchange.path(), pageNames.getLast(), size));
         }
         Map<String, Object> body = new HashMap<>(otherFields);
         body.put(field, pageNames);

@@ -151,7 +151,8 @@ final class RegistryStorage {
             if (!Files.exists(manifestLink(repository, digest)) || !Files.exists(content.file(digest))) {
                 content.store(RegistryFiles.writeTemporary(manifest.bytes().toArray(), drafts()), digest);
             }
-            writeLinkFile(manifestLink(repository, digest), manifest.descriptor().mediaType());
+            writeLinkFile(
+                    manifestLink(repository, digest), manifest.descriptor().mediaType());
             Descriptor subject = manifest.subject().orElse(null);
             if (subject != null) {
                 writeLinkFile(referrers(repository, subject.digest()).resolve(fileName(digest)), "");
@@ -305,7 +306,8 @@ final class RegistryStorage {
             for (StoredManifest entry : listStoredManifests(repository)) {
                 Map<String, Long> parts = new HashMap<>();
                 entry.blobs().forEach(blob -> parts.put(blob.digest().toString(), blob.size()));
-                images.add(new ImageBudget.Image(entry.digest().toString(), !entry.isReferenced(), entry.pushedAt(), parts));
+                images.add(new ImageBudget.Image(
+                        entry.digest().toString(), !entry.isReferenced(), entry.pushedAt(), parts));
             }
         }
         return images;
@@ -329,7 +331,8 @@ final class RegistryStorage {
                         entry.blobs().forEach(blob -> used.add(fileName(blob.digest())));
                     }
                 }
-                for (String name : RegistryFiles.listNames(repository(repository).resolve("_blobs"))) {
+                for (String name :
+                        RegistryFiles.listNames(repository(repository).resolve("_blobs"))) {
                     if (!used.contains(name)) {
                         unlinkBlob(repository, digest(name));
                     }

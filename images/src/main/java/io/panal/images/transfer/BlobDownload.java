@@ -1,7 +1,7 @@
 package io.panal.images.transfer;
 
-import io.panal.images.client.RetryDelays;
 import io.panal.images.client.RegistryException;
+import io.panal.images.client.RetryDelays;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.transfer.ContentSink.Writer;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.panal.images.transfer;
 
 import io.panal.images.client.Access;
-import io.panal.images.client.RetryDelays;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryException;
 import io.panal.images.client.Repository;
+import io.panal.images.client.RetryDelays;
 import io.panal.images.manifest.Manifest;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -84,7 +84,9 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
                 boolean isFetching = System.nanoTime() - attemptStartNanos > HOLD_THRESHOLD.toNanos();
                 var waited = Duration.ofNanos(System.nanoTime() - startNanos);
                 refusals += isFetching ? 0 : 1;
-                if (!busy.isRateLimited() || refusals == RATE_LIMITED_ATTEMPTS_MAX || waited.compareTo(FETCH_TIMEOUT) > 0) {
+                if (!busy.isRateLimited()
+                        || refusals == RATE_LIMITED_ATTEMPTS_MAX
+                        || waited.compareTo(FETCH_TIMEOUT) > 0) {
                     throw busy;
                 }
                 if (isFetching) {

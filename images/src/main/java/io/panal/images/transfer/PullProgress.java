@@ -48,7 +48,8 @@ public record PullProgress(Optional<String> id, String status, Optional<Amount> 
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("status", status);
         if (isStep) {
-            fields.put("progressDetail", amount.map(PullProgress::progressDetail).orElse(Map.of()));
+            fields.put(
+                    "progressDetail", amount.map(PullProgress::progressDetail).orElse(Map.of()));
         }
         amount.ifPresent(how -> fields.put("progress", formatProgressBar(how)));
         id.ifPresent(what -> fields.put("id", what));

@@ -105,7 +105,9 @@ public final class Puller {
     private Optional<Substitutes.Substitute> findSubstitute(
             Order order, RegistryException failure, Consumer<PullProgress> progress) throws IOException {
         // A substitute would hide the message that says how to get the real image.
-        if (failure.kind() != RegistryException.Kind.UNREACHABLE || failure.isLocalMisconfiguration() || !order.isForHostPlatform()) {
+        if (failure.kind() != RegistryException.Kind.UNREACHABLE
+                || failure.isLocalMisconfiguration()
+                || !order.isForHostPlatform()) {
             return Optional.empty();
         }
         Optional<Digest> requested = order.name.digest();

@@ -33,7 +33,9 @@ class ImpostorTest {
         impostor.start();
         try {
             // Java maps this address to the local host, and the client does not treat the address as private.
-            assertThatIOException().isThrownBy(() -> resolveTag("0.0.0.0", impostor)).withMessageContaining("certificate");
+            assertThatIOException()
+                    .isThrownBy(() -> resolveTag("0.0.0.0", impostor))
+                    .withMessageContaining("certificate");
             assertThat(requests).hasValue(0);
 
             resolveTag("127.0.0.1", impostor);

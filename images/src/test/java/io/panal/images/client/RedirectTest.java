@@ -31,7 +31,8 @@ class RedirectTest {
     void credentialsAreNotSentToARedirectedBlobHost() throws Exception {
         AtomicReference<Optional<String>> receivedAuthorization = new AtomicReference<>();
         HttpServer blobHost = startServer(exchange -> {
-            receivedAuthorization.set(Optional.ofNullable(exchange.getRequestHeaders().getFirst("Authorization")));
+            receivedAuthorization.set(
+                    Optional.ofNullable(exchange.getRequestHeaders().getFirst("Authorization")));
             String range = String.valueOf(exchange.getRequestHeaders().getFirst("Range"));
             byte[] response = range.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(206, response.length);
@@ -44,9 +45,7 @@ class RedirectTest {
                 return;
             }
             exchange.getResponseHeaders()
-                    .set(
-                            "Location",
-                            "http://127.0.0.1:" + blobHost.getAddress().getPort() + "/blob");
+                    .set("Location", "http://127.0.0.1:" + blobHost.getAddress().getPort() + "/blob");
             exchange.sendResponseHeaders(307, -1);
         });
         try (RegistryClient client = new RegistryClient("panal-test")) {
@@ -106,7 +105,8 @@ class RedirectTest {
             307 | Location         | http://0.0.0.0:%d/
             200 | Link             | <http://127.0.0.1:%d/>; rel=next
             """)
-    void aDeployersRegistryCannotRedirectToOtherLocalServices(int status, String header, String value) throws Exception {
+    void aDeployersRegistryCannotRedirectToOtherLocalServices(int status, String header, String value)
+            throws Exception {
         var requests = new AtomicInteger();
         byte[] body = "{\"token\":\"t\",\"tags\":[\"a\"]}".getBytes(StandardCharsets.UTF_8);
         HttpServer inner = startServer(exchange -> {
@@ -150,15 +150,24 @@ class RedirectTest {
         List<String> paths = new CopyOnWriteArrayList<>();
         HttpServer storage = startServer(exchange -> {
             paths.add(exchange.getRequestURI().getPath());
-            exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"http://127.0.0.1:%d/token\"".formatted(exchange.getLocalAddress().getPort()));
+            exchange.getResponseHeaders()
+                    .set(
+                            "WWW-Authenticate",
+                            "Bearer realm=\"http://127.0.0.1:%d/token\""
+                                    .formatted(exchange.getLocalAddress().getPort()));
             exchange.sendResponseHeaders(401, -1);
         });
         HttpServer registry = startServer(exchange -> {
-            exchange.getResponseHeaders().set("Location", "http://127.0.0.1:%d/tags".formatted(storage.getAddress().getPort()));
+            exchange.getResponseHeaders()
+                    .set(
+                            "Location",
+                            "http://127.0.0.1:%d/tags"
+                                    .formatted(storage.getAddress().getPort()));
             exchange.sendResponseHeaders(exchange.getRequestURI().getPath().contains("/web/") ? 307 : 200, -1);
         });
         try (var client = new RegistryClient("panal-test")) {
-            Reference name = Reference.parse("127.0.0.1:" + registry.getAddress().getPort() + "/web");
+            Reference name =
+                    Reference.parse("127.0.0.1:" + registry.getAddress().getPort() + "/web");
             Repository repository = client.repository(name, new RegistryCredentials.Password("ann", "a"), Access.PULL);
 
             assertThatThrownBy(repository::tags).isInstanceOf(RegistryException.class);

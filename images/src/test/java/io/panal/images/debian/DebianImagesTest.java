@@ -178,7 +178,9 @@ class DebianImagesTest {
 
     @Test
     void postgresWithoutAPasswordFailsAndNamesTheVariable() throws Exception {
-        assertThat(runInChroot(unpack(cachedImage("postgres", "latest")), "PGDATA=/data docker-entrypoint.sh postgres; echo $?"))
+        assertThat(runInChroot(
+                        unpack(cachedImage("postgres", "latest")),
+                        "PGDATA=/data docker-entrypoint.sh postgres; echo $?"))
                 .endsWith("set POSTGRES_PASSWORD, or POSTGRES_HOST_AUTH_METHOD=trust to let everybody in\n1\n");
     }
 

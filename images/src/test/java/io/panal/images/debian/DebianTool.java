@@ -14,7 +14,8 @@ import java.util.Objects;
 /// installation.
 public final class DebianTool {
     private static final Path TOOLS_DIRECTORY = Path.of("target/tools").toAbsolutePath();
-    private static final List<String> EXCLUDED_PACKAGES = List.of("libc6", "libc-bin", "dpkg", "debconf", "tar", "base-files");
+    private static final List<String> EXCLUDED_PACKAGES =
+            List.of("libc6", "libc-bin", "dpkg", "debconf", "tar", "base-files");
 
     private DebianTool() {}
 

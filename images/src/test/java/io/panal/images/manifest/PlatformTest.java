@@ -18,7 +18,8 @@ class PlatformTest {
             arm64    | amd64 arm64/v8          | arm64/v8
             """)
     void theNewestCompatibleVariantIsChosen(String requested, String offered, String chosen) {
-        Optional<String> best = linux(requested).best(List.of(offered.split(" ")), variant -> Optional.of(linux(variant)));
+        Optional<String> best =
+                linux(requested).best(List.of(offered.split(" ")), variant -> Optional.of(linux(variant)));
 
         assertThat(best.orElse("none")).isEqualTo(chosen);
     }

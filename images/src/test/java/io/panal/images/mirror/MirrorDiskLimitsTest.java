@@ -14,7 +14,8 @@ class MirrorDiskLimitsTest {
 
     @Test
     void anImageThatIsTooLargeOrFillsTheDiskIsNotFetched() {
-        assertThatCode(() -> new MirrorDiskLimits(disk, 5 << 20, 0).requireSpace(5 << 20)).doesNotThrowAnyException();
+        assertThatCode(() -> new MirrorDiskLimits(disk, 5 << 20, 0).requireSpace(5 << 20))
+                .doesNotThrowAnyException();
         assertThatThrownBy(() -> new MirrorDiskLimits(disk, 5 << 20, 0).requireSpace(6 << 20))
                 .hasMessage("it has 6 MiB, the mirror accepts at most 5 MiB");
         assertThatThrownBy(() -> new MirrorDiskLimits(disk, 5 << 20, Long.MAX_VALUE).requireSpace(1 << 20))

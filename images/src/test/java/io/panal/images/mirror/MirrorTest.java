@@ -39,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Verifies pulls through a pull-through registry mirror, and pulls that fall back to a locally built substitute
 /// image.
 class MirrorTest {
-    private static final InetSocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final InetSocketAddress ANY_LOOPBACK_PORT =
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     /// The settings for outbound connections without a proxy. Created before this class's plain HTTP client, which
     /// would freeze the JDK's settings for all later tests.
@@ -62,16 +63,18 @@ class MirrorTest {
         Manifest.Image image = SampleImage.create(there, 1, MediaType.OCI_LAYER_GZIP, 100_000, 10);
         AtomicInteger pushes = new AtomicInteger();
         try (RegistryClient plain = new RegistryClient("panal-test");
-                RegistryServer mirror = RegistryServer.start(ANY_LOOPBACK_PORT, directory, (registry, path, tag, isHere) -> {
-                    if (!isHere && path.equals("library/thing")) {
-                        pushes.incrementAndGet();
-                        Reference name = parseReference(registry + "/" + path + ":" + tag);
-                        new Pusher(plain, there)
-                                .push(
-                                        new Pusher.Order(name, image.descriptor(), RegistryCredentials.anonymous()),
-                                        _ -> {});
-                    }
-                });
+                RegistryServer mirror =
+                        RegistryServer.start(ANY_LOOPBACK_PORT, directory, (registry, path, tag, isHere) -> {
+                            if (!isHere && path.equals("library/thing")) {
+                                pushes.incrementAndGet();
+                                Reference name = parseReference(registry + "/" + path + ":" + tag);
+                                new Pusher(plain, there)
+                                        .push(
+                                                new Pusher.Order(
+                                                        name, image.descriptor(), RegistryCredentials.anonymous()),
+                                                _ -> {});
+                            }
+                        });
                 RegistryClient client = clientOf(mirror)) {
             Reference name = parseReference("thing");
             for (int node = 0; node < 3; node++) {
@@ -90,14 +93,15 @@ class MirrorTest {
         Manifest.Image image = SampleImage.create(upstream, 1, MediaType.OCI_LAYER_GZIP, 1_000, 10);
         Semaphore progressReported = new Semaphore(0);
         try (RegistryClient plain = new RegistryClient("panal-test");
-                RegistryServer mirror = RegistryServer.start(ANY_LOOPBACK_PORT, directory, (registry, path, tag, isHere) -> {
-                    if (!isHere) {
-                        progressReported.acquireUninterruptibly();
-                        Reference name = parseReference(registry + "/" + path + ":" + tag);
-                        var order = new Pusher.Order(name, image.descriptor(), RegistryCredentials.anonymous());
-                        new Pusher(plain, upstream).push(order, _ -> {});
-                    }
-                });
+                RegistryServer mirror =
+                        RegistryServer.start(ANY_LOOPBACK_PORT, directory, (registry, path, tag, isHere) -> {
+                            if (!isHere) {
+                                progressReported.acquireUninterruptibly();
+                                Reference name = parseReference(registry + "/" + path + ":" + tag);
+                                var order = new Pusher.Order(name, image.descriptor(), RegistryCredentials.anonymous());
+                                new Pusher(plain, upstream).push(order, _ -> {});
+                            }
+                        });
                 RegistryClient client = clientOf(mirror)) {
             List<String> lines = new ArrayList<>();
             new Puller(client, new MemoryContent())

@@ -247,7 +247,8 @@ class CompanyRegistryTest {
     /// @return the registry's port
     private int startRegistry(boolean wantsCertificate, Responder response) throws IOException {
         var context = TlsContexts.of(
-                Optional.of(TlsContexts.keys(certificateDirectory.resolve("server.cert"), certificateDirectory.resolve("server.key"))),
+                Optional.of(TlsContexts.keys(
+                        certificateDirectory.resolve("server.cert"), certificateDirectory.resolve("server.key"))),
                 TlsContexts.trusting(Pem.certificates(certificateDirectory.resolve("ca.cert"))));
         HttpsServer server = HttpsServer.create(ANY_PORT, 0);
         server.setHttpsConfigurator(new HttpsConfigurator(context) {

@@ -57,7 +57,8 @@ class ProxiesTest {
             http://a%5Cnn:m+%ä@[fd00::1]:1  | http://xxxxx:xxxxx@[fd00::1]:1 | http://a%5Cnn:m%2B%25%C3%A4@[fd00::1]:1
             http://ann:marker@proxy:port    | http://xxxxx:xxxxx@proxy:port | http://xxxxx:xxxxx@proxy:port
             """)
-    void aPasswordIsMaskedForDisplayAndEscapedInEnvironmentVariables(String address, String masked, String variableValue) {
+    void aPasswordIsMaskedForDisplayAndEscapedInEnvironmentVariables(
+            String address, String masked, String variableValue) {
         assertThat(Proxies.maskCredentials(address)).isEqualTo(masked);
         assertThat(new Proxies(Map.of("HTTPS_PROXY", address)).variables())
                 .containsEntry("https_proxy", variableValue)

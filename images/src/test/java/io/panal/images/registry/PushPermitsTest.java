@@ -56,7 +56,8 @@ class PushPermitsTest {
 
     @Test
     void aPermitSetsOneTagToOneImageOnce() throws IOException {
-        String digest = Digest.of(PERMITTED_MANIFEST.getBytes(StandardCharsets.UTF_8)).toString();
+        String digest =
+                Digest.of(PERMITTED_MANIFEST.getBytes(StandardCharsets.UTF_8)).toString();
         String secret = server.permit(new OwnRegistry.Push("app", "1", List.of(digest)));
 
         assertThat(List.of(
@@ -67,8 +68,10 @@ class PushPermitsTest {
                         sendRequest("PUT /v2/other/manifests/1", secret, PERMITTED_MANIFEST),
                         sendRequest("DELETE /v2/app/manifests/1", secret, "")))
                 .allMatch(response -> response.startsWith("HTTP/1.1 403"));
-        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, PERMITTED_MANIFEST)).startsWith("HTTP/1.1 201");
-        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, PERMITTED_MANIFEST)).startsWith("HTTP/1.1 403");
+        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, PERMITTED_MANIFEST))
+                .startsWith("HTTP/1.1 201");
+        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, PERMITTED_MANIFEST))
+                .startsWith("HTTP/1.1 403");
         assertThat(sendRequest("GET /v2/app/manifests/1", "", "")).endsWith(PERMITTED_MANIFEST);
     }
 

@@ -48,7 +48,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Verifies the built-in registry's implementation of the OCI distribution API, including resumed uploads and
 /// malformed HTTP requests.
 class RegistryServerTest {
-    private static final InetSocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final InetSocketAddress ANY_LOOPBACK_PORT =
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     @TempDir
     Path directory;
@@ -79,7 +80,12 @@ class RegistryServerTest {
         String out = "oci:" + directory.resolve("out") + ":web";
         skopeo("copy", "--src-tls-verify=false", skopeoReference("a/web:1"), out);
         skopeo("copy", "--dest-tls-verify=false", out, skopeoReference("b/web:2"));
-        skopeo("copy", "--src-tls-verify=false", "--dest-tls-verify=false", skopeoReference("a/web:1"), skopeoReference("c/web:3"));
+        skopeo(
+                "copy",
+                "--src-tls-verify=false",
+                "--dest-tls-verify=false",
+                skopeoReference("a/web:1"),
+                skopeoReference("c/web:3"));
         MemoryContent there = new MemoryContent();
         for (String name : List.of("b/web:2", "c/web:3")) {
             Puller.Order order = new Puller.Order(reference(name), RegistryCredentials.anonymous());
@@ -87,7 +93,8 @@ class RegistryServerTest {
                     .isEqualTo(image.descriptor().digest());
         }
         assertThat(there.blobs.keySet()).isEqualTo(here.blobs.keySet());
-        assertThat(skopeo("list-tags", "--tls-verify=false", skopeoReference("b/web"))).contains("\"2\"");
+        assertThat(skopeo("list-tags", "--tls-verify=false", skopeoReference("b/web")))
+                .contains("\"2\"");
     }
 
     private String skopeoReference(String name) {
@@ -205,7 +212,8 @@ class RegistryServerTest {
         HttpResponse<byte[]> response = send("PUT", baseUrl + location + "?digest=" + other, blob, Map.of());
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(text(response)).contains("DIGEST_INVALID");
-        assertThat(send("HEAD", baseUrl + "/v2/web/blobs/" + other).statusCode()).isEqualTo(404);
+        assertThat(send("HEAD", baseUrl + "/v2/web/blobs/" + other).statusCode())
+                .isEqualTo(404);
         try (Stream<Path> files = Files.walk(directory.resolve("storage"))) {
             assertThat(files.filter(Files::isRegularFile)).isEmpty();
         }
@@ -409,8 +417,10 @@ class RegistryServerTest {
         assertThat(send("GET", baseUrl + "/v2/..%2f..%2fetc/tags/list").statusCode())
                 .isEqualTo(400);
         assertThat(send("GET", baseUrl + "/v2/_blobs/tags/list").statusCode()).isEqualTo(400);
-        assertThat(send("GET", baseUrl + "/v2/web/blobs/sha256:..").statusCode()).isEqualTo(400);
-        assertThat(send("GET", baseUrl + "/v2/web/blobs/uploads/..").statusCode()).isEqualTo(404);
+        assertThat(send("GET", baseUrl + "/v2/web/blobs/sha256:..").statusCode())
+                .isEqualTo(400);
+        assertThat(send("GET", baseUrl + "/v2/web/blobs/uploads/..").statusCode())
+                .isEqualTo(404);
         assertThat(send("POST", baseUrl + "/v2/web/tags/list").statusCode()).isEqualTo(405);
         assertThat(send("GET", baseUrl + "/v1/x").statusCode()).isEqualTo(404);
         assertThat(send("PUT", baseUrl + "/v2/web/manifests/1", new byte[5 << 20], Map.of())

@@ -3,8 +3,8 @@ package io.panal.images.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.panal.images.MemoryContent;
 import io.panal.images.FlakyTcpProxy;
+import io.panal.images.MemoryContent;
 import io.panal.images.SampleImage;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
@@ -123,8 +123,8 @@ class FaultTest {
         List<Future<PulledImage>> pulls = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int number = 0; number < 10; number++) {
-                pulls.add(threads.submit(
-                        () -> puller.pull(new Puller.Order(directReference(), RegistryCredentials.anonymous()), _ -> {})));
+                pulls.add(threads.submit(() ->
+                        puller.pull(new Puller.Order(directReference(), RegistryCredentials.anonymous()), _ -> {})));
             }
         }
         for (Future<PulledImage> pull : pulls) {

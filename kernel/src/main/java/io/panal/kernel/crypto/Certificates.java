@@ -62,8 +62,8 @@ public final class Certificates {
     /// Creates a key and a TLS server certificate that `ca` signs and that is valid until `end`.
     ///
     /// @param hosts the DNS names and IP addresses for the subject alternative names
-    public static TlsContexts.CertifiedKey server(
-            Collection<String> hosts, TlsContexts.CertifiedKey ca, Instant end) throws IOException {
+    public static TlsContexts.CertifiedKey server(Collection<String> hosts, TlsContexts.CertifiedKey ca, Instant end)
+            throws IOException {
         var names = new GeneralNames(hosts.stream()
                 .map(host ->
                         new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
@@ -102,7 +102,9 @@ public final class Certificates {
                     issuer.map(signer -> signer.chain().getFirst());
             var identifiers = new JcaX509ExtensionUtils();
             var builder = new JcaX509v3CertificateBuilder(
-                            issuerCertificate.map(X509Certificate::getSubjectX500Principal).orElse(subject),
+                            issuerCertificate
+                                    .map(X509Certificate::getSubjectX500Principal)
+                                    .orElse(subject),
                             new BigInteger(127, RANDOM).setBit(126),
                             Date.from(NOT_BEFORE),
                             Date.from(end),
@@ -115,8 +117,9 @@ public final class Certificates {
                     .addExtension(
                             Extension.authorityKeyIdentifier,
                             false,
-                            identifiers.createAuthorityKeyIdentifier(
-                                    issuerCertificate.map(X509Certificate::getPublicKey).orElse(keys.getPublic())));
+                            identifiers.createAuthorityKeyIdentifier(issuerCertificate
+                                    .map(X509Certificate::getPublicKey)
+                                    .orElse(keys.getPublic())));
             for (Extension extension : extensions) {
                 builder.addExtension(extension);
             }

@@ -60,7 +60,8 @@ public final class ColdStartHandshake {
         HostNames names = HostNames.of(serverCertificate);
         if (!names.matches(host)) {
             socket.close();
-            throw new SSLPeerUnverifiedException("tls: failed to verify certificate: x509: " + names.mismatchMessage(host));
+            throw new SSLPeerUnverifiedException(
+                    "tls: failed to verify certificate: x509: " + names.mismatchMessage(host));
         }
         return socket;
     }

@@ -16,7 +16,8 @@ final class GcmContext {
     private static final int EVP_CTRL_GCM_SET_TAG = 0x11;
     private static final int TAG_BYTES = 16;
 
-    private static final MethodHandle EVP_CIPHER_CTX_NEW = LibCrypto.function("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
+    private static final MethodHandle EVP_CIPHER_CTX_NEW =
+            LibCrypto.function("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
     private static final MethodHandle EVP_CIPHER_CTX_FREE =
             LibCrypto.function("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(ADDRESS));
     private static final MethodHandle INIT = LibCrypto.function(
@@ -116,7 +117,8 @@ final class GcmContext {
         long length = input.byteSize();
         update(withoutOverlap(input, output), output.asSlice(0, length));
         try {
-            LibCrypto.check("EVP_CipherFinal_ex", (int) FINAL.invokeExact(context, output.asSlice(length), outputLength));
+            LibCrypto.check(
+                    "EVP_CipherFinal_ex", (int) FINAL.invokeExact(context, output.asSlice(length), outputLength));
             LibCrypto.check("EVP_CTRL_GCM_GET_TAG", (int)
                     EVP_CIPHER_CTX_CTRL.invokeExact(context, EVP_CTRL_GCM_GET_TAG, TAG_BYTES, output.asSlice(length)));
         } catch (Throwable impossible) {
@@ -133,7 +135,8 @@ final class GcmContext {
         MemorySegment tag = MemorySegment.ofArray(input.asSlice(length).toArray(JAVA_BYTE));
         update(withoutOverlap(input, output).asSlice(0, length), output);
         try {
-            LibCrypto.check("EVP_CTRL_GCM_SET_TAG", (int) EVP_CIPHER_CTX_CTRL.invokeExact(context, EVP_CTRL_GCM_SET_TAG, TAG_BYTES, tag));
+            LibCrypto.check("EVP_CTRL_GCM_SET_TAG", (int)
+                    EVP_CIPHER_CTX_CTRL.invokeExact(context, EVP_CTRL_GCM_SET_TAG, TAG_BYTES, tag));
             // EVP_CipherFinal_ex writes nothing for GCM, but needs a valid pointer.
             boolean isRight = (int) FINAL.invokeExact(context, tag, outputLength) == 1;
             if (!isRight) {

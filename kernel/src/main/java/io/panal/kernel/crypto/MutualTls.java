@@ -50,6 +50,7 @@ public record MutualTls(Side side, CertifiedKey identity, X509TrustManager trust
         socket.setNeedClientAuth(true);
         socket.setEnabledProtocols(new String[] {"TLSv1.3"});
         socket.startHandshake();
-        return new Connection(new AbortableTlsSocket(plain, socket), (X509Certificate) socket.getSession().getPeerCertificates()[0]);
+        return new Connection(new AbortableTlsSocket(plain, socket), (X509Certificate)
+                socket.getSession().getPeerCertificates()[0]);
     }
 }

@@ -85,7 +85,8 @@ public final class Pem {
     /// @throws IOException if the string contains no such key
     public static PrivateKey key(String text) throws IOException {
         List<byte[]> blocks = blocks(text, "PRIVATE KEY");
-        var specification = new PKCS8EncodedKeySpec(blocks.isEmpty() ? LegacyKeyFormats.toPkcs8(text) : blocks.getFirst());
+        var specification =
+                new PKCS8EncodedKeySpec(blocks.isEmpty() ? LegacyKeyFormats.toPkcs8(text) : blocks.getFirst());
         var unknown = new IOException("the private key is not an EC, RSA or EdDSA key");
         for (String algorithm : List.of("EC", "RSA", "EdDSA")) {
             try {

@@ -146,7 +146,8 @@ final class ChainEvaluator {
     }
 
     private Optional<byte[]> readKey(Attributes lookup, Registers registers) throws IOException {
-        return reader.keyBytes(lookup.text(1).orElse("")).flatMap(length -> registers.read(intAttribute(lookup, 2), length));
+        return reader.keyBytes(lookup.text(1).orElse(""))
+                .flatMap(length -> registers.read(intAttribute(lookup, 2), length));
     }
 
     private Match evaluateCondition(String name, Attributes data, Registers registers) throws IOException {
@@ -190,10 +191,13 @@ final class ChainEvaluator {
     /// rule, and therefore yields [Match#MAYBE].
     private Match load(String name, Attributes data, Registers registers) {
         Optional<int[]> content = switch (name) {
-            case "payload" -> Optional.of(packet.payload(intAttribute(data, 2), intAttribute(data, 3), intAttribute(data, 4)));
+            case "payload" ->
+                Optional.of(packet.payload(intAttribute(data, 2), intAttribute(data, 3), intAttribute(data, 4)));
             case "meta" -> packet.meta(intAttribute(data, 2)).map(Registers::toCells);
             case "bitwise" ->
-                data.children(4).map(_ -> registers.mask(intAttribute(data, 1), constantOperand(data, 4), constantOperand(data, 5)));
+                data.children(4)
+                        .map(_ -> registers.mask(
+                                intAttribute(data, 1), constantOperand(data, 4), constantOperand(data, 5)));
             case "ct" -> intAttribute(data, 2) == CONNTRACK_STATE ? registerWord(conntrackState) : Optional.empty();
             case "fib" ->
                 intAttribute(data, 2) == FIB_ADDRESS_TYPE && intAttribute(data, 3) == FIB_OF_DESTINATION

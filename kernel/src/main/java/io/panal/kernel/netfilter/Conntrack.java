@@ -87,7 +87,9 @@ public final class Conntrack {
         NetlinkMessage request = new NetlinkMessage("list connections", SUBSYSTEM | GET, 0);
         request.fixed8(0).fixed8(0).fixed16(0);
         for (NetlinkReply reply : netlink.dump(request)) {
-            parseConnection(reply.body().get(0), reply.attributes(4)).filter(filter).ifPresent(connections::add);
+            parseConnection(reply.body().get(0), reply.attributes(4))
+                    .filter(filter)
+                    .ifPresent(connections::add);
         }
         return connections;
     }

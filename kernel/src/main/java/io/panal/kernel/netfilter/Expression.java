@@ -106,7 +106,8 @@ public record Expression(String name, NetlinkMessage.Part data) {
     /// Connections in different zones may have the same addresses and ports. Replies need no zone. Valid only
     /// before conntrack sees the packet.
     public static Expression assignOriginalZone(int register) {
-        return new Expression("ct", data -> data.big32(2, CONNTRACK_ZONE_KEY).number8(3, 0).big32(4, register));
+        return new Expression(
+                "ct", data -> data.big32(2, CONNTRACK_ZONE_KEY).number8(3, 0).big32(4, register));
     }
 
     /// Creates an expression that loads `bytes` bytes at an offset in a packet header into a register.
@@ -131,8 +132,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
 
     /// Creates an expression that loads a constant into a register.
     public static Expression load(byte[] constant, int register) {
-        return new Expression(
-                "immediate", data -> data.big32(1, register).nest(2, value -> value.bytes(1, constant)));
+        return new Expression("immediate", data -> data.big32(1, register).nest(2, value -> value.bytes(1, constant)));
     }
 
     /// Creates a condition that holds if the register equals `value`.
@@ -201,7 +201,8 @@ public record Expression(String name, NetlinkMessage.Part data) {
 
     private static Expression[] matchInterfaceName(int metaKey, boolean mustMatch, byte[] name) {
         return new Expression[] {
-            new Expression("meta", data -> data.big32(1, INTERFACE_NAME_REGISTER).big32(2, metaKey)),
+            new Expression(
+                    "meta", data -> data.big32(1, INTERFACE_NAME_REGISTER).big32(2, metaKey)),
             mustMatch ? equal(INTERFACE_NAME_REGISTER, name) : notEqual(INTERFACE_NAME_REGISTER, name)
         };
     }
@@ -218,7 +219,9 @@ public record Expression(String name, NetlinkMessage.Part data) {
     /// @param isAnySet whether at least one of `bits` must be set; false requires that none is set
     public static Expression[] hasBits(Connection field, int bits, boolean isAnySet) {
         return new Expression[] {
-            load(field, FIRST), and(FIRST, host32(bits)), isAnySet ? notEqual(FIRST, host32(0)) : equal(FIRST, host32(0))
+            load(field, FIRST),
+            and(FIRST, host32(bits)),
+            isAnySet ? notEqual(FIRST, host32(0)) : equal(FIRST, host32(0))
         };
     }
 
@@ -282,7 +285,10 @@ public record Expression(String name, NetlinkMessage.Part data) {
     public static Expression newDestination(int family, int addressRegister, int portRegister) {
         return new Expression(
                 "nat",
-                data -> data.big32(1, 1).big32(2, family).big32(3, addressRegister).big32(5, portRegister));
+                data -> data.big32(1, 1)
+                        .big32(2, family)
+                        .big32(3, addressRegister)
+                        .big32(5, portRegister));
     }
 
     /// Creates an SNAT expression that changes the source address to the register's value. The port changes only
@@ -326,7 +332,8 @@ public record Expression(String name, NetlinkMessage.Part data) {
     private static Expression verdict(int code) {
         return new Expression(
                 "immediate",
-                data -> data.big32(1, VERDICT_REGISTER).nest(2, value -> value.nest(2, verdict -> verdict.big32(1, code))));
+                data -> data.big32(1, VERDICT_REGISTER)
+                        .nest(2, value -> value.nest(2, verdict -> verdict.big32(1, code))));
     }
 
     /// Creates an expression that rejects the packet with a TCP reset.

@@ -60,7 +60,9 @@ public enum Field {
         if (fields.size() > 1) {
             return encodeExpression(
                     CONCATENATION,
-                    fields.stream().map(field -> encodeExpression(List.of(field))).toList());
+                    fields.stream()
+                            .map(field -> encodeExpression(List.of(field)))
+                            .toList());
         }
         // A payload has a header and a field of it; a number generator has a mode, a modulus and an offset.
         return switch (fields.getFirst()) {

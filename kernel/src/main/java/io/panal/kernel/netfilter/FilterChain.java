@@ -133,7 +133,8 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
     public List<Rule> rulesBeforeDefaultDrop() {
         return defaultPath().stream()
                 .map(this::rules)
-                .flatMap(rules -> rules.stream().limit(indexOfCatchAllDrop(rules).orElse(rules.size())))
+                .flatMap(
+                        rules -> rules.stream().limit(indexOfCatchAllDrop(rules).orElse(rules.size())))
                 .toList();
     }
 

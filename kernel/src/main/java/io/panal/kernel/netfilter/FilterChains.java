@@ -31,7 +31,8 @@ public final class FilterChains {
     private static final int RETURN = -5;
     /// Classifies how many packets a rule matches if the rule tests the meta key `nfproto` (15), `l4proto` (16) or
     /// `pkttype` (19).
-    private static final Map<Integer, Reach> REACH_BY_META_KEY = Map.of(15, Reach.IPV4, 16, Reach.BROAD, 19, Reach.BROAD);
+    private static final Map<Integer, Reach> REACH_BY_META_KEY =
+            Map.of(15, Reach.IPV4, 16, Reach.BROAD, 19, Reach.BROAD);
 
     private FilterChains() {}
 
@@ -60,7 +61,8 @@ public final class FilterChains {
         return found;
     }
 
-    private static Map<String, List<Rule>> readTableRules(Netlink netlink, FilterChain.Name baseChain) throws IOException {
+    private static Map<String, List<Rule>> readTableRules(Netlink netlink, FilterChain.Name baseChain)
+            throws IOException {
         NetlinkMessage request = new NetlinkMessage("list rules", Nftables.SUBSYSTEM | GET_RULE, 0);
         request.fixed8(baseChain.family().number()).fixed8(0).fixed16(0).text(1, baseChain.table());
         Map<String, List<Rule>> chains = new HashMap<>();

@@ -44,7 +44,8 @@ public final class LegacyIptables {
 
     private static final Pattern RULE = Pattern.compile("-A (?<chain>\\S+)(?<match>.*?)(?: -[jg] (?<target>\\S+).*)?");
     private static final Pattern COMMENT = Pattern.compile(" -m comment --comment (\"(\\\\.|[^\"])*+\"|\\S+)");
-    private static final Pattern PROTOCOL_OR_RATE_MATCH = Pattern.compile("( (-p|-m limit --limit|--limit-burst) \\S+)+");
+    private static final Pattern PROTOCOL_OR_RATE_MATCH =
+            Pattern.compile("( (-p|-m limit --limit|--limit-burst) \\S+)+");
 
     private static final MethodHandle GET_OPTION = Bindings.bind(
             "getsockopt", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
@@ -100,7 +101,8 @@ public final class LegacyIptables {
             List<Integer> layout = new ArrayList<>(List.of(size));
             for (int policy : List.of(info.getInt(INPUT_POLICY_OFFSET), info.getInt(FORWARD_POLICY_OFFSET))) {
                 layout.add(policy);
-                layout.add(entries.getInt(policy + entries.getShort(policy + family.targetOffsetPosition) + TARGET_HEADER_BYTES));
+                layout.add(entries.getInt(
+                        policy + entries.getShort(policy + family.targetOffsetPosition) + TARGET_HEADER_BYTES));
             }
             return new TableFingerprint(family.family, List.copyOf(layout));
         } finally {
@@ -162,7 +164,8 @@ public final class LegacyIptables {
     /// Queries the legacy filter table with `getsockopt`, and returns the kernel's response.
     ///
     /// @param request the request buffer; the table's name is written to the beginning
-    private static ByteBuffer queryFilterTable(int descriptor, Family family, int option, ByteBuffer request) throws IOException {
+    private static ByteBuffer queryFilterTable(int descriptor, Family family, int option, ByteBuffer request)
+            throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             request.put(0, FILTER.getBytes(StandardCharsets.US_ASCII));
             MemorySegment value = arena.allocate(request.capacity(), 8);

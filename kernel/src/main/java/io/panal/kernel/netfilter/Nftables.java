@@ -123,7 +123,9 @@ public final class Nftables {
 
         /// Returns the type number of a concatenation of types, with six bits for each type.
         private static int number(List<Type> types) {
-            return types.stream().mapToInt(type -> type.number).reduce(0, (combined, typeNumber) -> combined << 6 | typeNumber);
+            return types.stream()
+                    .mapToInt(type -> type.number)
+                    .reduce(0, (combined, typeNumber) -> combined << 6 | typeNumber);
         }
 
         private static int bytes(List<Type> types) {
@@ -272,7 +274,8 @@ public final class Nftables {
         // A time-out of zero means for ever, and the kernel rounds down to its ticks.
         return life.toMillis() < 20
                 ? this
-                : addElementMessages(set, NEW_ELEMENT, elements, (message, _) -> message.bytes(4, big64(life.toMillis())));
+                : addElementMessages(
+                        set, NEW_ELEMENT, elements, (message, _) -> message.bytes(4, big64(life.toMillis())));
     }
 
     /// Adds a set of interface names. The user data declare the host's byte order, because `nft` would otherwise
@@ -329,7 +332,8 @@ public final class Nftables {
 
     /// Removes elements from a named set or map by key.
     public Nftables remove(String set, List<byte[]> keys) {
-        return addElementMessages(set, DELETE_ELEMENT, keys.stream().map(Element::of).toList(), (message, element) -> {});
+        return addElementMessages(
+                set, DELETE_ELEMENT, keys.stream().map(Element::of).toList(), (message, element) -> {});
     }
 
     private Nftables addElementMessages(String set, int type, List<Element> elements, ValueWriter value) {

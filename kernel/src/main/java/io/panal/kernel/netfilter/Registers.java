@@ -31,7 +31,9 @@ final class Registers {
     /// Returns the index of a register's first cell. Registers 1 to 4 have 16 bytes, and overlap the four-byte
     /// registers that begin with [Expression#FIRST].
     private static int offset(int register) {
-        return register < Expression.FIRST ? WIDE_REGISTER_BYTES * register : WIDE_REGISTER_BYTES + 4 * (register - Expression.FIRST);
+        return register < Expression.FIRST
+                ? WIDE_REGISTER_BYTES * register
+                : WIDE_REGISTER_BYTES + 4 * (register - Expression.FIRST);
     }
 
     /// Stores a value starting at a register, padded with zeros to whole registers.

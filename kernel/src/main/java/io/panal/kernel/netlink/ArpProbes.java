@@ -51,8 +51,8 @@ public final class ArpProbes implements Closeable {
                     : Optional.ofNullable(holder.get().getHardwareAddress());
             return mac.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(
-                            new ArpProbes(openSocketAndProbe(holder.get().getIndex(), address, mac.get()), address, namespace));
+                    : Optional.of(new ArpProbes(
+                            openSocketAndProbe(holder.get().getIndex(), address, mac.get()), address, namespace));
         });
     }
 
@@ -97,7 +97,9 @@ public final class ArpProbes implements Closeable {
                     length >= 0;
                     length = Sockets.receiveNow(descriptor, frame)) {
                 byte[] bytes = frame.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
-                if (length >= ARP_FRAME_BYTES && claimsProbedAddress(bytes) && !isLocalMac(MAC.formatHex(bytes, SENDER_MAC_OFFSET, SENDER_MAC_OFFSET + 6))) {
+                if (length >= ARP_FRAME_BYTES
+                        && claimsProbedAddress(bytes)
+                        && !isLocalMac(MAC.formatHex(bytes, SENDER_MAC_OFFSET, SENDER_MAC_OFFSET + 6))) {
                     conflicting = Optional.of(MAC.formatHex(bytes, SENDER_MAC_OFFSET, SENDER_MAC_OFFSET + 6));
                 }
             }

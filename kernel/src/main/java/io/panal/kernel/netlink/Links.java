@@ -136,7 +136,9 @@ public final class Links {
 
     /// Looks up an interface by name; empty if the socket's namespace has no such interface.
     public static Optional<Link> find(Netlink netlink, String name) throws IOException {
-        return netlink.query(findByNameRequest(name)).stream().map(Links::parseLink).findFirst();
+        return netlink.query(findByNameRequest(name)).stream()
+                .map(Links::parseLink)
+                .findFirst();
     }
 
     /// Looks up an interface by index; empty if the interface does not exist.
@@ -148,7 +150,9 @@ public final class Links {
             return Optional.empty();
         }
         NetlinkMessage request = new NetlinkMessage("find link " + index, RTM_GETLINK, 0);
-        header(request, 0, index, 0).number32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS).ignoreErrors(KernelException.ENODEV);
+        header(request, 0, index, 0)
+                .number32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS)
+                .ignoreErrors(KernelException.ENODEV);
         return netlink.query(request).stream().map(Links::parseLink).findFirst();
     }
 
@@ -312,8 +316,8 @@ public final class Links {
     ///
     /// @param parent the index of the parent interface in this namespace
     public static NetlinkMessage child(NamespaceLink child, int parent, ChildType type, OpenDescriptor into) {
-        NetlinkMessage message =
-                new NetlinkMessage("create %s %s".formatted(type.kind(), child.name()), RTM_NEWLINK, CREATE | EXCLUSIVE);
+        NetlinkMessage message = new NetlinkMessage(
+                "create %s %s".formatted(type.kind(), child.name()), RTM_NEWLINK, CREATE | EXCLUSIVE);
         header(message, 0, 0, 0)
                 .text(IFLA_IFNAME, child.name())
                 .number32(IFLA_LINK, parent)
@@ -368,7 +372,8 @@ public final class Links {
                 .text(IFLA_IFNAME, name)
                 .nest(
                         IFLA_AF_SPEC,
-                        families -> families.nest(AF_INET6, ipv6 -> ipv6.number8(IFLA_INET6_ADDR_GEN_MODE, IN6_ADDR_GEN_MODE_NONE)))
+                        families -> families.nest(
+                                AF_INET6, ipv6 -> ipv6.number8(IFLA_INET6_ADDR_GEN_MODE, IN6_ADDR_GEN_MODE_NONE)))
                 .ignoreErrors(KernelException.EAFNOSUPPORT);
     }
 
@@ -387,7 +392,8 @@ public final class Links {
     /// Builds the request that sets the alias of the interface with this index. Panal recognizes its own
     /// interfaces by the alias.
     public static NetlinkMessage alias(int index, String text) {
-        return header(new NetlinkMessage("set link alias", RTM_NEWLINK, 0), 0, index, 0).text(IFLA_IFALIAS, text);
+        return header(new NetlinkMessage("set link alias", RTM_NEWLINK, 0), 0, index, 0)
+                .text(IFLA_IFALIAS, text);
     }
 
     /// Builds the request that sets the alias (free text) of the interface with this name.

@@ -141,7 +141,8 @@ public final class Neighbours {
     }
 
     private static NetlinkMessage message(String what, int type, int link, int family, int state, int flags) {
-        NetlinkMessage message = new NetlinkMessage(what, type, type == RTM_NEWNEIGH ? Links.CREATE | Links.REPLACE : 0);
+        NetlinkMessage message =
+                new NetlinkMessage(what, type, type == RTM_NEWNEIGH ? Links.CREATE | Links.REPLACE : 0);
         return message.fixed8(family)
                 .fixed8(0)
                 .fixed16(0)

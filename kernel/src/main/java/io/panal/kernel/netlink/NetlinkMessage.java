@@ -71,7 +71,9 @@ public final class NetlinkMessage {
 
     /// Appends an attribute with a binary value, padded to a multiple of four bytes.
     public NetlinkMessage bytes(int attribute, byte[] value) {
-        ensureCapacity(4 + value.length + 3).putShort((short) (4 + value.length)).putShort((short) attribute);
+        ensureCapacity(4 + value.length + 3)
+                .putShort((short) (4 + value.length))
+                .putShort((short) attribute);
         buffer.put(value);
         pad();
         return this;

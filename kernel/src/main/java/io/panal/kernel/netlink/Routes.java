@@ -227,7 +227,10 @@ public final class Routes {
 
     private static void appendRouteHeader(NetlinkMessage message, int family, int table, int type, int flags) {
         message.fixed8(family).fixed8(0).fixed8(0).fixed8(0);
-        message.fixed8(headerTableNumber(table)).fixed8(PROTOCOL_STATIC).fixed8(0).fixed8(type);
+        message.fixed8(headerTableNumber(table))
+                .fixed8(PROTOCOL_STATIC)
+                .fixed8(0)
+                .fixed8(type);
         message.fixed32(flags);
     }
 

@@ -65,17 +65,18 @@ public final class TcpSockets implements Closeable {
     /// @return false if the connection does not exist, or is in a state that does not wait
     /// @throws KernelException with [KernelException#EOPNOTSUPP] if the kernel was built without this function
     public boolean abort(InetSocketAddress local, InetSocketAddress peer) throws IOException {
-        NetlinkMessage query =
-                request("find TCP socket", SOCK_DIAG_BY_FAMILY, local, peer, ANY_COOKIE).ignoreErrors(KernelException.ENOENT);
+        NetlinkMessage query = request("find TCP socket", SOCK_DIAG_BY_FAMILY, local, peer, ANY_COOKIE)
+                .ignoreErrors(KernelException.ENOENT);
         List<NetlinkReply> found = netlink.query(query);
-        if (found.isEmpty() || !STATES_AWAITING_PEER.contains((int) found.getFirst().body().get(1))) {
+        if (found.isEmpty()
+                || !STATES_AWAITING_PEER.contains((int) found.getFirst().body().get(1))) {
             // The kernel also returns a listening socket with the same port.
             return false;
         }
         byte[] cookie = new byte[8];
         found.getFirst().body().get(COOKIE_OFFSET, cookie);
-        netlink.send(
-                request("abort TCP connection", SOCK_DESTROY, local, peer, cookie).ignoreErrors(KernelException.ENOENT));
+        netlink.send(request("abort TCP connection", SOCK_DESTROY, local, peer, cookie)
+                .ignoreErrors(KernelException.ENOENT));
         return true;
     }
 
@@ -166,8 +167,8 @@ public final class TcpSockets implements Closeable {
     ///
     /// @return empty if no such connection is established
     public Optional<Duration> sinceLastSegment(InetSocketAddress local, InetSocketAddress peer) throws IOException {
-        NetlinkMessage query =
-                request("read TCP socket", SOCK_DIAG_BY_FAMILY, local, peer, ANY_COOKIE).ignoreErrors(KernelException.ENOENT);
+        NetlinkMessage query = request("read TCP socket", SOCK_DIAG_BY_FAMILY, local, peer, ANY_COOKIE)
+                .ignoreErrors(KernelException.ENOENT);
         return netlink.query(query).stream()
                 .filter(reply -> reply.body().get(1) == ESTABLISHED)
                 .flatMap(reply -> reply.attributes(FIXED_BYTES).bytes(INET_DIAG_INFO).stream())

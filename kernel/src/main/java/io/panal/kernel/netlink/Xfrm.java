@@ -102,7 +102,11 @@ public final class Xfrm {
     public static NetlinkMessage outboundPolicy(Inet4Address inner, Association association, int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("set outbound IPsec policy", UPDATE_POLICY, 0);
         appendSelector(message, inner.getAddress(), 32);
-        return appendPolicy(message, POLICY_OUT, template(association.from().getAddress(), association.to().getAddress(), association.spi()), interfaceId);
+        return appendPolicy(
+                message,
+                POLICY_OUT,
+                template(association.from().getAddress(), association.to().getAddress(), association.spi()),
+                interfaceId);
     }
 
     /// Builds the request for a policy that accepts the packets that any association with the interface id has
@@ -113,7 +117,8 @@ public final class Xfrm {
         return appendPolicy(message, POLICY_IN, template(ANY_ADDRESS, ANY_ADDRESS, 0), interfaceId);
     }
 
-    private static NetlinkMessage appendPolicy(NetlinkMessage message, int direction, byte[] template, int interfaceId) {
+    private static NetlinkMessage appendPolicy(
+            NetlinkMessage message, int direction, byte[] template, int interfaceId) {
         appendUnlimitedLifetime(message);
         appendZeros(message, 32 + 4 + 4);
         message.fixed8(direction);

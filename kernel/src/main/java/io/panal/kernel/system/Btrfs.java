@@ -32,7 +32,8 @@ public final class Btrfs {
 
     /// Creates an empty btrfs subvolume called `name` in a directory.
     public static void createSubvolume(OpenFile directory, byte[] name) throws KernelException {
-        directory.ioctl("create a subvolume", SUBVOLUME_CREATE, newIoctlArgument().put(8, name));
+        directory.ioctl(
+                "create a subvolume", SUBVOLUME_CREATE, newIoctlArgument().put(8, name));
     }
 
     /// Deletes a btrfs subvolume with all content in one step, even a read-only subvolume.
@@ -44,7 +45,8 @@ public final class Btrfs {
             return false;
         }
         try (OpenFile open = OpenFile.openForReading(directory)) {
-            open.ioctl("delete a subvolume", SUBVOLUME_DESTROY, newIoctlArgument().put(8, name));
+            open.ioctl(
+                    "delete a subvolume", SUBVOLUME_DESTROY, newIoctlArgument().put(8, name));
             return true;
         } catch (KernelException refused) {
             if (refused.error() != KernelException.EPERM) {

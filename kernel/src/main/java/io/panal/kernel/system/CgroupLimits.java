@@ -32,7 +32,8 @@ public final class CgroupLimits {
         Optional<String> both = readIfPresent(QUOTA_V2);
         if (both.isPresent() && !both.get().startsWith("max")) {
             List<String> parts = List.of(both.get().split(" ", -1));
-            return Math.min(all, Long.parseLong(parts.getFirst()) * NANO_CPUS_PER_CORE / Long.parseLong(parts.getLast()));
+            return Math.min(
+                    all, Long.parseLong(parts.getFirst()) * NANO_CPUS_PER_CORE / Long.parseLong(parts.getLast()));
         }
         return all;
     }
@@ -46,7 +47,8 @@ public final class CgroupLimits {
             }
         }
         long limit = Math.min(
-                readNumber(MEMORY_V1).orElse(Long.MAX_VALUE), readNumber(MEMORY_V2).orElse(Long.MAX_VALUE));
+                readNumber(MEMORY_V1).orElse(Long.MAX_VALUE),
+                readNumber(MEMORY_V2).orElse(Long.MAX_VALUE));
         return Math.min(total, limit);
     }
 

@@ -51,7 +51,8 @@ public final class CgroupMeter {
                 Math.max(
                         0,
                         readNumber(cgroupRoot + "/memory" + cgroup + "/memory.usage_in_bytes", "")
-                                - readNumber(cgroupRoot + "/memory" + cgroup + "/memory.stat", "total_inactive_file ")));
+                                - readNumber(
+                                        cgroupRoot + "/memory" + cgroup + "/memory.stat", "total_inactive_file ")));
     }
 
     /// Returns the total CPU time of a cgroup, including all descendant cgroups.
@@ -68,11 +69,13 @@ public final class CgroupMeter {
         // (v1).
         boolean isContainer = isCgroupV2
                 ? new File(cgroupRoot, "memory.current").exists()
-                : new File(cgroupRoot, "memory/memory.stat").exists() && !new File(cgroupRoot, "memory/release_agent").exists();
+                : new File(cgroupRoot, "memory/memory.stat").exists()
+                        && !new File(cgroupRoot, "memory/release_agent").exists();
         if (isContainer) {
             return measure("");
         }
-        long kibibytes = readNumber(procRoot + "/meminfo", "MemTotal:") - readNumber(procRoot + "/meminfo", "MemAvailable:");
+        long kibibytes =
+                readNumber(procRoot + "/meminfo", "MemTotal:") - readNumber(procRoot + "/meminfo", "MemAvailable:");
         readIntoBuffer(procRoot + "/stat");
         long ticks = 0;
         // proc_stat(5): user, nice, system, idle, iowait, irq, softirq.

@@ -66,7 +66,8 @@ public final class CgroupShares {
     /// Returns a cgroup's memory usage and limit in bytes. Counts only anonymous and shared memory, because the
     /// kernel can reclaim the page cache.
     public Use memory(String cgroup) throws IOException {
-        long anonymous = fileReader.readNumber(controlFilePath(cgroup, "memory.stat"), isCgroupV2 ? "anon " : "total_rss ");
+        long anonymous =
+                fileReader.readNumber(controlFilePath(cgroup, "memory.stat"), isCgroupV2 ? "anon " : "total_rss ");
         return new Use(
                 anonymous + fileReader.numberAfter(isCgroupV2 ? "shmem " : "total_shmem ", 0),
                 readLimit(controlFilePath(cgroup, memoryLimitFileName())));
@@ -74,7 +75,9 @@ public final class CgroupShares {
 
     /// Returns a cgroup's number of processes and threads, with the limit `pids.max`.
     public Use processes(String cgroup) throws IOException {
-        return new Use(fileReader.readNumber(controlFilePath(cgroup, "pids.current"), ""), readLimit(controlFilePath(cgroup, "pids.max")));
+        return new Use(
+                fileReader.readNumber(controlFilePath(cgroup, "pids.current"), ""),
+                readLimit(controlFilePath(cgroup, "pids.max")));
     }
 
     /// Returns the host's used and total memory in bytes, or the root cgroup's figures if that cgroup has a lower
@@ -99,7 +102,8 @@ public final class CgroupShares {
     /// Returns how many of a cgroup's processes the OOM killer has killed, whether the cgroup's own memory or the
     /// surrounding memory ran out.
     public long oomKills(String cgroup) throws IOException {
-        return fileReader.readNumber(controlFilePath(cgroup, isCgroupV2 ? "memory.events" : "memory.oom_control"), "oom_kill ");
+        return fileReader.readNumber(
+                controlFilePath(cgroup, isCgroupV2 ? "memory.events" : "memory.oom_control"), "oom_kill ");
     }
 
     /// Returns the number of OOM kills in the whole kernel. While the number is unchanged, no cgroup needs to be

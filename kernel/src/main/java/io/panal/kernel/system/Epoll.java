@@ -101,7 +101,8 @@ public final class Epoll implements AutoCloseable {
     /// @return the number of descriptors in `ready`; 0 after a wake-up or a signal
     public int await(int[] ready) throws KernelException {
         try {
-            int count = (int) WAIT.invokeExact(waitState, epoll, events, Math.min(EVENTS_PER_WAIT_MAX, ready.length), -1);
+            int count =
+                    (int) WAIT.invokeExact(waitState, epoll, events, Math.min(EVENTS_PER_WAIT_MAX, ready.length), -1);
             if (count < 0) {
                 if (Bindings.errno(waitState) == KernelException.EINTR) {
                     return 0;

@@ -43,14 +43,16 @@ public final class ExtendedAttributes {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment names = arena.allocate(LONGEST_BYTES);
             MemorySegment value = arena.allocate(LONGEST_BYTES);
-            int end = Bindings.requireSuccess("list attributes", attempt(LIST, file, names.address(), LONGEST_BYTES, 0));
+            int end =
+                    Bindings.requireSuccess("list attributes", attempt(LIST, file, names.address(), LONGEST_BYTES, 0));
             long total = 0;
             for (int at = 0; at < end; ) {
                 String name = names.getString(at, ISO_8859_1);
                 int length = attempt(READ, file, names.address() + at, value.address(), LONGEST_BYTES);
                 if (length != -ENODATA) {
                     total += Bindings.requireSuccess("read attribute " + name, length);
-                    Bindings.requireSuccess("read more than 1 MiB of a file's attributes", total > TOTAL_BYTES_MAX ? -E2BIG : 0);
+                    Bindings.requireSuccess(
+                            "read more than 1 MiB of a file's attributes", total > TOTAL_BYTES_MAX ? -E2BIG : 0);
                     found.put(name, value.asSlice(0, length).toArray(JAVA_BYTE));
                 }
                 at += name.length() + 1;
@@ -64,7 +66,8 @@ public final class ExtendedAttributes {
         try (Arena arena = Arena.ofConfined()) {
             long text = FileHandle.toCString(arena, name.getBytes(ISO_8859_1));
             Bindings.requireSuccess(
-                    "set attribute " + name, attempt(WRITE, file, text, FileHandle.toCString(arena, value), value.length));
+                    "set attribute " + name,
+                    attempt(WRITE, file, text, FileHandle.toCString(arena, value), value.length));
         }
     }
 
@@ -87,7 +90,7 @@ public final class ExtendedAttributes {
     /// Calls an xattr function on a file, and returns the result or the negated `errno`. The handle's path in
     /// `/proc` leads to the file itself, even for a symlink.
     private static int attempt(MethodHandle function, FileHandle file, long a, long b, long c) {
-        return Bindings.attempt((arena, state) ->
-                (int) function.invokeExact(state, FileHandle.toCString(arena, FileHandle.bytes(file.path())), a, b, c, 0L));
+        return Bindings.attempt((arena, state) -> (int)
+                function.invokeExact(state, FileHandle.toCString(arena, FileHandle.bytes(file.path())), a, b, c, 0L));
     }
 }

@@ -32,8 +32,8 @@ public final class FileCapabilities {
     public static byte[] read(byte[] path) throws KernelException {
         try (var arena = Arena.ofConfined()) {
             MemorySegment value = arena.allocate(BUFFER_BYTES);
-            int length = Bindings.attempt((_, state) ->
-                    (long) READ.invokeExact(state, toCString(arena, path), arena.allocateFrom(ATTRIBUTE_NAME), value, (long) BUFFER_BYTES));
+            int length = Bindings.attempt((_, state) -> (long) READ.invokeExact(
+                    state, toCString(arena, path), arena.allocateFrom(ATTRIBUTE_NAME), value, (long) BUFFER_BYTES));
             if (length == -ENODATA || length == -KernelException.EOPNOTSUPP) {
                 return new byte[0];
             }

@@ -69,8 +69,13 @@ public final class FileHandle implements Closeable {
 
     /// The classes that must be loaded in advance, because Java cannot load classes inside a [PrivateRoot].
     /// Listing a class here loads the class.
-    static final List<Class<?>> PRELOADED_CLASSES =
-            List.of(Facts.class, Inode.class, NameConsumer.class, ContentStream.class, OpenDescriptor.class, KernelException.class);
+    static final List<Class<?>> PRELOADED_CLASSES = List.of(
+            Facts.class,
+            Inode.class,
+            NameConsumer.class,
+            ContentStream.class,
+            OpenDescriptor.class,
+            KernelException.class);
 
     private final int descriptor;
     private final Facts facts;
@@ -158,7 +163,14 @@ public final class FileHandle implements Closeable {
     Optional<Inode> inodeOfFile(byte[] name) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment statx = arena.allocate(256, 8);
-            call("stat", STATX, descriptor, toCString(arena, name), AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, statx.address());
+            call(
+                    "stat",
+                    STATX,
+                    descriptor,
+                    toCString(arena, name),
+                    AT_SYMLINK_NOFOLLOW,
+                    STATX_BASIC_STATS,
+                    statx.address());
             return (statx.get(JAVA_SHORT, 28) & 0170000) == 0040000 ? Optional.empty() : Optional.of(inode(statx));
         }
     }
@@ -244,8 +256,8 @@ public final class FileHandle implements Closeable {
     public byte[] readLink() throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment target = arena.allocate(PAGE_BYTES);
-            int length =
-                    call("read link", READ_LINK, descriptor, toCString(arena, new byte[0]), target.address(), PAGE_BYTES, 0);
+            int length = call(
+                    "read link", READ_LINK, descriptor, toCString(arena, new byte[0]), target.address(), PAGE_BYTES, 0);
             return target.asSlice(0, length).toArray(JAVA_BYTE);
         }
     }
@@ -356,7 +368,14 @@ public final class FileHandle implements Closeable {
 
     void move(byte[] name, FileHandle directory, byte[] newName) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            call("move", RENAME, descriptor, toCString(arena, name), directory.descriptor, toCString(arena, newName), 0);
+            call(
+                    "move",
+                    RENAME,
+                    descriptor,
+                    toCString(arena, name),
+                    directory.descriptor,
+                    toCString(arena, newName),
+                    0);
         }
     }
 
@@ -419,7 +438,14 @@ public final class FileHandle implements Closeable {
             MemorySegment how = arena.allocateFrom(JAVA_LONG, flags, 0, resolve);
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return call(description, SYSCALL, OPENAT2, directory, toCString(arena, path), how.address(), how.byteSize());
+                    return call(
+                            description,
+                            SYSCALL,
+                            OPENAT2,
+                            directory,
+                            toCString(arena, path),
+                            how.address(),
+                            how.byteSize());
                 } catch (KernelException refused) {
                     // The kernel gives up on `..` if anything on the host is renamed or mounted at the same time.
                     if (refused.error() != KernelException.EAGAIN || attempt == OPEN_ATTEMPTS_MAX) {

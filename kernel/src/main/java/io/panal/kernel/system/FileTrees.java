@@ -118,7 +118,8 @@ public final class FileTrees {
         private void visitEntry(FileHandle directory, byte[] path, byte[] name, int depth) throws IOException {
             FileHandle inner;
             try {
-                Optional<FileHandle.Inode> inode = nonDirectoryConsumer.isPresent() ? directory.inodeOfFile(name) : Optional.empty();
+                Optional<FileHandle.Inode> inode =
+                        nonDirectoryConsumer.isPresent() ? directory.inodeOfFile(name) : Optional.empty();
                 if (inode.isPresent()) {
                     nonDirectoryConsumer.orElseThrow().accept(joinPath(path, name), inode.get());
                     return;
@@ -187,7 +188,9 @@ public final class FileTrees {
     /// Adds a regular file's size to a total, and saturates at `Long.MAX_VALUE`, because a few sparse files could
     /// overflow the total.
     private static long addFileSize(long totalBytes, FileHandle file) {
-        return file.facts().isRegular() ? totalBytes + Math.min(file.facts().sizeBytes(), Long.MAX_VALUE - totalBytes) : totalBytes;
+        return file.facts().isRegular()
+                ? totalBytes + Math.min(file.facts().sizeBytes(), Long.MAX_VALUE - totalBytes)
+                : totalBytes;
     }
 
     /// Deletes a file, or a directory tree of any depth. A missing path is no error.

@@ -55,7 +55,8 @@ public final class IcmpEcho implements Closeable {
         ByteBuffer.wrap(message).putShort(2, Checksums.of(message));
         echoRequest.copyFrom(MemorySegment.ofArray(message));
         // The kernel computes the checksum of ICMPv6 messages.
-        echoRequest6.copyFrom(MemorySegment.ofArray(new byte[] {ECHO_REQUEST6, 0, 0, 0, identifier[0], identifier[1], 0, 0}));
+        echoRequest6.copyFrom(
+                MemorySegment.ofArray(new byte[] {ECHO_REQUEST6, 0, 0, 0, identifier[0], identifier[1], 0, 0}));
     }
 
     /// Opens the raw ICMP sockets in a network namespace. Only the calling thread may use and close the result.
@@ -129,7 +130,9 @@ public final class IcmpEcho implements Closeable {
     }
 
     private boolean isReplyToOwnRequest(int icmpOffset, byte replyType) {
-        return responseByteAt(icmpOffset) == replyType && responseByteAt(icmpOffset + 4) == identifier[0] && responseByteAt(icmpOffset + 5) == identifier[1];
+        return responseByteAt(icmpOffset) == replyType
+                && responseByteAt(icmpOffset + 4) == identifier[0]
+                && responseByteAt(icmpOffset + 5) == identifier[1];
     }
 
     @Override

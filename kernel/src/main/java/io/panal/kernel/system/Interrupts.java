@@ -30,7 +30,8 @@ public final class Interrupts {
 
     /// Runs a blocking operation. On an interrupt, restores the interrupt flag and throws an
     /// `InterruptedIOException` with `message`.
-    public static <E extends Exception> void runOrFail(InterruptibleAction<E> work, String message) throws E, InterruptedIOException {
+    public static <E extends Exception> void runOrFail(InterruptibleAction<E> work, String message)
+            throws E, InterruptedIOException {
         try {
             work.run();
         } catch (InterruptedException _) {

@@ -33,7 +33,9 @@ public final class KernelNotifications implements Closeable {
 
     /// Subscribes to changes of links, addresses, IPv4 routes and routing rules in the calling thread's namespace.
     public static KernelNotifications ofLinksHere() throws IOException {
-        return open(NETLINK_ROUTE, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_ROUTE | RTMGRP_IPV4_RULE);
+        return open(
+                NETLINK_ROUTE,
+                RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_ROUTE | RTMGRP_IPV4_RULE);
     }
 
     /// Subscribes to changes of links, neighbour entries and FDB entries in the calling thread's namespace.

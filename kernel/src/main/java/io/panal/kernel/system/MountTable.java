@@ -26,7 +26,8 @@ public record MountTable(List<Mount> mounts) {
     ///     (`master:`)
     /// @param device the device number of the file system, such as `98:0`
     /// @param root the directory of the file system that appears at the mount point
-    public record Mount(Path mountPoint, String type, boolean isShared, boolean receivesPropagation, String device, Path root) {
+    public record Mount(
+            Path mountPoint, String type, boolean isShared, boolean receivesPropagation, String device, Path root) {
         /// Parses a line of `mountinfo`, such as `36 35 98:0 /root /place options [shared:1] [master:2] - type
         /// source options`.
         static Mount parse(String line) {

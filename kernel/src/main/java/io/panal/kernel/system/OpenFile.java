@@ -179,6 +179,7 @@ public final class OpenFile implements Closeable {
     }
 
     private int call(String description, MethodHandle function, long a, long b, long c) throws KernelException {
-        return Bindings.call(description, (_, state) -> (int) (long) function.invokeExact(state, (long) descriptor, a, b, c));
+        return Bindings.call(
+                description, (_, state) -> (int) (long) function.invokeExact(state, (long) descriptor, a, b, c));
     }
 }

@@ -73,8 +73,9 @@ public final class PressureMeter {
     /// @return empty if the kernel does not count the time
     public OptionalLong waitedNanos(String cgroup, Resource resource) {
         try {
-            String file =
-                    cgroup.isEmpty() && !hasRootCgroupPressure ? procRoot + "/pressure/" + resource.word() : pressureFile(cgroup, resource);
+            String file = cgroup.isEmpty() && !hasRootCgroupPressure
+                    ? procRoot + "/pressure/" + resource.word()
+                    : pressureFile(cgroup, resource);
             return OptionalLong.of(1000 * fileReader.lastOfFirstLine(file));
         } catch (IOException uncounted) {
             return OptionalLong.empty();
@@ -87,8 +88,8 @@ public final class PressureMeter {
     /// Serves as the fallback for [#waitedNanos] on kernels without PSI for cgroups. Reads one file for each
     /// thread, for at most 256 threads.
     public OptionalLong queuedNanos(String cgroup) {
-        try (Stream<String> threads = Files.lines(
-                Path.of(isCgroupV2 ? cgroupRoot + cgroup + "/cgroup.threads" : cgroupRoot + "/cpu" + cgroup + "/tasks"))) {
+        try (Stream<String> threads = Files.lines(Path.of(
+                isCgroupV2 ? cgroupRoot + cgroup + "/cgroup.threads" : cgroupRoot + "/cpu" + cgroup + "/tasks"))) {
             return OptionalLong.of(threads.limit(THREADS_MAX)
                     .mapToLong(this::queuedNanosOfThread)
                     .sum());

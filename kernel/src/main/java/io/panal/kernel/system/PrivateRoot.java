@@ -34,7 +34,11 @@ public final class PrivateRoot {
     static final List<List<Class<?>>> PRELOADED_CLASSES = List.of(
             FileHandle.PRELOADED_CLASSES,
             FileTrees.PRELOADED_CLASSES,
-            List.of(HeldLock.class, Interrupts.class, Interrupts.InterruptibleAction.class, Interrupts.InterruptibleSupplier.class));
+            List.of(
+                    HeldLock.class,
+                    Interrupts.class,
+                    Interrupts.InterruptibleAction.class,
+                    Interrupts.InterruptibleSupplier.class));
 
     private PrivateRoot() {}
 
@@ -55,7 +59,8 @@ public final class PrivateRoot {
     ///
     /// @param root the directory that becomes the root
     /// @param mounts the mounts to create below `root` beforehand, in order
-    public static <T> T run(Path root, List<Mount> mounts, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    public static <T> T run(Path root, List<Mount> mounts, NetworkNamespace.NamespaceAction<T> work)
+            throws IOException {
         return runAfterMounting(() -> mount(root, mounts), root, work);
     }
 
@@ -64,7 +69,8 @@ public final class PrivateRoot {
     /// @param mounting a callback that runs first, with the host's root; the mounts are visible only to the
     ///     operation
     /// @param root the directory that becomes the root
-    public static <T> T runAfterMounting(Mounting mounting, Path root, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    public static <T> T runAfterMounting(Mounting mounting, Path root, NetworkNamespace.NamespaceAction<T> work)
+            throws IOException {
         return withPrivateMounts(() -> {
             mounting.run();
             SystemCalls.changeRoot(root);

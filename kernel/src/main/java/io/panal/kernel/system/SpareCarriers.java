@@ -54,7 +54,9 @@ public final class SpareCarriers {
         } while (scheduler.getMountedVirtualThreadCount() >= defaultParallelism);
         int peakParallelism = scheduler.getParallelism();
         scheduler.setParallelism(defaultParallelism);
-        LOG.log(System.Logger.Level.INFO, () -> "virtual threads no longer need spare carriers carriers=" + peakParallelism);
+        LOG.log(
+                System.Logger.Level.INFO,
+                () -> "virtual threads no longer need spare carriers carriers=" + peakParallelism);
     }
 
     /// Raises the scheduler's parallelism, and starts empty virtual threads until the scheduler creates new

@@ -84,7 +84,8 @@ public final class SystemCalls {
     }
 
     private static void unshare(String namespaceName, int flag) throws KernelException {
-        Bindings.call("unshare %s namespace".formatted(namespaceName), (_, state) -> (int) UNSHARE.invokeExact(state, flag));
+        Bindings.call(
+                "unshare %s namespace".formatted(namespaceName), (_, state) -> (int) UNSHARE.invokeExact(state, flag));
     }
 
     /// Changes the root directory of the calling thread, which must have its own mount namespace.

@@ -33,8 +33,8 @@ public final class TapDevice implements Closeable {
     /// @throws IOException if this host has no TUN/TAP driver; the message names the remedy
     public static TapDevice openHere(String name) throws IOException {
         if (!Files.exists(TUN_DEVICE)) {
-            throw new IOException(
-                    "%s is missing: load the kernel module tun, or give this container the device".formatted(TUN_DEVICE));
+            throw new IOException("%s is missing: load the kernel module tun, or give this container the device"
+                    .formatted(TUN_DEVICE));
         }
         int descriptor = NamedPipes.openForWriting(TUN_DEVICE);
         try (var scratch = Arena.ofConfined()) {

@@ -116,7 +116,8 @@ public final class UdpSocket implements Closeable {
     /// @param address the four bytes of the destination's IPv4 address
     public void send(byte[] content, int length, byte[] address, int port) {
         writeSocketAddress(sendBatch.names(), (long) queuedDatagrams * SOCKET_ADDRESS_BYTES, address, port);
-        MemorySegment.copy(content, 0, sendBatch.contents(), JAVA_BYTE, (long) queuedDatagrams * DATAGRAM_BYTES_MAX, length);
+        MemorySegment.copy(
+                content, 0, sendBatch.contents(), JAVA_BYTE, (long) queuedDatagrams * DATAGRAM_BYTES_MAX, length);
         sendBatch.prepare(queuedDatagrams, length);
         queuedDatagrams++;
         if (queuedDatagrams == BATCH_SIZE) {
@@ -164,7 +165,8 @@ public final class UdpSocket implements Closeable {
     public int copyReceived(int index, byte[] into, byte[] sender) {
         int length = receiveBatch.headers().get(JAVA_INT, (long) index * HEADER_BYTES + LENGTH_OFFSET);
         MemorySegment.copy(receiveBatch.contents(), JAVA_BYTE, (long) index * DATAGRAM_BYTES_MAX, into, 0, length);
-        MemorySegment.copy(receiveBatch.names(), JAVA_BYTE, (long) index * SOCKET_ADDRESS_BYTES + 4, sender, 0, sender.length);
+        MemorySegment.copy(
+                receiveBatch.names(), JAVA_BYTE, (long) index * SOCKET_ADDRESS_BYTES + 4, sender, 0, sender.length);
         return length;
     }
 

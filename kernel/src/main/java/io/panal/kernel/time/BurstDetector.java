@@ -24,6 +24,7 @@ public final class BurstDetector {
 
     /// Returns whether four chunks have arrived within the last three milliseconds.
     public boolean isBurst() {
-        return count >= arrivalNanos.length && System.nanoTime() - arrivalNanos[(int) (count % arrivalNanos.length)] < WINDOW_NANOS;
+        return count >= arrivalNanos.length
+                && System.nanoTime() - arrivalNanos[(int) (count % arrivalNanos.length)] < WINDOW_NANOS;
     }
 }

@@ -49,7 +49,8 @@ public final class Histogram {
         long cumulativeCount = 0;
         for (int i = 0; i < counts.size(); i++) {
             cumulativeCount += counts.get(i).sum();
-            buckets.add(new Bucket(i < BOUNDS_SECONDS.length ? BOUNDS_SECONDS[i] : Double.POSITIVE_INFINITY, cumulativeCount));
+            buckets.add(new Bucket(
+                    i < BOUNDS_SECONDS.length ? BOUNDS_SECONDS[i] : Double.POSITIVE_INFINITY, cumulativeCount));
         }
         return buckets;
     }

@@ -54,7 +54,8 @@ public final class HostClock {
     public Reading read() {
         long nanosNow = monotonicNanos.getAsLong();
         Instant now = wallClock.instant();
-        unreportedDrift = unreportedDrift.plus(Duration.between(lastWallTime, now)).minusNanos(nanosNow - lastNanos);
+        unreportedDrift =
+                unreportedDrift.plus(Duration.between(lastWallTime, now)).minusNanos(nanosNow - lastNanos);
         lastWallTime = now;
         lastNanos = nanosNow;
         Duration jump = unreportedDrift.abs().compareTo(JUMP_THRESHOLD) < 0 ? Duration.ZERO : unreportedDrift;

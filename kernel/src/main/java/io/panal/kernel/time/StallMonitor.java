@@ -99,7 +99,12 @@ public final class StallMonitor {
                 return;
             }
             var next = new Stall(
-                    worker, operation, limit, Instant.now().minus(took).minus(queueTime), took, Deadline.after(RETENTION));
+                    worker,
+                    operation,
+                    limit,
+                    Instant.now().minus(took).minus(queueTime),
+                    took,
+                    Deadline.after(RETENTION));
             Stall kept = STALLS_BY_WORKER.merge(
                     worker,
                     next,

@@ -65,10 +65,10 @@ class MutualTlsTest {
         });
         Future<byte[]> echoed = start(() -> client.socket().getInputStream().readAllBytes());
         client.socket().getOutputStream().write(bytes);
-client.socket().shutdownOutput();
+        client.socket().shutdownOutput();
 
         assertThat(echoed.get()).isEqualTo(bytes);
-        
+
         assertThat(client.peer()).isEqualTo(serverKey.chain().getFirst());
         assertThat(server.peer()).isEqualTo(clientKey.chain().getFirst());
     }
@@ -119,7 +119,8 @@ client.socket().shutdownOutput();
         Socket client = connect(clientKey).get().socket();
         Socket server = accepted.get().socket();
         client.getOutputStream().write(new byte[10]);
-        byte[] record = serverEnd.getInputStream().readNBytes(serverEnd.getInputStream().available());
+        byte[] record =
+                serverEnd.getInputStream().readNBytes(serverEnd.getInputStream().available());
 
         record[7] ^= 1;
         clientEnd.getOutputStream().write(record);

@@ -140,7 +140,10 @@ class OpenSslTest {
     @Test
     void theJdkHandlesOtherParameters() throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance(AES);
-        cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(randomBytes(16), "AES"), new GCMParameterSpec(96, randomBytes(16)));
+        cipher.init(
+                Cipher.ENCRYPT_MODE,
+                new SecretKeySpec(randomBytes(16), "AES"),
+                new GCMParameterSpec(96, randomBytes(16)));
         assertThat(cipher.getProvider().getName()).isEqualTo("SunJCE");
         assertThat(cipher.doFinal(randomBytes(10))).hasSize(22);
     }

@@ -45,7 +45,8 @@ class MemoryAccountTest {
     @Test
     void tenTenantsLeaveRoomForAnotherAndForAnAdministrator() throws Exception {
         for (int volume = 0; volume < 10_000; volume++) {
-            boolean _ = openClaim("stack%d_data%d".formatted(volume % 10, volume)).tryTake(64 << 10);
+            boolean _ =
+                    openClaim("stack%d_data%d".formatted(volume % 10, volume)).tryTake(64 << 10);
         }
 
         assertThatThrownBy(() -> openClaim("stack1_more").take(MIB)).hasMessageContaining("PANAL_DAEMON_HEAP");

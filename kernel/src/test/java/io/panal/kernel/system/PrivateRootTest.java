@@ -44,7 +44,8 @@ class PrivateRootTest {
 
     @Test
     void workInANetworkNamespaceCannotStartAThread() throws Exception {
-        NetworkNamespace.NamespaceAction<Thread> starting = () -> Thread.ofPlatform().start(() -> {});
+        NetworkNamespace.NamespaceAction<Thread> starting =
+                () -> Thread.ofPlatform().start(() -> {});
         var named = new NetworkNamespace(Path.of("/proc/thread-self/ns/net"));
 
         assertThatThrownBy(() -> named.enter(starting)).hasMessageContaining("unable to create native thread");

@@ -21,7 +21,8 @@ class SocketFailureTest {
             assertThat(SocketFailure.of(catchThrowable(() -> new ServerSocket(port, 1, LOOPBACK).close())))
                     .isEqualTo(SocketFailure.ADDRESS_IN_USE);
         }
-        assertThat(SocketFailure.of(new IOException("wrapped", catchThrowable(() -> new Socket(LOOPBACK, port).close()))))
+        assertThat(SocketFailure.of(
+                        new IOException("wrapped", catchThrowable(() -> new Socket(LOOPBACK, port).close()))))
                 .isEqualTo(SocketFailure.REFUSED);
         assertThat(SocketFailure.of(
                         catchThrowable(() -> new ServerSocket(0, 1, InetAddress.ofLiteral("203.0.113.77")).close())))

@@ -27,6 +27,7 @@ class StallDeadlineTest {
 
     @Test
     void aPauseShorterThanTheTimeoutDoesNotExpire() {
-        assertThat(new StallDeadline(Duration.ofDays(1), progress::get).isOver()).isFalse();
+        assertThat(new StallDeadline(Duration.ofDays(1), progress::get).isOver())
+                .isFalse();
     }
 }

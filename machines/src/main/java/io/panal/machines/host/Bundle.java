@@ -68,7 +68,8 @@ final class Bundle {
     void write() throws IOException {
         Files.createDirectories(folder.bundle());
         MachineStorage.writeAtomically(folder.bundle().resolve("init"), InitScript.text());
-        MachineStorage.writeAtomically(folder.bundle().resolve("config.json"), StoreJson.pretty(configuration()) + "\n");
+        MachineStorage.writeAtomically(
+                folder.bundle().resolve("config.json"), StoreJson.pretty(configuration()) + "\n");
     }
 
     private Map<String, Object> configuration() throws IOException {
@@ -194,15 +195,17 @@ final class Bundle {
             resources.put("memory", object("limit", limits.memoryBytes()));
         }
         if (limits.nanoCpus() > 0) {
-            var quota = Math.max(limits.nanoCpus() / (1_000_000_000 / CPU_PERIOD_MICROSECONDS), CPU_QUOTA_MICROSECONDS_MIN);
+            var quota =
+                    Math.max(limits.nanoCpus() / (1_000_000_000 / CPU_PERIOD_MICROSECONDS), CPU_QUOTA_MICROSECONDS_MIN);
             resources.put("cpu", object("quota", quota, "period", CPU_PERIOD_MICROSECONDS));
         }
         if (CgroupPaths.hasController("pids")) {
             // A machine cannot see all of the host's PID limits, and the daemon can reserve processes only below a
             // visible limit.
             long configuredLimit = site.limits().machineProcesses();
-            long processLimit =
-                    configuredLimit > 0 ? configuredLimit : new CgroupShares().processesOfHost().limit() * 3 / 4;
+            long processLimit = configuredLimit > 0
+                    ? configuredLimit
+                    : new CgroupShares().processesOfHost().limit() * 3 / 4;
             resources.put("pids", object("limit", processLimit));
         }
         return resources;

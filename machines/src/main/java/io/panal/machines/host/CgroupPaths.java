@@ -30,7 +30,8 @@ public final class CgroupPaths {
     ///
     /// @throws MachineFailure if the host has no cgroups, or lacks a needed controller
     static void requireControllers(MachineLimits limits) throws IOException {
-        if (!Files.exists(CGROUP_ROOT.resolve("cgroup.controllers")) && !Files.isDirectory(CGROUP_ROOT.resolve("freezer"))) {
+        if (!Files.exists(CGROUP_ROOT.resolve("cgroup.controllers"))
+                && !Files.isDirectory(CGROUP_ROOT.resolve("freezer"))) {
             throw new MachineFailure("machines need cgroups, but there are none at /sys/fs/cgroup.  "
                     + "Mount them (Debian: apt-get install cgroupfs-mount) or run on a host with cgroup version 2");
         }
@@ -94,7 +95,8 @@ public final class CgroupPaths {
     /// Thaws the paused containers in a cgroup, because in cgroup v1 a frozen process does not exit even on
     /// SIGKILL.
     static void thaw(String cgroup) throws IOException {
-        for (var directory : listDirectoriesBottomUp(CGROUP_ROOT.resolve("freezer").resolve(cgroup.substring(1)))) {
+        for (var directory :
+                listDirectoriesBottomUp(CGROUP_ROOT.resolve("freezer").resolve(cgroup.substring(1)))) {
             try {
                 Files.writeString(directory.resolve("freezer.state"), "THAWED", StandardOpenOption.WRITE);
             } catch (IOException failed) {
@@ -130,7 +132,10 @@ public final class CgroupPaths {
     static void applySharedLimits(String cgroup, SiteLimits limits) throws IOException {
         var together = limits.together();
         if (together.memoryBytes() > 0) {
-            writeSetting(cgroup, isCgroupV2() ? "memory.max" : "memory.limit_in_bytes", Long.toString(together.memoryBytes()));
+            writeSetting(
+                    cgroup,
+                    isCgroupV2() ? "memory.max" : "memory.limit_in_bytes",
+                    Long.toString(together.memoryBytes()));
         }
         if (together.nanoCpus() > 0) {
             var quota = Long.toString(Math.max(1000, together.nanoCpus() / 10_000));

@@ -31,7 +31,8 @@ public final class EtcFiles {
         MachineStorage.writeAtomically(etcDirectory.resolve("resolv.conf"), resolvers());
         if (!Files.exists(etcDirectory.resolve("machine-id"))) {
             MachineStorage.writeAtomically(
-                    etcDirectory.resolve("machine-id"), UUID.randomUUID().toString().replace("-", "") + "\n");
+                    etcDirectory.resolve("machine-id"),
+                    UUID.randomUUID().toString().replace("-", "") + "\n");
         }
         for (var name : NAMES) {
             Files.setPosixFilePermissions(

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /// Searching the whole disk would take minutes, so only configuration directories are searched to any depth.
 final class HostSecrets {
     /// The directories that the search for secrets skips, because the directories are large and hold no secrets.
-    private static final List<String> UNSEARCHED_DIRECTORIES = List.of("/usr", "/nix", "/snap", "/var/lib/apt", "/var/lib/dpkg");
+    private static final List<String> UNSEARCHED_DIRECTORIES =
+            List.of("/usr", "/nix", "/snap", "/var/lib/apt", "/var/lib/dpkg");
 
     private HostSecrets() {}
 
@@ -70,7 +71,10 @@ final class HostSecrets {
 
     /// Builds a test for `find` that matches any of the paths.
     private static String findPathTest(List<String> paths) {
-        var tests = paths.stream().distinct().map(path -> "-path " + shellQuote(path)).toList();
+        var tests = paths.stream()
+                .distinct()
+                .map(path -> "-path " + shellQuote(path))
+                .toList();
         return "\\( %s \\)".formatted(String.join(" -o ", tests));
     }
 }

@@ -197,7 +197,8 @@ public final class LocalHost {
     /// @param environment the environment variables, each as `NAME=value`
     public List<String> execPrefix(boolean terminal, List<String> environment) {
         var runc = StartScript.runcStateDirectory(site, name).toString();
-        var entry = new ArrayList<>(List.of(HostCommand.resolveProgram("runc"), "--root", runc, "exec", "--cwd", "/root"));
+        var entry =
+                new ArrayList<>(List.of(HostCommand.resolveProgram("runc"), "--root", runc, "exec", "--cwd", "/root"));
         if (terminal) {
             entry.add("--tty");
         }

@@ -77,7 +77,8 @@ final class MachineBridge {
         try (var links = Files.newDirectoryStream(INTERFACES, "panal-*")) {
             for (var link : links) {
                 var name = link.getFileName().toString();
-                if (!kept.contains(name) && readOwnerAlias(name).filter(alias::equals).isPresent()) {
+                if (!kept.contains(name)
+                        && readOwnerAlias(name).filter(alias::equals).isPresent()) {
                     HostCommand.script(
                             "the machines' network cannot be removed", List.of("/bin/sh"), removeScript(name));
                 }
@@ -180,7 +181,8 @@ final class MachineBridge {
     /// The bridge is removed last, because an interrupted removal is detected and repeated as long as the bridge
     /// exists.
     private static String removeScript(String name) {
-        return Forwarding.lockScript() + """
+        return Forwarding.lockScript()
+                + """
                 case "$(iptables -w 5 -S FORWARD 2>/dev/null)" in
                 *BRIDGE*) for way in -i -o; do iptables -w 5 -D FORWARD $way BRIDGE -j ACCEPT 2>/dev/null; done ;;
                 esac
@@ -190,7 +192,8 @@ final class MachineBridge {
                     [ ! -e "$cable" ] || ip link delete "${cable##*/}" 2>/dev/null
                 done
                 ip link delete BRIDGE || exit 1
-                """.replace("TABLE", tableName(name)).replace("BRIDGE", name) + Forwarding.restoreScript();
+                """.replace("TABLE", tableName(name)).replace("BRIDGE", name)
+                + Forwarding.restoreScript();
     }
 
     private static String tableName(String name) {

@@ -18,7 +18,8 @@ final class MachineMounts {
     private static final Path ROOT = Path.of("/");
     /// The directories of programs and libraries, which are bind-mounted if the host keeps the directories on
     /// separate file systems.
-    private static final List<Path> SYSTEM_DIRECTORIES = Stream.of("/usr", "/opt", "/nix", "/bin", "/sbin", "/lib", "/lib64")
+    private static final List<Path> SYSTEM_DIRECTORIES = Stream.of(
+                    "/usr", "/opt", "/nix", "/bin", "/sbin", "/lib", "/lib64")
             .map(Path::of)
             .toList();
     /// The host's directories that are empty in a machine: secrets, users' files, and the data of other container
@@ -117,7 +118,8 @@ final class MachineMounts {
     }
 
     private boolean isVisibleThroughOverlay(Path path, Path storage) throws IOException {
-        var hides = Stream.concat(hiddenDirectories(storage).stream().map(ROOT::resolve), PRIVATE_MOUNT_POINTS.stream());
+        var hides =
+                Stream.concat(hiddenDirectories(storage).stream().map(ROOT::resolve), PRIVATE_MOUNT_POINTS.stream());
         return mountPointOf(path).equals(ROOT) && hides.noneMatch(path::startsWith);
     }
 

@@ -39,7 +39,8 @@ public final class Polling {
     /// Polls a condition until the condition is met or the timeout expires.
     ///
     /// @return true if the condition was met in time
-    public static boolean awaitCondition(Condition condition, Duration timeout, Duration pollInterval) throws IOException {
+    public static boolean awaitCondition(Condition condition, Duration timeout, Duration pollInterval)
+            throws IOException {
         Deadline deadline = Deadline.after(timeout);
         while (!condition.holds()) {
             if (deadline.isOver()) {

@@ -8,7 +8,8 @@ import java.util.Optional;
 
 /// Locates executables on the host, even if root's `PATH` lacks the system directories, as after a plain `su`.
 final class Programs {
-    private static final List<String> SYSTEM_DIRECTORIES = List.of("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin");
+    private static final List<String> SYSTEM_DIRECTORIES =
+            List.of("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin");
 
     private Programs() {}
 
@@ -34,7 +35,9 @@ final class Programs {
                 directories.add(directory);
             }
         }
-        SYSTEM_DIRECTORIES.stream().filter(directory -> !directories.contains(directory)).forEach(directories::add);
+        SYSTEM_DIRECTORIES.stream()
+                .filter(directory -> !directories.contains(directory))
+                .forEach(directories::add);
         return directories;
     }
 }

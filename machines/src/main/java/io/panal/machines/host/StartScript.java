@@ -56,7 +56,11 @@ final class StartScript {
                 # The lock outlives a caller that was killed: nobody clears a machine that is still being made.
                 exec 9>%s
                 flock -w 60 9 || { echo "another command is still starting it" >&2; exit 1; }
-                %s%s%s""".formatted(shellQuote(lockFile(site, machine.name())), diskCommands(), rootFileSystemCommands(), initProcessCommands());
+                %s%s%s""".formatted(
+                        shellQuote(lockFile(site, machine.name())),
+                        diskCommands(),
+                        rootFileSystemCommands(),
+                        initProcessCommands());
     }
 
     /// Returns the shell commands that create the machine's disk directories, on a loop-mounted ext4 image if the
@@ -75,7 +79,9 @@ final class StartScript {
                 """.replace("{BYTES}", Long.toString(bytes))
                         .replace("{IMAGE}", shellQuote(folder.image()))
                         .replace("{DISK}", shellQuote(folder.disk()));
-        return image + "mkdir -p %s %s %s\n".formatted(shellQuote(folder.upper()), shellQuote(folder.work()), shellQuote(folder.data()));
+        return image
+                + "mkdir -p %s %s %s\n"
+                        .formatted(shellQuote(folder.upper()), shellQuote(folder.work()), shellQuote(folder.data()));
     }
 
     /// Returns the shell commands that mount the machine's root file system as an overlay on the host's `/`, with

@@ -26,7 +26,8 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
     /// @param disk a size in the format of `memory`; at least `512m`
     /// @throws MachineFailure if a value is malformed or too small
     public static MachineLimits parse(String cpus, String memory, String disk) throws MachineFailure {
-        var limits = new MachineLimits(parseNanoCpus(cpus), parseBytes("memory", memory), parseBytes("disk-size", disk));
+        var limits =
+                new MachineLimits(parseNanoCpus(cpus), parseBytes("memory", memory), parseBytes("disk-size", disk));
         if (limits.memoryBytes > 0 && limits.memoryBytes < MEMORY_BYTES_MIN) {
             throw new MachineFailure(
                     "invalid value \"%s\" for memory: a machine needs at least 256m".formatted(memory));
@@ -75,8 +76,9 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
             return 0;
         }
         return Sizes.parse(text.matches("[0-9.]+") ? text + "m" : text)
-                .orElseThrow(() -> new MachineFailure(
-                        "invalid value \"%s\" for %s: megabytes, or a size such as 512m or 2g".formatted(text, flagName)));
+                .orElseThrow(
+                        () -> new MachineFailure("invalid value \"%s\" for %s: megabytes, or a size such as 512m or 2g"
+                                .formatted(text, flagName)));
     }
 
     /// Returns the memory limit in whole MiB, or zero if unlimited.

@@ -22,7 +22,8 @@ public record DebianPackageFinder(Path home) {
 
     /// Returns a finder for the Panal installation that this host's local machines run.
     public static DebianPackageFinder of(MachineSite site) {
-        return new DebianPackageFinder(Path.of(site.daemon().getFirst()).resolveSibling("").toAbsolutePath());
+        return new DebianPackageFinder(
+                Path.of(site.daemon().getFirst()).resolveSibling("").toAbsolutePath());
     }
 
     /// Returns the path of Panal's Debian package for an architecture.

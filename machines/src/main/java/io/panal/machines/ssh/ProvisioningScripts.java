@@ -27,7 +27,8 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
                 set -eu
                 invocation() { systemctl show --property InvocationID panal.service 2>/dev/null || :; }
                 before=$(invocation)
-                """ + hostNameCommands() + certificateCommands() + systemdDropInCommands() + packageInstallCommands(packageFile) + """
+                """ + hostNameCommands() + certificateCommands() + systemdDropInCommands()
+                + packageInstallCommands(packageFile) + """
                 systemctl daemon-reload
                 systemctl enable --quiet panal.service
                 # Installing it has started it, unless it was there in this version already.

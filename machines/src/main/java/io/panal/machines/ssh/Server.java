@@ -32,7 +32,8 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
     ///     else a package found on this host
     /// @param packageFinder the source of a package if none is given
     /// @param steps the callback that receives a line for each step
-    public void install(String packageFile, DebianPackageFinder packageFinder, Consumer<String> steps) throws IOException {
+    public void install(String packageFile, DebianPackageFinder packageFinder, Consumer<String> steps)
+            throws IOException {
         var facts = RemoteFacts.parse(
                 ssh.run(List.of("sh", "-s"), RemoteFacts.PROBE_SCRIPT).output());
         facts.requireInstallable(ssh);
@@ -46,7 +47,9 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
             file = uploadPackage(source);
             steps.accept("Installing Panal...");
         }
-        runAsRoot("Panal cannot be installed at " + ssh.address(), new ProvisioningScripts(machine, folder).installScript(file));
+        runAsRoot(
+                "Panal cannot be installed at " + ssh.address(),
+                new ProvisioningScripts(machine, folder).installScript(file));
     }
 
     /// Uploads the TLS certificates from the machine's folder, and restarts the daemon.
@@ -119,8 +122,7 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
     ///
     /// The daemon extends systemd's start timeout as long as the startup makes progress.
     public String readStartupProgress() throws IOException {
-        var script =
-                "[ \"$(systemctl show --property SubState --value panal.service)\" != start ] || cat /proc/uptime";
+        var script = "[ \"$(systemctl show --property SubState --value panal.service)\" != start ] || cat /proc/uptime";
         return ssh.run(List.of("sh", "-c", script), "").output();
     }
 
@@ -149,7 +151,8 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
                 return line.substring("panal:".length()) + "/panal.deb";
             }
         }
-        throw new MachineFailure("%s cannot be copied to %s: %s".formatted(source, ssh.address(), describeFailure(result)));
+        throw new MachineFailure(
+                "%s cannot be copied to %s: %s".formatted(source, ssh.address(), describeFailure(result)));
     }
 
     /// Returns the last output lines of a failed command, or the exit status if the command printed nothing.

@@ -71,7 +71,9 @@ final class DriverConfigJson {
                 new Driver.Generic(
                         Address.parse(stringField(record, "IPAddress")),
                         new SshLogin(
-                                stringField(record, "SSHUser"), (int) numberField(record, "SSHPort"), stringField(record, "SSHKeyPath")),
+                                stringField(record, "SSHUser"),
+                                (int) numberField(record, "SSHPort"),
+                                stringField(record, "SSHKeyPath")),
                         stringField(record, "Package"));
             default ->
                 new Driver.Virtual(

@@ -91,7 +91,8 @@ public final class MachineStorage {
     /// @throws MachineFailure if the file cannot be parsed
     public Optional<Machine> load(MachineName name) throws IOException {
         try {
-            return Optional.of(MachineConfigJson.read(Files.readString(folder(name).configFile())));
+            return Optional.of(
+                    MachineConfigJson.read(Files.readString(folder(name).configFile())));
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (JsonUnreadable unreadable) {

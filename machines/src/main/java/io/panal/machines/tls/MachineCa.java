@@ -125,13 +125,17 @@ public final class MachineCa {
     }
 
     /// Generates the CA's key and self-signed certificate in a directory.
-    private static void createCa(Path directory) throws IOException, GeneralSecurityException, OperatorCreationException {
+    private static void createCa(Path directory)
+            throws IOException, GeneralSecurityException, OperatorCreationException {
         var pair = newKeys();
         var name = "Panal machines " + "%08x".formatted(RANDOM.nextInt());
         var builder = certificateBuilder(new X500Name("CN=" + name), name, pair);
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-        writePem(directory.resolve("ca-key.pem"), "PRIVATE KEY", pair.getPrivate().getEncoded());
+        writePem(
+                directory.resolve("ca-key.pem"),
+                "PRIVATE KEY",
+                pair.getPrivate().getEncoded());
         writePem(directory.resolve("ca.pem"), "CERTIFICATE", sign(builder, pair.getPrivate()));
     }
 

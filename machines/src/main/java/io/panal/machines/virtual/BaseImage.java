@@ -32,7 +32,10 @@ public record BaseImage(Path directory) {
             if (!Files.exists(image.disk())) {
                 steps.accept("Creating a disk with Debian 12 in %s. This takes some minutes, but only once..."
                         .formatted(DEFAULT_DIRECTORY));
-                HostCommand.script("the disk cannot be created", List.of("/bin/sh", "-s", DEFAULT_DIRECTORY.toString()), loadBuildScript());
+                HostCommand.script(
+                        "the disk cannot be created",
+                        List.of("/bin/sh", "-s", DEFAULT_DIRECTORY.toString()),
+                        loadBuildScript());
             }
         });
         return image;

@@ -21,7 +21,8 @@ import java.util.Optional;
 public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubnet subnet) {
     /// Returns the SSH settings with which this host logs in to the machine as root.
     public SshLogin login() {
-        return new SshLogin(SshLogin.ROOT, SshLogin.DEFAULT_PORT, privateKeyFile().toString());
+        return new SshLogin(
+                SshLogin.ROOT, SshLogin.DEFAULT_PORT, privateKeyFile().toString());
     }
 
     private Path privateKeyFile() {

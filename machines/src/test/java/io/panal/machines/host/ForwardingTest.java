@@ -15,7 +15,8 @@ class ForwardingTest {
 
     @Test
     void theOriginalSettingIsRestoredWithTheLastNetwork() throws IOException {
-        assertThat(run(disableScript() + enableScript() + PRINT_SETTING + enableScript() + restoreScript() + PRINT_SETTING + "ls /run"))
+        assertThat(run(disableScript() + enableScript() + PRINT_SETTING + enableScript() + restoreScript()
+                        + PRINT_SETTING + "ls /run"))
                 .containsExactly("1", "0");
         assertThat(run("echo 1 >/proc/sys/net/ipv4/ip_forward\n" + enableScript() + restoreScript() + PRINT_SETTING))
                 .as("it was on already")
@@ -24,14 +25,16 @@ class ForwardingTest {
 
     @Test
     void forwardingStaysOnWhileOtherSoftwareMayNeedIt() throws IOException {
-        assertThat(run(disableScript() + enableScript() + "ip link add other type bridge\n" + restoreScript() + PRINT_SETTING + "ip link delete other\n"
-                        + restoreScript() + PRINT_SETTING))
+        assertThat(run(disableScript() + enableScript() + "ip link add other type bridge\n" + restoreScript()
+                        + PRINT_SETTING + "ip link delete other\n" + restoreScript() + PRINT_SETTING))
                 .as("another bridge, and without it")
                 .containsExactly("1", "0");
-        assertThat(run(disableScript() + enableScript() + "ip link add some type veth peer name else\n" + restoreScript() + PRINT_SETTING))
+        assertThat(run(disableScript() + enableScript() + "ip link add some type veth peer name else\n"
+                        + restoreScript() + PRINT_SETTING))
                 .as("another's cable")
                 .containsExactly("1");
-        assertThat(run(disableScript() + enableScript() + "ip link add panalc0a84264 type veth peer name panalc0a84265\n" + restoreScript()
+        assertThat(run(disableScript() + enableScript()
+                        + "ip link add panalc0a84264 type veth peer name panalc0a84265\n" + restoreScript()
                         + PRINT_SETTING))
                 .as("machines' cables that the kernel has not taken away yet")
                 .containsExactly("0");
@@ -45,7 +48,8 @@ class ForwardingTest {
                         ip link set panalc0a84265 up
                         ip address add 192.0.2.2/24 dev eth0
                         ip route add default via 192.0.2.1
-                        """ + restoreScript() + PRINT_SETTING)).containsExactly("0");
+                        """ + restoreScript() + PRINT_SETTING))
+                .containsExactly("0");
     }
 
     private static String disableScript() {

@@ -22,7 +22,8 @@ class MachineMountsTest {
     void aPathThatIsHiddenOrFreshInAMachineIsBound() throws Exception {
         var file = Files.createTempFile("panal-mounts-", "");
         try {
-            var bound = MachineMounts.parse(List.of(ROOT)).pathsToBindMount(List.of(file), Path.of("/var/lib/panal-machines"));
+            var bound = MachineMounts.parse(List.of(ROOT))
+                    .pathsToBindMount(List.of(file), Path.of("/var/lib/panal-machines"));
             assertThat(bound).containsExactly(file.toRealPath());
         } finally {
             Files.delete(file);

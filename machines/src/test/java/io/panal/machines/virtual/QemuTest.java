@@ -45,7 +45,9 @@ class QemuTest {
 
     @Test
     void aReusedPidIsNotMistakenForTheMachine() throws Exception {
-        var folder = VirtualMachineFixture.create(storage, Hypervisor.QEMU, "").identity().folder();
+        var folder = VirtualMachineFixture.create(storage, Hypervisor.QEMU, "")
+                .identity()
+                .folder();
         var process = new QemuProcess(folder);
         assertThat(process.find()).isEmpty();
         Files.writeString(process.pidFile(), ProcessHandle.current().pid() + "\n");

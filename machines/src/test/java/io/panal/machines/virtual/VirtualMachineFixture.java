@@ -29,6 +29,7 @@ record VirtualMachineFixture(MachineSite site, Driver.Virtual driver, MachineIde
         Files.createDirectories(folder.path());
         var identity = new MachineIdentity(machine, folder, subnet);
         identity.ensureSshKey();
-        return new VirtualMachineFixture(new MachineSite(storage, List.of("panal"), List.of(), Map.of()), driver, identity);
+        return new VirtualMachineFixture(
+                new MachineSite(storage, List.of("panal"), List.of(), Map.of()), driver, identity);
     }
 }

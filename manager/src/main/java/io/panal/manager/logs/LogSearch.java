@@ -178,7 +178,8 @@ public record LogSearch(LogHolders holders, Link link) {
         });
         Thread thread = Thread.ofVirtual().name("kept-log").start(reading);
         try {
-            while (!thread.join(SILENCE_TIMEOUT) && (receiver.isWritingToClient || receiver.hasProgressed.getAndSet(false))) {}
+            while (!thread.join(SILENCE_TIMEOUT)
+                    && (receiver.isWritingToClient || receiver.hasProgressed.getAndSet(false))) {}
         } finally {
             reading.cancel(true);
         }

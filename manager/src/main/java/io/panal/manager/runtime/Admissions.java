@@ -102,7 +102,8 @@ final class Admissions implements Enrollment {
         } catch (Codec.Malformed malformed) {
             return new Verdict.Refused("cannot read the node's description: " + malformed.getMessage());
         }
-        if (arrival.filter(description -> !ManagerRuntime.isValidNodeAddress(description.address())).isPresent()) {
+        if (arrival.filter(description -> !ManagerRuntime.isValidNodeAddress(description.address()))
+                .isPresent()) {
             return new Verdict.Refused("the node's address is not an IP address");
         }
         int dataPathPort = cluster.get().addressing().dataPathPort();
@@ -150,8 +151,9 @@ final class Admissions implements Enrollment {
         if (presented.isEmpty()) {
             return Optional.empty();
         }
-        boolean isManager =
-                JoinToken.parse(tokens.manager()).filter(presented.get()::sameAs).isPresent();
+        boolean isManager = JoinToken.parse(tokens.manager())
+                .filter(presented.get()::sameAs)
+                .isPresent();
         boolean isWorker =
                 JoinToken.parse(tokens.worker()).filter(presented.get()::sameAs).isPresent();
         return isManager ? Optional.of(NodeRole.MANAGER) : isWorker ? Optional.of(NodeRole.WORKER) : Optional.empty();
@@ -233,7 +235,10 @@ final class Admissions implements Enrollment {
     }
 
     private Verdict redirectToLeader() {
-        return leaderAddress.get().<Verdict>map(Verdict.Redirect::new).orElseGet(() -> new Verdict.RetryLater(NO_LEADER));
+        return leaderAddress
+                .get()
+                .<Verdict>map(Verdict.Redirect::new)
+                .orElseGet(() -> new Verdict.RetryLater(NO_LEADER));
     }
 
     private Response submit(Command command) {

@@ -89,7 +89,8 @@ public final class Autolock implements AutoCloseable {
                     renew.run();
                 }
             }
-            manager.consensus().requestKeyRotation(key.map(Autolock::fingerprint).orElse(0L));
+            manager.consensus()
+                    .requestKeyRotation(key.map(Autolock::fingerprint).orElse(0L));
             return true;
         } catch (IOException failed) {
             LOG.log(WARNING, "could not encrypt the keys on disk with the new unlock key; trying again", failed);

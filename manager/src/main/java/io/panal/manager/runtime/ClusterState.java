@@ -1,7 +1,6 @@
 package io.panal.manager.runtime;
 
 import io.panal.consensus.log.ReplicatedState;
-import io.panal.manager.logs.LogHolders;
 import io.panal.core.codec.Codec;
 import io.panal.core.codec.Release;
 import io.panal.core.model.Task;
@@ -10,6 +9,7 @@ import io.panal.core.store.Change;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
+import io.panal.manager.logs.LogHolders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

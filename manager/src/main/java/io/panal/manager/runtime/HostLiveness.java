@@ -129,7 +129,9 @@ final class HostLiveness implements AutoCloseable {
         Map<Id<Node>, Duration> silences = new TreeMap<>();
         for (NodeConnections.Peer peer : peers) {
             Stopwatch echo = echoes.get(peer.address());
-            Duration silence = echo != null && echo.elapsed().compareTo(peer.sinceLastSegment()) < 0 ? echo.elapsed() : peer.sinceLastSegment();
+            Duration silence = echo != null && echo.elapsed().compareTo(peer.sinceLastSegment()) < 0
+                    ? echo.elapsed()
+                    : peer.sinceLastSegment();
             silences.merge(new Id<>(peer.nodeId()), silence, (one, other) -> one.compareTo(other) < 0 ? one : other);
         }
         return silences;

@@ -47,7 +47,9 @@ final class LeaderRequests {
     Response submit(Command command, Deadline deadline) throws InterruptedException {
         Optional<Response> refusal = MixedReleases.checkSupported(command, manager.view());
         Command sent = MixedReleases.toBackwardCompatible(command, manager.view());
-        return refusal.isPresent() ? refusal.get() : execute(LeaderRequest.forCommand(sent, virtualDeadline(deadline)), deadline);
+        return refusal.isPresent()
+                ? refusal.get()
+                : execute(LeaderRequest.forCommand(sent, virtualDeadline(deadline)), deadline);
     }
 
     /// Converts a deadline to an instant on a private timeline that starts at the epoch. Only the remaining time
@@ -104,7 +106,8 @@ final class LeaderRequests {
         }
     }
 
-    private LeaderRequest.Event attemptLocally(Optional<Command> command, Deadline deadline) throws InterruptedException {
+    private LeaderRequest.Event attemptLocally(Optional<Command> command, Deadline deadline)
+            throws InterruptedException {
         if (command.isPresent()) {
             return new LeaderRequest.Responded(runtime.execute(command.get(), deadline.remaining()));
         }
@@ -131,7 +134,8 @@ final class LeaderRequests {
     /// Requests that the leader relay a node's stream to this manager.
     ///
     /// @return the reason for a rejection; empty if the stream is being relayed
-    Optional<String> relay(StreamRelays.RelayRequest order, Deadline deadline) throws IOException, InterruptedException {
+    Optional<String> relay(StreamRelays.RelayRequest order, Deadline deadline)
+            throws IOException, InterruptedException {
         byte[] request = encodeRequest(ManagerCalls.RELAY_REQUEST, Codec.BINARY.write(order));
         Optional<byte[]> response = forward(request, deadline);
         String reason = response.map(bytes -> new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8))

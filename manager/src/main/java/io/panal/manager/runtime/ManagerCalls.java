@@ -47,7 +47,11 @@ final class ManagerCalls implements ManagerServices {
         }
     }
 
-    ManagerCalls(ClusterState state, ManagerRuntime runtime, Supplier<Optional<String>> leaderAddress, LeaderOperations lead) {
+    ManagerCalls(
+            ClusterState state,
+            ManagerRuntime runtime,
+            Supplier<Optional<String>> leaderAddress,
+            LeaderOperations lead) {
         this.state = state;
         this.runtime = runtime;
         this.leaderAddress = leaderAddress;
@@ -60,7 +64,8 @@ final class ManagerCalls implements ManagerServices {
             return leaderAddress
                     .get()
                     .<ManagerServices.SessionDecision>map(ManagerServices.SessionDecision.Redirect::new)
-                    .orElseGet(() -> new ManagerServices.SessionDecision.Refused("the swarm has no leader at the moment"));
+                    .orElseGet(
+                            () -> new ManagerServices.SessionDecision.Refused("the swarm has no leader at the moment"));
         }
         return new ManagerServices.SessionDecision.Accepted();
     }
@@ -87,7 +92,8 @@ final class ManagerCalls implements ManagerServices {
         System.arraycopy(request, 1, content, 0, content.length);
         return Optional.of(
                 switch (request[0]) {
-                    case COMMAND_REQUEST -> Codec.BINARY.write(execute(Codec.BINARY.read(content, Command.class), left));
+                    case COMMAND_REQUEST ->
+                        Codec.BINARY.write(execute(Codec.BINARY.read(content, Command.class), left));
                     case HEALTH_REQUEST -> lead.respondToHealthRequest(content);
                     case RELAY_REQUEST -> relay(Codec.BINARY.read(content, StreamRelays.RelayRequest.class));
                     default ->

@@ -113,14 +113,21 @@ public final class ManagerRole implements AutoCloseable {
     ///
     /// @throws IOException if a new log cannot be created or joined
     public ManagerRole(
-            ConsensusSettings settings, Identity identity, StartMode startMode, ManagerLinks links, ExitCallbacks callbacks)
+            ConsensusSettings settings,
+            Identity identity,
+            StartMode startMode,
+            ManagerLinks links,
+            ExitCallbacks callbacks)
             throws IOException {
         self = new Id<>(settings.nodeId());
         this.links = links;
         runtime = new ManagerRuntime(self, state, new LocalLog(), callbacks.broken());
         requests = new LeaderRequests(this, runtime, links, leadership);
         generations = new Generations(
-                identity, root::currentCa, () -> root.generationSigner(identity.credentials().roots()), callbacks.leftOut());
+                identity,
+                root::currentCa,
+                () -> root.generationSigner(identity.credentials().roots()),
+                callbacks.leftOut());
         server = new LinkServer(
                 new Admissions(state, Optional.of(identity), runtime, this::leaderAddress),
                 new ManagerCalls(state, runtime, this::leaderAddress, new LocalLeaderOperations()),
@@ -134,7 +141,8 @@ public final class ManagerRole implements AutoCloseable {
         StateAndListener hosted = new StateAndListener(state, new RaftListener(callbacks));
         SecurePort port = new SecurePort(identity, server);
         switch (startMode) {
-            case StartMode.Bootstrap(long generation) -> onLogOpened(Consensus.bootstrap(settings, hosted, port, generation));
+            case StartMode.Bootstrap(long generation) ->
+                onLogOpened(Consensus.bootstrap(settings, hosted, port, generation));
             case StartMode.Restart _ -> restart(settings, hosted, port);
             case StartMode.Join(JoiningInformation introduction) ->
                 onLogOpened(Consensus.join(settings, introduction, hosted, port));
@@ -304,8 +312,8 @@ public final class ManagerRole implements AutoCloseable {
     /// Has the leader execute a command, and waits until this node's view contains the result. For a demotion,
     /// also waits until the node has lost the Raft vote.
     public Response submit(Command command, Duration timeout) throws InterruptedException {
-        Optional<Response> refusal =
-                UserCertificates.validateService(command, state.view()).or(() -> ProviderCredentials.validateSettings(command, state.view()));
+        Optional<Response> refusal = UserCertificates.validateService(command, state.view())
+                .or(() -> ProviderCredentials.validateSettings(command, state.view()));
         Optional<Id<Node>> demoted = ManagerRuntime.demotedBy(command, state.view());
         Deadline end = Deadline.after(timeout);
         Response response = refusal.isPresent() ? refusal.get() : requests.submit(command, end);
@@ -324,7 +332,8 @@ public final class ManagerRole implements AutoCloseable {
     /// signalled through [#dismiss].
     private boolean awaitDemotion(Id<Node> node, Deadline end) throws InterruptedException {
         while (!state.await(
-                view -> !ManagerRuntime.isLeaving(node, view) || (node.equals(self) && isDismissed), DEMOTION_POLL_INTERVAL)) {
+                view -> !ManagerRuntime.isLeaving(node, view) || (node.equals(self) && isDismissed),
+                DEMOTION_POLL_INTERVAL)) {
             if (end.isOver()) {
                 return false;
             }
@@ -340,7 +349,8 @@ public final class ManagerRole implements AutoCloseable {
     /// Sends a serialized health request to the leader, bypassing the leader's actor.
     ///
     /// @return the response; empty if no leader was found in time
-    public Optional<byte[]> queryLeaderHealth(byte[] request, Duration timeout) throws IOException, InterruptedException {
+    public Optional<byte[]> queryLeaderHealth(byte[] request, Duration timeout)
+            throws IOException, InterruptedException {
         return requests.queryHealth(request, healthResponder, Deadline.after(timeout));
     }
 

@@ -47,8 +47,8 @@ import io.panal.core.traffic.RouteHistory;
 import io.panal.core.traffic.RouteTraffic;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
-import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.StallMonitor;
+import io.panal.kernel.time.Stopwatch;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -262,7 +262,8 @@ public final class ManagerRuntime implements AutoCloseable {
     private ManagerEvent.RandomSeeds randomNumbers() {
         byte[] bits = new byte[KEY_SEED_BYTES];
         random.nextBytes(bits);
-        return new ManagerEvent.RandomSeeds(random.nextLong(), Base64.getEncoder().encodeToString(bits));
+        return new ManagerEvent.RandomSeeds(
+                random.nextLong(), Base64.getEncoder().encodeToString(bits));
     }
 
     void onLeadershipLost() {
@@ -366,7 +367,8 @@ public final class ManagerRuntime implements AutoCloseable {
         try {
             Codec.MeasuredMessage measured = Codec.BINARY.measure(message);
             int bytes = measured.memoryBytes();
-            Backpressure.Capacity room = timeout -> decodeBudget.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            Backpressure.Capacity room =
+                    timeout -> decodeBudget.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS);
             boolean hasRoom = room.tryAcquire(Duration.ZERO);
             boolean isExempt = !hasRoom && bytes <= LEASES_BYTES_MAX && backpressure.holdsLeases(from);
             if (!hasRoom && !isExempt && !backpressure.await(from, room)) {
@@ -487,7 +489,9 @@ public final class ManagerRuntime implements AutoCloseable {
         Duration ahead = session.clock().measure(clock, Instant.now());
         view.nodes()
                 .find(session.node())
-                .map(node -> neighbours.updateAndGet(known -> known.withView(view)).surroundingsOf(node, to.remoteAddress(), ahead))
+                .map(node -> neighbours
+                        .updateAndGet(known -> known.withView(view))
+                        .surroundingsOf(node, to.remoteAddress(), ahead))
                 .filter(next -> !next.equals(session.lastSurroundings().getAndSet(next)))
                 .ifPresent(next -> to.send(Codec.BINARY.write(next)));
     }
@@ -553,7 +557,8 @@ public final class ManagerRuntime implements AutoCloseable {
             taken = state.view()
                     .nodes()
                     .find(node)
-                    .flatMap(known -> admission.onSessionOpened(known, session, hello, Instant.EPOCH.plus(uptime.elapsed())));
+                    .flatMap(known ->
+                            admission.onSessionOpened(known, session, hello, Instant.EPOCH.plus(uptime.elapsed())));
         }
         if (taken.isPresent()) {
             if (taken.get().isAlive()) {
@@ -570,7 +575,9 @@ public final class ManagerRuntime implements AutoCloseable {
                 session,
                 new SessionOrders(
                         from, new LastOrders(hello.description().engine().engineVersion())));
-        openSessions.put(from, new OpenSession(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
+        openSessions.put(
+                from,
+                new OpenSession(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
         newestSessions.put(node, from);
         // This manager led when the session was accepted, and lost the lead before the node's hello: the session
         // was not closed with the others.
@@ -581,7 +588,10 @@ public final class ManagerRuntime implements AutoCloseable {
         liveness.onHeartbeat(node);
         from.send(Codec.BINARY.write(new Downward.Welcome(session)));
         String address = hello.address().isEmpty() ? from.remoteAddress() : hello.address();
-        enqueue(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address, hello.report()), bytes);
+        enqueue(
+                from,
+                new ManagerEvent.SessionOpened(node, session, hello.description(), address, hello.report()),
+                bytes);
         hello.report().ifPresent(report -> updateRaftAddress(node, report));
     }
 
@@ -592,7 +602,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 && !node.equals(self)
                 && state.view().nodes().find(node).filter(Node::actsAsManager).isPresent()
                 && log.storageProblem().isEmpty()) {
-            log.member().ifPresent(consensus -> consensus.updateSelfReportedAddress(node.value(), report.managerAddress()));
+            log.member()
+                    .ifPresent(consensus -> consensus.updateSelfReportedAddress(node.value(), report.managerAddress()));
         }
     }
 
@@ -716,7 +727,9 @@ public final class ManagerRuntime implements AutoCloseable {
                     committing.close();
                     commitLatencies.observe(begin.elapsed());
                     recentCommitExpiry = Deadline.after(
-                            outcome instanceof Submission.Committed ? RECENT_COMMIT_WINDOW.minus(begin.elapsed()) : Duration.ZERO);
+                            outcome instanceof Submission.Committed
+                                    ? RECENT_COMMIT_WINDOW.minus(begin.elapsed())
+                                    : Duration.ZERO);
                     loop.post(toProposalEvent(batch, outcome));
                 });
             }

@@ -3,9 +3,9 @@ package io.panal.manager.runtime;
 import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
-import io.panal.consensus.identity.UserRootCas;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.TlsInfos;
+import io.panal.consensus.identity.UserRootCas;
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.ExternalCas;
 import io.panal.core.api.InitSettings;
@@ -27,15 +27,16 @@ public record NewSwarm(Cluster cluster, Credentials credentials) {
     ///
     /// @param generatedCa the generated CA, used unless the request supplies a CA or names an external CA
     /// @throws HttpRefusal if the CA settings are invalid, or if the external CA does not sign
-    public static NewSwarm of(InitSettings settings, Cluster.Addressing addressing, NodeName first, CertificateAuthority generatedCa)
+    public static NewSwarm of(
+            InitSettings settings, Cluster.Addressing addressing, NodeName first, CertificateAuthority generatedCa)
             throws IOException {
         Cluster.ClusterSpec spec = settings.applyTo(Cluster.ClusterSpec.DEFAULT);
         try {
             SigningCa signingCa = settings.signingCa();
             Optional<X509Certificate> external =
                     ExternalCas.initialRootCertificate(spec, signingCa).map(UserRootCas::parseCertificate);
-            CertificateAuthority ca =
-                    UserRootCas.parseCa(signingCa.certificate(), signingCa.key()).orElse(generatedCa);
+            CertificateAuthority ca = UserRootCas.parseCa(signingCa.certificate(), signingCa.key())
+                    .orElse(generatedCa);
             X509Certificate root = external.orElse(ca.certificate());
             String rootPem = Pem.text(List.of(root));
             var cluster = new Cluster(

@@ -57,7 +57,9 @@ final class RaftMembership {
     boolean isNeededForQuorum(Id<Node> node) throws InterruptedException {
         Voters voters = observe();
         List<Id<Node>> others = voters.nodesExcept(node);
-        return voters.members().containsKey(node) && !others.isEmpty() && !Voters.isMajority(probeMembers(others), others);
+        return voters.members().containsKey(node)
+                && !others.isEmpty()
+                && !Voters.isMajority(probeMembers(others), others);
     }
 
     private Set<Id<Node>> probeMembers(List<Id<Node>> members) throws InterruptedException {
@@ -78,11 +80,14 @@ final class RaftMembership {
         try {
             Consensus consensus = log.get().orElseThrow();
             response = switch (order) {
-                case ManagerEffect.CallRoll(List<Id<Node>> members) -> new ManagerEvent.RollCalled(probeMembers(members));
+                case ManagerEffect.CallRoll(List<Id<Node>> members) ->
+                    new ManagerEvent.RollCalled(probeMembers(members));
                 case ManagerEffect.AddMember(String member, String address, int key) ->
                     toChangeEndedEvent(order, add(consensus, new Member(member, address), key));
-                case ManagerEffect.RemoveMember(Id<Node> node) -> toChangeEndedEvent(order, consensus.removeMember(node.value()));
-                case ManagerEffect.HandOver(Id<Node> to) -> toChangeEndedEvent(order, consensus.transferLeadership(to.value()));
+                case ManagerEffect.RemoveMember(Id<Node> node) ->
+                    toChangeEndedEvent(order, consensus.removeMember(node.value()));
+                case ManagerEffect.HandOver(Id<Node> to) ->
+                    toChangeEndedEvent(order, consensus.transferLeadership(to.value()));
             };
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

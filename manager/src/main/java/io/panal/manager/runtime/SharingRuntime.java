@@ -7,8 +7,8 @@ import io.panal.core.agent.Downward;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.sharing.NodeImageMessage;
 import io.panal.core.sharing.ImageDistribution;
+import io.panal.core.sharing.NodeImageMessage;
 import io.panal.core.sharing.SharingEffect;
 import io.panal.core.sharing.SharingEvent;
 import io.panal.core.store.View;
@@ -28,11 +28,16 @@ final class SharingRuntime implements AutoCloseable {
     /// Starts the image sharing actor.
     ///
     /// @param sessions the lookup of an open session by ID
-    SharingRuntime(ClusterState state, Function<String, Optional<NodeSession>> sessions, Consumer<String> onFatalError) {
+    SharingRuntime(
+            ClusterState state, Function<String, Optional<NodeSession>> sessions, Consumer<String> onFatalError) {
         this.state = state;
         this.sessions = sessions;
         this.loop = new ActorLoop<>(
-                        "sharing", new GuardedSharing(), () -> new SharingEvent.Woken(state.view()), this::perform, onFatalError)
+                        "sharing",
+                        new GuardedSharing(),
+                        () -> new SharingEvent.Woken(state.view()),
+                        this::perform,
+                        onFatalError)
                 .start();
         this.unwatch = state.watch((before, _, after) -> {
             if (!registryNode(before).equals(registryNode(after))) {
@@ -54,7 +59,8 @@ final class SharingRuntime implements AutoCloseable {
                     throw failure;
                 }
                 sessions.apply(message.session()).ifPresent(node -> node.close("the leader has failed: " + failure));
-                return sharing.on(new SharingEvent.SessionClosed(message.node(), message.session(), message.view()), now);
+                return sharing.on(
+                        new SharingEvent.SessionClosed(message.node(), message.session(), message.view()), now);
             }
         }
 
@@ -72,8 +78,12 @@ final class SharingRuntime implements AutoCloseable {
     ///
     /// @param bytes the message's size in memory
     /// @return false if the actor is so far behind that the message was dropped
-    boolean offerMessage(Id<Node> node, String session, NodeImageMessage message, int bytes) throws InterruptedException {
-        return loop.offer(new SharingEvent.MessageReceived(node, session, message, state.view()), bytes, ManagerRuntime.MAILBOX_TIMEOUT);
+    boolean offerMessage(Id<Node> node, String session, NodeImageMessage message, int bytes)
+            throws InterruptedException {
+        return loop.offer(
+                new SharingEvent.MessageReceived(node, session, message, state.view()),
+                bytes,
+                ManagerRuntime.MAILBOX_TIMEOUT);
     }
 
     void onSessionClosed(Id<Node> node, String session) {

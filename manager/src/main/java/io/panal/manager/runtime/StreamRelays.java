@@ -54,8 +54,8 @@ public final class StreamRelays {
         waiting.put(number, awaited);
         boolean isTaken = false;
         try {
-            RelayRequest order =
-                    new RelayRequest(number, self, node, kind, Base64.getEncoder().encodeToString(request));
+            RelayRequest order = new RelayRequest(
+                    number, self, node, kind, Base64.getEncoder().encodeToString(request));
             Optional<String> refusal = manager.relay(order, TIMEOUT);
             if (refusal.isPresent()) {
                 throw new IOException(refusal.get());

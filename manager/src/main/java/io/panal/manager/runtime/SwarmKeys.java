@@ -4,13 +4,13 @@ import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.identity.ExternalCaSigner;
-import io.panal.consensus.identity.UserRootCas;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
 import io.panal.consensus.identity.TlsInfos;
+import io.panal.consensus.identity.UserRootCas;
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.KeyMaker;
 import io.panal.core.model.Cluster;
@@ -46,7 +46,8 @@ public final class SwarmKeys implements KeyMaker {
         Optional<CertificateAuthority> signer = certificate.isEmpty()
                 ? Optional.of(CertificateAuthority.create(Instant.now()))
                 : UserRootCas.parseCa(certificate, key);
-        X509Certificate next = signer.map(CertificateAuthority::certificate).orElseGet(() -> UserRootCas.parseCertificate(certificate));
+        X509Certificate next = signer.map(CertificateAuthority::certificate)
+                .orElseGet(() -> UserRootCas.parseCertificate(certificate));
         String text = Pem.text(List.of(next));
         return new Cluster.Rotation(
                 text,
@@ -60,7 +61,10 @@ public final class SwarmKeys implements KeyMaker {
     }
 
     private X509Certificate crossSign(
-            Cluster.RootCa present, X509Certificate next, Optional<CertificateAuthority> signer, List<ExternalCa> externals) {
+            Cluster.RootCa present,
+            X509Certificate next,
+            Optional<CertificateAuthority> signer,
+            List<ExternalCa> externals) {
         Optional<CertificateAuthority> root = root(present);
         if (root.isPresent()) {
             return root.get().crossSign(next, Instant.now());
@@ -120,16 +124,12 @@ public final class SwarmKeys implements KeyMaker {
 
     /// Returns the root CA that every node trusts; empty if the swarm lacks the CA's key.
     static Optional<CertificateAuthority> root(Cluster.RootCa ca) {
-        return Optional.of(ca.caKey())
-                .filter(key -> !key.isEmpty())
-                .map(key -> parseCa(ca.caCertificate(), key));
+        return Optional.of(ca.caKey()).filter(key -> !key.isEmpty()).map(key -> parseCa(ca.caCertificate(), key));
     }
 
     /// Parses the stored result of [#generationKey]; empty if the swarm has the root CA's key.
     static Optional<CertificateAuthority> generationSigner(Cluster.RootCa ca) {
-        return Optional.of(ca.generationKey())
-                .filter(text -> !text.isEmpty())
-                .map(text -> parseCa(text, text));
+        return Optional.of(ca.generationKey()).filter(text -> !text.isEmpty()).map(text -> parseCa(text, text));
     }
 
     /// Returns a client for the external CA servers that currently sign certificates; empty if the swarm's own CA
@@ -140,8 +140,7 @@ public final class SwarmKeys implements KeyMaker {
         if (urls.isEmpty()) {
             return Optional.empty();
         }
-        String crossSigned =
-                ca.rotation().map(Cluster.Rotation::crossSigned).orElse("");
+        String crossSigned = ca.rotation().map(Cluster.Rotation::crossSigned).orElse("");
         return Optional.of(new ExternalCaSigner(
                 certificates(ca.signingRoot()).getFirst(), certificates(crossSigned), urls, caller));
     }
@@ -151,9 +150,9 @@ public final class SwarmKeys implements KeyMaker {
     ///
     /// The swarm must have that CA's key.
     public static CertificateAuthority signer(Cluster.RootCa ca) {
-        return ca
-                .rotation()
-                .map(next -> parseCa(next.caCertificate(), next.caKey()).withIntermediates(certificates(next.crossSigned())))
+        return ca.rotation()
+                .map(next ->
+                        parseCa(next.caCertificate(), next.caKey()).withIntermediates(certificates(next.crossSigned())))
                 .orElseGet(() -> root(ca).orElseThrow());
     }
 

@@ -127,7 +127,10 @@ class AdmissionsTest {
                         rejoin(key, token, foreign),
                         rejoin(key, token, foreign, certificate),
                         rejoin(key, token, foreign, ca.certificate()),
-                        rejoin(key, token, issueExpiredCertificate(ca, new NodeName("removed", NodeRole.WORKER, "cluster")))))
+                        rejoin(
+                                key,
+                                token,
+                                issueExpiredCertificate(ca, new NodeName("removed", NodeRole.WORKER, "cluster")))))
                 .hasOnlyElementsOfType(Verdict.Refused.class);
         setMembershipPhase(Membership.Phase.LEAVING);
         assertThat(rejoin(key, token, certificate)).isInstanceOf(Verdict.Refused.class);

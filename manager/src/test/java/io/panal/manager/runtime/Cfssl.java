@@ -32,7 +32,8 @@ final class Cfssl implements AutoCloseable {
     /// Starts the cfssl server on a free port, and waits until the server listens.
     ///
     /// @param clients the PEM root certificates for mutual TLS; empty to require no client certificate
-    Cfssl(Path parent, CertificateAuthority root, String profiles, String clients) throws IOException, InterruptedException {
+    Cfssl(Path parent, CertificateAuthority root, String profiles, String clients)
+            throws IOException, InterruptedException {
         this.root = root;
         try (var free = new ServerSocket(0)) {
             port = free.getLocalPort();

@@ -36,7 +36,8 @@ class ClusterStateTest {
 
     @Test
     void tasksAreTheSameOnAllManagers() {
-        commit(leader.encodeProposal(batch(task("one").withAllocation(List.of(), NOW).assignedTo(new Id<>("n"), NOW))));
+        commit(leader.encodeProposal(
+                batch(task("one").withAllocation(List.of(), NOW).assignedTo(new Id<>("n"), NOW))));
 
         assertThat(leader.view().tasks().all())
                 .hasSize(1)

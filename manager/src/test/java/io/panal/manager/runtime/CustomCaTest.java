@@ -40,8 +40,8 @@ class CustomCaTest {
         var caConfig = Map.of("SigningCACert", root, "SigningCAKey", Files.readString(directory.resolve("key.pem")));
 
         try (var managers = new Managers(directory)) {
-            Managers.Member first = managers.initialize(
-                    new InitSettings(Codec.JSON.tree(Map.of("CAConfig", caConfig)).toString(), Optional.empty()));
+            Managers.Member first = managers.initialize(new InitSettings(
+                    Codec.JSON.tree(Map.of("CAConfig", caConfig)).toString(), Optional.empty()));
             Managers.Member second = managers.join(first);
             Managers.await(
                     "the second manager's copy",

@@ -81,7 +81,10 @@ class ExternalCaTest {
                 Codec.JSON.tree(Map.of("CAConfig", settings)).toString(),
                 "");
         ApiResult result = new ClusterApi(Ids::generate, new SwarmKeys(() -> Optional.of(first.identity)))
-                .handle(request, first.manager().view(), new SwarmStanding.Manager(first.id(), Optional.of(first.id())));
+                .handle(
+                        request,
+                        first.manager().view(),
+                        new SwarmStanding.Manager(first.id(), Optional.of(first.id())));
         if (result instanceof ApiResult.Submit submit) {
             Managers.submitSuccessfully(first, submit.command());
             return "";
@@ -94,15 +97,15 @@ class ExternalCaTest {
     }
 
     private void moveRootKeyToExternalCa() throws Exception {
-        assertThat(rotate(managers.ca, startCfssl(managers.ca, Cfssl.PROFILES)))
-                .isEmpty();
+        assertThat(rotate(managers.ca, startCfssl(managers.ca, Cfssl.PROFILES))).isEmpty();
         assertThat(cluster().authority().caKey()).isEmpty();
     }
 
     @Test
     void nodesJoinAndRenewThroughTheFirstServerThatWorks() throws Exception {
         var down = new ExternalCa("cfssl", "https://localhost:1/", Map.of(), "");
-        assertThat(rotate(externalRoot, down, startCfssl(externalRoot, Cfssl.PROFILES))).isEmpty();
+        assertThat(rotate(externalRoot, down, startCfssl(externalRoot, Cfssl.PROFILES)))
+                .isEmpty();
 
         Identity worker = managers.enroll(first, NodeRole.WORKER);
         var renewed = (CertificateResult.Admitted) CertificateRequests.renew(first.address(), worker, Managers.TIMEOUT);
@@ -127,11 +130,8 @@ class ExternalCaTest {
         assertThat(first.manager().view().nodes().all()).hasSize(1);
         assertThat(updateCaConfig(Map.of())).as("other settings can change").isEmpty();
 
-        assertThat(updateCaConfig(Map.of(
-                        "SigningCACert",
-                        managers.ca.certificateText(),
-                        "SigningCAKey",
-                        managers.ca.keyText())))
+        assertThat(updateCaConfig(
+                        Map.of("SigningCACert", managers.ca.certificateText(), "SigningCAKey", managers.ca.keyText())))
                 .isEmpty();
         assertThat(updateCaConfig(Map.of("ForceRotate", 1))).isEmpty();
         assertThat(managers.enroll(first, NodeRole.WORKER).credentials().chain())
@@ -146,7 +146,8 @@ class ExternalCaTest {
 
         assertThat(TlsInfos.of(managers.enroll(first, NodeRole.WORKER).credentials()))
                 .isEqualTo(cluster().authority().desiredTlsInfo());
-        assertThat(cluster().completeCaRotation().spec().caConfig().externalCas()).isEmpty();
+        assertThat(cluster().completeCaRotation().spec().caConfig().externalCas())
+                .isEmpty();
     }
 
     @Test
@@ -177,7 +178,8 @@ class ExternalCaTest {
                 .contains("needs the usages");
         ExternalCa other = servers.getLast().toExternalCa();
         assertThat(updateCaConfig(Map.of("ExternalCAs", List.of(other)))).contains("is not the swarm's root");
-        assertThat(updateCaConfig(Map.of("ExternalCAs", List.of(other.withRoot(""))))).contains("its TLS certificate");
+        assertThat(updateCaConfig(Map.of("ExternalCAs", List.of(other.withRoot("")))))
+                .contains("its TLS certificate");
         assertThat(rotate(externalRoot, new ExternalCa("acme", other.url(), Map.of(), "")))
                 .contains("must be cfssl");
         assertThat(rotate(externalRoot, new ExternalCa("cfssl", "http://ca/", Map.of(), "")))
@@ -188,7 +190,8 @@ class ExternalCaTest {
         moveRootKeyToExternalCa();
         assertThat(rotate(externalRoot, other)).contains("from one external root to another");
         assertThat(updateCaConfig(Map.of("ExternalCAs", List.of()))).contains("needs its key or an external CA");
-        assertThat(updateCaConfig(Map.of("NodeCertExpiry", Duration.ofDays(1)))).contains("decides when certificates expire");
+        assertThat(updateCaConfig(Map.of("NodeCertExpiry", Duration.ofDays(1))))
+                .contains("decides when certificates expire");
     }
 
     @Test

@@ -283,15 +283,15 @@ class ManagerRuntimeTest {
                         read.engine().engineVersion()))
                 .containsOnly(" " + "a".repeat(254) + "...");
         assertThat(ManagerRuntime.isValidNodeAddress("fe80::1%1")).isTrue();
-        assertThat(ManagerRuntime.isValidNodeAddress("fe80::1%" + "0".repeat(10_000))).isFalse();
+        assertThat(ManagerRuntime.isValidNodeAddress("fe80::1%" + "0".repeat(10_000)))
+                .isFalse();
     }
 
     /// Verifies that a worker cannot fill the leader's request queue with hello messages that claim a manager
     /// address. The leader's first batch is never committed in this test, so the queue would keep each request.
     @Test
     void aWorkersHellosWithAManagerAddressDoNotFillTheLeadersQueue() throws Exception {
-        byte[] hello = Codec.BINARY.write(new Upward.Hello(
-                Managers.description(), "", "192.168.0.2:2377"));
+        byte[] hello = Codec.BINARY.write(new Upward.Hello(Managers.description(), "", "192.168.0.2:2377"));
         for (int i = 0; i <= Limits.DEFAULT.waitingRequests(); i++) {
             var next = new RecordingSession();
             runtime.onNodeMessage(next, hello);
@@ -314,7 +314,8 @@ class ManagerRuntimeTest {
     @Test
     void requestsWithThousandsOfShortNamesAreNotQueued() {
         for (int i = 0; i <= 200; i++) {
-            sendToLeader(new Upward.Hosts(new Id<>("guest"), "container", "open", Collections.nCopies(5000, "a"), "", false));
+            sendToLeader(new Upward.Hosts(
+                    new Id<>("guest"), "container", "open", Collections.nCopies(5000, "a"), "", false));
         }
         for (int i = 0; i < 200; i++) {
             sendToLeader(new Upward.Drops(List.of()));

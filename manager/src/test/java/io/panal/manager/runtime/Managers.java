@@ -124,8 +124,13 @@ final class Managers implements AutoCloseable {
     }
 
     static Node.Description description() {
-        return new Node.Description("host", new TaskSpec.Platform("x86_64", "linux"), new TaskSpec.Resources(2_000_000_000L, 4L << 30, List.of()),
-                new Node.Engine("0", Map.of(), List.of()), TlsInfos.NONE, List.of());
+        return new Node.Description(
+                "host",
+                new TaskSpec.Platform("x86_64", "linux"),
+                new TaskSpec.Resources(2_000_000_000L, 4L << 30, List.of()),
+                new Node.Engine("0", Map.of(), List.of()),
+                TlsInfos.NONE,
+                List.of());
     }
 
     /// Creates the swarm's first manager, and waits until the manager is the leader.
@@ -140,14 +145,16 @@ final class Managers implements AutoCloseable {
         ManagerRole manager = first.start(new ManagerRole.StartMode.Bootstrap());
         await("the first leader", () -> isLeader(manager));
         var create = new Command.CreateCluster(
-                founding.cluster(), Node.create(new Id<>(details.nodeId()), Node.Role.MANAGER, host).withManagerAddress(details.advertiseAddress()).withJoinInfo(new Node.JoinInfo(description(), Node.Availability.ACTIVE, host)));
+                founding.cluster(),
+                Node.create(new Id<>(details.nodeId()), Node.Role.MANAGER, host)
+                        .withManagerAddress(details.advertiseAddress())
+                        .withJoinInfo(new Node.JoinInfo(description(), Node.Availability.ACTIVE, host)));
         // On a busy host the first leadership may be lost and regained at once.
         await("the swarm", () -> tryCreateCluster(first, create));
         return first;
     }
 
-    static NewSwarm founding(InitSettings settings, Details first, CertificateAuthority ca)
-            throws IOException {
+    static NewSwarm founding(InitSettings settings, Details first, CertificateAuthority ca) throws IOException {
         return NewSwarm.of(
                 settings,
                 new Cluster.Addressing(List.of(), 0, 4789),

@@ -163,12 +163,14 @@ class ManagersPortTest {
     void aCallThatWasOpenedBeforeItsNodeWasRemovedIsNotCarriedOut() throws Exception {
         Identity patient = managers.enroll(first, NodeRole.MANAGER);
         try (var calls = new RawCalls(first.address(), Optional.of(patient))) {
-            assertThat(calls.call("Forward", new byte[] {ManagerCalls.VERSION_REQUEST}).code())
+            assertThat(calls.call("Forward", new byte[] {ManagerCalls.VERSION_REQUEST})
+                            .code())
                     .isEqualTo(Status.Code.OK);
             RawCalls.OpenCall opened = calls.new OpenCall("panal.Link", "Forward");
             demote(patient);
 
-            assertThat(opened.send(new byte[] {ManagerCalls.VERSION_REQUEST}).code()).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(opened.send(new byte[] {ManagerCalls.VERSION_REQUEST}).code())
+                    .isEqualTo(Status.Code.PERMISSION_DENIED);
         }
     }
 
@@ -259,7 +261,9 @@ class ManagersPortTest {
         first.manager().close();
         first.start(new ManagerRole.StartMode.Restart());
         first.manager().announceAddress();
-        Managers.await("the word of it", () -> second.excludedGenerations.contains(2L) && third.excludedGenerations.contains(2L));
+        Managers.await(
+                "the word of it",
+                () -> second.excludedGenerations.contains(2L) && third.excludedGenerations.contains(2L));
         second.manager().close();
         Consensus.archiveSupersededLog(second.logDirectory(), aside, 2);
 

@@ -93,7 +93,8 @@ final class RawCalls implements AutoCloseable {
 
                         @Override
                         public void onClose(Status status, Metadata trailers) {
-                            response.complete(new CallResponse(status.getCode(), String.valueOf(status.getDescription()), content));
+                            response.complete(new CallResponse(
+                                    status.getCode(), String.valueOf(status.getDescription()), content));
                         }
                     },
                     new Metadata());

@@ -3,12 +3,12 @@ package io.panal.network.dataplane;
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.accept;
 import static io.panal.kernel.netfilter.Expression.all;
-import static io.panal.kernel.netfilter.Expression.isInSet;
 import static io.panal.kernel.netfilter.Expression.drop;
 import static io.panal.kernel.netfilter.Expression.equal;
 import static io.panal.kernel.netfilter.Expression.goTo;
-import static io.panal.kernel.netfilter.Expression.load;
 import static io.panal.kernel.netfilter.Expression.group;
+import static io.panal.kernel.netfilter.Expression.isInSet;
+import static io.panal.kernel.netfilter.Expression.load;
 
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Expression.Base;
@@ -76,7 +76,11 @@ final class AntiSpoofingRules {
         table.rule("sent", drop());
         table.chain("to_task");
         table.rule("to_task", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(drop())));
-        table.rule("to_task", load(Base.LINK, 6, 2, FIRST), equal(FIRST, new byte[] {TASK_SOURCE_MAC[0], TASK_SOURCE_MAC[1]}), drop());
+        table.rule(
+                "to_task",
+                load(Base.LINK, 6, 2, FIRST),
+                equal(FIRST, new byte[] {TASK_SOURCE_MAC[0], TASK_SOURCE_MAC[1]}),
+                drop());
         addOverlayHooks(table);
         table.rule("forwarded", all(Expression.outgoingByAny(TaskPlan.PORT_PREFIX), group(goTo("to_task"))));
         table.rule("forwarded", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(goTo("sent"))));
@@ -125,13 +129,16 @@ final class AntiSpoofingRules {
         table.rule("sent6", drop());
         table.chain("sent");
         table.rule("sent", all(isEtherType(ETHER_TYPE_IPV4), isSendersAddress(Base.NETWORK, 12, 4), group(passed)));
-        table.rule("sent", all(isEtherType(ETHER_TYPE_IPV6), isSendersAddress(Base.NETWORK, 8, 16), group(goTo("sent6"))));
+        table.rule(
+                "sent", all(isEtherType(ETHER_TYPE_IPV6), isSendersAddress(Base.NETWORK, 8, 16), group(goTo("sent6"))));
         Expression[] namesOwnMac = group(
                 load(Meta.INCOMING, FIRST),
                 load(Base.NETWORK, 8, 6, FIRST + 4),
                 load(Base.NETWORK, 14, 4, FIRST + 6),
                 isInSet("own4", FIRST));
-        table.rule("sent", all(isEtherType(ETHER_TYPE_ARP), isSendersAddress(Base.NETWORK, 14, 4), namesOwnMac, group(accept())));
+        table.rule(
+                "sent",
+                all(isEtherType(ETHER_TYPE_ARP), isSendersAddress(Base.NETWORK, 14, 4), namesOwnMac, group(accept())));
     }
 
     /// Matches frames whose incoming bridge port, source MAC and IP address at the given offset belong to the same
@@ -211,7 +218,8 @@ final class AntiSpoofingRules {
     /// restart before the leader's orders arrive.
     static List<Member> gatewayMembers(TaskPlan plan, boolean hasNetAdmin) {
         boolean isOfSwarm = !plan.task().isStandalone()
-                || plan.endpoints().stream().anyMatch(endpoint -> endpoint.local().isEmpty());
+                || plan.endpoints().stream()
+                        .anyMatch(endpoint -> endpoint.local().isEmpty());
         if (hasNetAdmin || !isOfSwarm || plan.gatewayAddress().isEmpty()) {
             return List.of();
         }

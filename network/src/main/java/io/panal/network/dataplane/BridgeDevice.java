@@ -102,7 +102,8 @@ final class BridgeDevice {
     }
 
     private void reconcileMtu(Links.Link link, int mtu, Deviations findings) throws IOException {
-        if (findings.reportUnless(link.mtu() == mtu, name.where(), name.description(), "mtu " + link.mtu(), "mtu " + mtu)) {
+        if (findings.reportUnless(
+                link.mtu() == mtu, name.where(), name.description(), "mtu " + link.mtu(), "mtu " + mtu)) {
             host.send(Links.mtu(link.index(), mtu));
         }
     }

@@ -2,9 +2,9 @@ package io.panal.network.dataplane;
 
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.incoming;
 import static io.panal.kernel.netfilter.Expression.isFamily;
-import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.outgoing;
 
 import io.panal.kernel.netfilter.Expression;
@@ -83,7 +83,8 @@ final class BridgeRules {
                 }
             }
             case ISOLATED -> {
-                table.rule("received", all(isIpVersion(ipv6), incoming(true, bridge.device()), group(Expression.drop())));
+                table.rule(
+                        "received", all(isIpVersion(ipv6), incoming(true, bridge.device()), group(Expression.drop())));
                 table.rule("sent", all(isIpVersion(ipv6), outgoing(true, bridge.device()), group(Expression.drop())));
             }
         }

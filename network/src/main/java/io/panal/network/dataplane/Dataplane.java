@@ -6,8 +6,8 @@ import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.KernelNotifications;
 import io.panal.kernel.system.NetworkNamespace;
-import io.panal.network.names.SavedDnsNames;
 import io.panal.network.names.Resolver;
+import io.panal.network.names.SavedDnsNames;
 import io.panal.network.names.UpstreamServers;
 import io.panal.network.plan.AddressPools;
 import io.panal.network.plan.BridgeNetwork;
@@ -160,14 +160,16 @@ public final class Dataplane implements Closeable {
         this.netfilter = netfilter;
         periodicCheck = new PeriodicCheck(tuning.checkInterval(), this::checkForDrift);
         settings = new KernelSettings(environment.host(), environment.savedSysctlsFile());
-        var encrypted = new EncryptedNetworks(environment.host(), tuning.mayKernelEncrypt(), this::onDirectPeersChanged);
+        var encrypted =
+                new EncryptedNetworks(environment.host(), tuning.mayKernelEncrypt(), this::onDirectPeersChanged);
         overlays = new Overlays(environment, route, settings, encrypted);
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
         firewall = new HostFirewall(environment, route, netfilter, settings);
         devices = createDevices();
         Resolver resolver = Resolver.start(environment.upstreamDnsServers());
         probes = new HostProbes(resolver.watch());
-        tasks = new LocalTasks(resolver, tuning.replyRouting(), SavedDnsNames.loadAndDelete(environment.dnsNamesFile()));
+        tasks = new LocalTasks(
+                resolver, tuning.replyRouting(), SavedDnsNames.loadAndDelete(environment.dnsNamesFile()));
         attachments = new TaskAttachments(environment, devices, tasks, tuning.replyRouting(), netfilter, lock);
         DriftCheck.Watches watches = new DriftCheck.Watches(
                 new NamespaceChanges(environment.host().enter(KernelNotifications::ofLinksHere)),
@@ -189,7 +191,8 @@ public final class Dataplane implements Closeable {
                 bridges,
                 parents,
                 new VethPairs(route, overlays, gateway, bridges, parents),
-                new NodePorts(new PortReservations(environment.host()), new HostTable(netfilter), gateway, bridges, firewall),
+                new NodePorts(
+                        new PortReservations(environment.host()), new HostTable(netfilter), gateway, bridges, firewall),
                 new TaskFilters(overlays, netfilter));
     }
 
@@ -202,7 +205,8 @@ public final class Dataplane implements Closeable {
         Files.createDirectories(environment.namespacesDirectory());
         Files.createDirectories(environment.overlaysDirectory());
         Files.createDirectories(environment.plansDirectory());
-        Dataplane dataplane = new Dataplane(environment, Netlink.route(environment.host()), Netlink.netfilter(environment.host()), tuning);
+        Dataplane dataplane = new Dataplane(
+                environment, Netlink.route(environment.host()), Netlink.netfilter(environment.host()), tuning);
         dataplane.adopt();
         return dataplane;
     }
@@ -226,7 +230,10 @@ public final class Dataplane implements Closeable {
             String id = file.getFileName().toString();
             try {
                 TaskPlan plan = new TaskPlanFile(file).read();
-                tasks.add(plan, TaskNamespace.adopt(environment.namespacesDirectory().resolve(id)), true);
+                tasks.add(
+                        plan,
+                        TaskNamespace.adopt(environment.namespacesDirectory().resolve(id)),
+                        true);
                 plan.gatewayAddress().ifPresent(address -> devices.gateway().adopt(address.address()));
                 devices.ports().adopt(plan);
             } catch (IOException | RuntimeException unusable) {
@@ -256,7 +263,8 @@ public final class Dataplane implements Closeable {
     /// Applies the desired state, without the tasks on unresponsive nodes, and returns the problem messages.
     private List<String> reconcile(NetworkState desiredByOrders, Deviations findings) throws IOException {
         NetworkState desired = aliases.withAliases(
-                desiredByOrders.withoutBackendsOn(peers.unresponsive()), mesh -> overlays.canHaveIpv6(desiredByOrders, mesh));
+                desiredByOrders.withoutBackendsOn(peers.unresponsive()),
+                mesh -> overlays.canHaveIpv6(desiredByOrders, mesh));
         List<String> found = new ArrayList<>();
         attachments.setDesired(desired);
         driftCheck.run(tasks, found, findings);
@@ -305,7 +313,8 @@ public final class Dataplane implements Closeable {
                 .forEach(deviation -> LOG.log(
                         Level.WARNING,
                         () -> "network repaired where=\"%s\" what=\"%s\" found=\"%s\" desired=\"%s\""
-                                .formatted(deviation.where(), deviation.what(), deviation.found(), deviation.wanted())));
+                                .formatted(
+                                        deviation.where(), deviation.what(), deviation.found(), deviation.wanted())));
     }
 
     /// Repairs changes that other programs made to the firewall or the networks, if the kernel has reported any
@@ -373,7 +382,9 @@ public final class Dataplane implements Closeable {
     List<String> recordProblems(List<String> messages) throws IOException {
         List<BridgeNetwork> bridges = devices.bridges().desiredNetworks();
         messages.addAll(SubnetConflicts.problems(
-                route, SubnetConflicts.panalSubnets(attachments.state(), devices.gateway().subnet(), bridges)));
+                route,
+                SubnetConflicts.panalSubnets(
+                        attachments.state(), devices.gateway().subnet(), bridges)));
         peers.problem().ifPresent(messages::add);
         messages.stream()
                 .filter(problem -> !problems.contains(problem))

@@ -41,14 +41,21 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
     /// @param host a netlink socket in the host's namespace, which holds the IPsec state
     /// @return the VXLAN interface, not yet attached to the bridge; empty if the interface is missing and repairs
     ///     are disabled
-    Optional<Links.Link> reconcile(Configuration desired, Netlink host, String where, Deviations findings) throws IOException {
-        boolean right = isInterfaceUpToDate(IPSEC_DEVICE, desired, desired.mtu() + VXLAN_OVERHEAD_BYTES) && isInterfaceUpToDate(VXLAN_DEVICE, desired, desired.mtu());
-        if (findings.reportUnless(right, where, "interface " + VXLAN_DEVICE, "not " + desired.interfaceAlias(), desired.interfaceAlias())) {
+    Optional<Links.Link> reconcile(Configuration desired, Netlink host, String where, Deviations findings)
+            throws IOException {
+        boolean right = isInterfaceUpToDate(IPSEC_DEVICE, desired, desired.mtu() + VXLAN_OVERHEAD_BYTES)
+                && isInterfaceUpToDate(VXLAN_DEVICE, desired, desired.mtu());
+        if (findings.reportUnless(
+                right,
+                where,
+                "interface " + VXLAN_DEVICE,
+                "not " + desired.interfaceAlias(),
+                desired.interfaceAlias())) {
             inside.send(Links.remove(VXLAN_DEVICE), Links.remove(IPSEC_DEVICE));
             createIpsecInterface(desired, host);
             try (OpenDescriptor here = namespace.open()) {
-                inside.send(Links.vxlan(
-                        new Links.Vxlan(VXLAN_DEVICE, desired.vni(), desired.local(), desired.port(), desired.mtu(), here)));
+                inside.send(Links.vxlan(new Links.Vxlan(
+                        VXLAN_DEVICE, desired.vni(), desired.local(), desired.port(), desired.mtu(), here)));
             }
             inside.send(Links.alias(Links.require(inside, VXLAN_DEVICE).index(), desired.interfaceAlias()));
         }

@@ -72,7 +72,12 @@ final class DriftCheck implements Closeable {
         devices.bridges().reconcile(problems, findings);
         devices.parents().reconcile(problems, findings);
         List<TaskPlan> plans = tasks.readyPlans();
-        watches.links().reconcileIfChanged(plans, problems, findings, () -> devices.vethPairs().reconcile(plans, environment, problems, findings));
+        watches.links()
+                .reconcileIfChanged(
+                        plans,
+                        problems,
+                        findings,
+                        () -> devices.vethPairs().reconcile(plans, environment, problems, findings));
         checkTable(findings);
         if (findings.isDeep() && attachments.mayReplaceTable()) {
             tasks.reconcileNamespaces(attachments::outboundRoutes, problems, findings);
@@ -142,8 +147,8 @@ final class DriftCheck implements Closeable {
     /// retries a failed repair.
     void check(LocalTasks tasks, Repair repair) {
         try {
-            isRepairPending |=
-                    !closed && (hasDesiredState() ? hasChanged(tasks) : watches.tables().hasChanged());
+            isRepairPending |= !closed
+                    && (hasDesiredState() ? hasChanged(tasks) : watches.tables().hasChanged());
             if (isRepairPending && !closed) {
                 try (Deviations findings = Deviations.forDriftRepair()) {
                     repair.run(findings);

@@ -75,7 +75,8 @@ final class EncryptedNetworks implements Closeable {
             if (mayUseKernel && kernel.isEmpty()) {
                 kernel = KernelEncryption.openIfSupported(host);
             }
-            link = Optional.of(EncryptionLink.open(host, from, new EncryptionLink.KernelOffload(kernel, onDirectPeers)));
+            link = Optional.of(
+                    EncryptionLink.open(host, from, new EncryptionLink.KernelOffload(kernel, onDirectPeers)));
         }
         return link.get();
     }

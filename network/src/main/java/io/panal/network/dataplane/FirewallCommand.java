@@ -30,7 +30,8 @@ final class FirewallCommand {
             String output = new String(out.readAllBytes(), StandardCharsets.UTF_8);
             int status = process.waitFor();
             if (status != 0) {
-                throw new IOException("%s ended with status %d: %s".formatted(command.getFirst(), status, output.strip()));
+                throw new IOException(
+                        "%s ended with status %d: %s".formatted(command.getFirst(), status, output.strip()));
             }
             return output;
         } catch (InterruptedException _) {

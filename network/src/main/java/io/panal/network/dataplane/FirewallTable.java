@@ -2,11 +2,11 @@ package io.panal.network.dataplane;
 
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.hasBits;
 import static io.panal.kernel.netfilter.Expression.host32;
 import static io.panal.kernel.netfilter.Expression.incoming;
 import static io.panal.kernel.netfilter.Expression.isFamily;
-import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.outgoing;
 
 import io.panal.kernel.netfilter.Expression;
@@ -97,7 +97,8 @@ final class FirewallTable {
         Optional<String> difference = last.equals(FirewallOpenings.NONE)
                 ? TableContent.read(netlink, TABLE.family(), TABLE.name()).map(_ -> "left over")
                 : findings.tables().difference(netlink, TABLE, other -> new FirewallTable(other).reconcile(last));
-        if (difference.isPresent() && findings.report("node", TABLE.displayName(), difference.get(), TableCheck.AS_WRITTEN)) {
+        if (difference.isPresent()
+                && findings.report("node", TABLE.displayName(), difference.get(), TableCheck.AS_WRITTEN)) {
             written = Optional.empty();
         }
     }
@@ -202,10 +203,13 @@ final class FirewallTable {
             table.set(
                     scope.openSetName(),
                     scope.keyTypes(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new));
-            table.rule("before_input", all(scope.portKey(), group(Expression.isInSet(scope.openSetName(), FIRST)), markAndAccept()));
+            table.rule(
+                    "before_input",
+                    all(scope.portKey(), group(Expression.isInSet(scope.openSetName(), FIRST)), markAndAccept()));
         }
         table.rule(
-                "before_input", all(toPort(Protocol.TCP, PeerProbes.PORT), incoming(true, HostTable.INGRESS), markAndAccept()));
+                "before_input",
+                all(toPort(Protocol.TCP, PeerProbes.PORT), incoming(true, HostTable.INGRESS), markAndAccept()));
         table.chain("from_strangers");
         desired.vxlanPort()
                 .ifPresent(port ->

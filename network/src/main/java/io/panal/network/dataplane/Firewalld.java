@@ -59,7 +59,9 @@ final class Firewalld {
     /// Updates firewalld on a background thread. Requests that arrive during the wait for the lock are coalesced.
     void reconcileAsync() {
         if (isReconcilePending.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("firewalld").start(() -> reconcile(Deviations.forUpdate(), () -> isReconcilePending.set(false)));
+            Thread.ofVirtual()
+                    .name("firewalld")
+                    .start(() -> reconcile(Deviations.forUpdate(), () -> isReconcilePending.set(false)));
         }
     }
 
@@ -97,8 +99,8 @@ final class Firewalld {
         for (FirewalldFile file : changed) {
             write(file, findings);
         }
-        boolean isLoaded =
-                !applied.isEmpty() || splitWords(runFirewallCmd(List.of("--get-policies"))).contains(FirewalldFile.POLICY);
+        boolean isLoaded = !applied.isEmpty()
+                || splitWords(runFirewallCmd(List.of("--get-policies"))).contains(FirewalldFile.POLICY);
         if (isLoaded) {
             for (FirewalldFile file : changed) {
                 reconcileRuntime(file, findings);

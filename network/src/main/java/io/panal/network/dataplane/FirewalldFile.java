@@ -85,7 +85,8 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         Map<String, String> items = new TreeMap<>();
         for (int version : List.of(4, 6)) {
             String source = "source ipset=\"%s%d\"".formatted(POLICY, version);
-            desired.nodePorts().forEach(port -> addAcceptRule(items, familyClause(version), List.of(source, portClause(port))));
+            desired.nodePorts()
+                    .forEach(port -> addAcceptRule(items, familyClause(version), List.of(source, portClause(port))));
             if (desired.vxlanPort().isPresent()) {
                 addAcceptRule(items, familyClause(version), List.of(source, "protocol value=\"50\""));
                 addAcceptRule(items, familyClause(version), List.of(source, "protocol value=\"112\""));
@@ -94,7 +95,10 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         for (HostPortKey port : desired.publicPorts()) {
             if (port.hasAddress()) {
                 String destination = "destination address=\"%s\"".formatted(port.address());
-                addAcceptRule(items, familyClause(port.address().contains(":") ? 6 : 4), List.of(destination, portClause(port)));
+                addAcceptRule(
+                        items,
+                        familyClause(port.address().contains(":") ? 6 : 4),
+                        List.of(destination, portClause(port)));
             } else {
                 addAcceptRule(items, "rule", List.of(portClause(port)));
             }

@@ -80,8 +80,9 @@ final class ForeignFirewalls {
     /// Returns the blocking chain with a remedy if a base chain currently drops Panal's packets, or empty
     /// otherwise.
     static Optional<BlockingChain> findBlocking(FilterChain chain) {
-        boolean lacksRule =
-                chain.dropsByDefault() && mayHaveRule(chain) && chain.rulesBeforeDefaultDrop().stream().noneMatch(ForeignFirewalls::isPanalRule);
+        boolean lacksRule = chain.dropsByDefault()
+                && mayHaveRule(chain)
+                && chain.rulesBeforeDefaultDrop().stream().noneMatch(ForeignFirewalls::isPanalRule);
         return findDeliberateDrop(chain)
                 .or(() -> lacksRule ? Optional.of(BlockingChain.untilPermitted(chain)) : Optional.empty());
     }
@@ -124,7 +125,9 @@ final class ForeignFirewalls {
         List<BlockingChain> closed = new ArrayList<>();
         for (FilterChain chain : chains) {
             // A chain that has stopped dropping keeps the rule, because a reload of ufw accepts all for a moment.
-            if (mayHaveRule(chain) && (chain.dropsByDefault() || chain.rulesBeforeDefaultDrop().stream().anyMatch(ForeignFirewalls::isPanalRule))) {
+            if (mayHaveRule(chain)
+                    && (chain.dropsByDefault()
+                            || chain.rulesBeforeDefaultDrop().stream().anyMatch(ForeignFirewalls::isPanalRule))) {
                 places.put(chain.name().withChain(chain.defaultPath().getLast()), chain);
             }
             chain.selfAndJumpTargets().forEach(name -> all.put(name, chain));
@@ -156,7 +159,8 @@ final class ForeignFirewalls {
         boolean isRight = panalRules.size() <= 1
                 && panalRules.stream().findFirst().map(rules::indexOf).equals(place);
         String found = panalRules.isEmpty() ? "missing" : "at another place";
-        if (!findings.reportUnless(isRight, "node", "Panal's rule in " + name.displayName(), found, "before the default")) {
+        if (!findings.reportUnless(
+                isRight, "node", "Panal's rule in " + name.displayName(), found, "before the default")) {
             return;
         }
         if (name.isLegacy()) {
@@ -203,8 +207,8 @@ final class ForeignFirewalls {
             String _ = runLegacyIptables(name.family(), concat(List.of("-D", name.chain()), rule));
         }
         if (position.isPresent()) {
-            String _ =
-                    runLegacyIptables(name.family(), concat(List.of("-I", name.chain(), Integer.toString(position.get() + 1)), rule));
+            String _ = runLegacyIptables(
+                    name.family(), concat(List.of("-I", name.chain(), Integer.toString(position.get() + 1)), rule));
         }
     }
 

@@ -35,7 +35,8 @@ final class GatewayBridge {
     GatewayBridge(Netlink host, KernelSettings settings, AddressPools pools) {
         this.host = host;
         this.pools = pools;
-        this.device = new BridgeDevice(host, settings, new BridgeDevice.Name("node", HostTable.GATEWAY, INTERFACE_ALIAS), true);
+        this.device = new BridgeDevice(
+                host, settings, new BridgeDevice.Name("node", HostTable.GATEWAY, INTERFACE_ALIAS), true);
     }
 
     /// Reads the address of a bridge that a previous daemon created, without changing the kernel.
@@ -97,8 +98,9 @@ final class GatewayBridge {
         int network = ByteBuffer.wrap(gateway.address().getAddress()).getInt() & -size;
         for (int tried = 0; tried < size; tried++) {
             lastAllocatedHostNumber = lastAllocatedHostNumber + 1 >= size - 1 ? 2 : lastAllocatedHostNumber + 1;
-            InetAddress candidate = InetAddress.getByAddress(
-                    ByteBuffer.allocate(4).putInt(network + lastAllocatedHostNumber).array());
+            InetAddress candidate = InetAddress.getByAddress(ByteBuffer.allocate(4)
+                    .putInt(network + lastAllocatedHostNumber)
+                    .array());
             if (!candidate.equals(gateway.address()) && allocatedAddresses.add(candidate)) {
                 return new Cidr(candidate, gateway.prefix());
             }
@@ -111,7 +113,8 @@ final class GatewayBridge {
         allocatedAddresses.add(taken);
         int hostBits =
                 address.map(address -> (1 << (32 - address.prefix())) - 1).orElse(0);
-        lastAllocatedHostNumber = Math.max(lastAllocatedHostNumber, ByteBuffer.wrap(taken.getAddress()).getInt() & hostBits);
+        lastAllocatedHostNumber = Math.max(
+                lastAllocatedHostNumber, ByteBuffer.wrap(taken.getAddress()).getInt() & hostBits);
     }
 
     void release(InetAddress taken) {

@@ -78,7 +78,8 @@ final class HostFirewall {
     }
 
     /// Loads the state that the previous daemon saved, without changing any firewall.
-    HostFirewall(Dataplane.Environment environment, Netlink route, Netlink netfilter, KernelSettings settings) throws IOException {
+    HostFirewall(Dataplane.Environment environment, Netlink route, Netlink netfilter, KernelSettings settings)
+            throws IOException {
         this.environment = environment;
         this.route = route;
         this.settings = settings;
@@ -91,7 +92,9 @@ final class HostFirewall {
 
     private static SavedState read(Path file) throws IOException {
         try {
-            return Files.exists(file) ? Codec.BINARY.read(Files.readAllBytes(file), SavedState.class) : SavedState.NOTHING;
+            return Files.exists(file)
+                    ? Codec.BINARY.read(Files.readAllBytes(file), SavedState.class)
+                    : SavedState.NOTHING;
         } catch (Codec.Malformed damaged) {
             LOG.log(Level.WARNING, () -> "the nodes' addresses are unknown until the next orders reason=" + damaged);
             return SavedState.NOTHING;
@@ -122,7 +125,11 @@ final class HostFirewall {
             nodes = parseAddresses(addresses);
         }
         saveAndApply(new SavedState(
-                addresses, state.map(NetworkState::dataPathPort), savedState.devices(), savedState.relayed(), savedState.direct()));
+                addresses,
+                state.map(NetworkState::dataPathPort),
+                savedState.devices(),
+                savedState.relayed(),
+                savedState.direct()));
     }
 
     /// Updates the firewall with the interfaces whose traffic is forwarded, the directly reachable bridges, and
@@ -164,8 +171,10 @@ final class HostFirewall {
         if (!hasOrders || listenerPorts.containsKey(Purpose.INVITATION)) {
             listenerPort(Purpose.MANAGER).ifPresent(forAll::add);
         }
-        List<String> dockers = savedState.devices().isEmpty() && savedState.tunnels().isEmpty() ? List.of() : dockerBridges;
-        return new FirewallOpenings(savedState.devices(), savedState.direct(), dockers, nodes, forNodes, forAll, savedState.tunnels());
+        List<String> dockers =
+                savedState.devices().isEmpty() && savedState.tunnels().isEmpty() ? List.of() : dockerBridges;
+        return new FirewallOpenings(
+                savedState.devices(), savedState.direct(), dockers, nodes, forNodes, forAll, savedState.tunnels());
     }
 
     private Optional<HostPortKey> listenerPort(Purpose purpose) {
@@ -187,7 +196,8 @@ final class HostFirewall {
     /// changed, or the last attempt failed.
     void check() {
         attempt(() -> {
-            boolean hasFailed = failure.isPresent() || blockingChains.stream().anyMatch(ForeignFirewalls.BlockingChain::hasFailed);
+            boolean hasFailed =
+                    failure.isPresent() || blockingChains.stream().anyMatch(ForeignFirewalls.BlockingChain::hasFailed);
             if (hasFailed
                     || foreignFirewalls.hasChanged()
                     || isPermitted != Files.exists(environment.permission())
@@ -232,7 +242,8 @@ final class HostFirewall {
             findings.differences()
                     .forEach(deviation -> LOG.log(
                             Level.INFO,
-                            () -> "firewall changed what=\"%s\" found=\"%s\"".formatted(deviation.what(), deviation.found())));
+                            () -> "firewall changed what=\"%s\" found=\"%s\""
+                                    .formatted(deviation.what(), deviation.found())));
         }
     }
 
@@ -293,7 +304,8 @@ final class HostFirewall {
     /// untrusted hosts.
     ///
     /// @return whether a chain may have changed
-    private boolean restrictForwarding(List<FilterChain> chains, boolean mayChange, Deviations findings) throws IOException {
+    private boolean restrictForwarding(List<FilterChain> chains, boolean mayChange, Deviations findings)
+            throws IOException {
         List<Nftables.Family> open = familiesToRestrict().stream()
                 .filter(family -> ForeignFirewalls.forwardsAll(chains, family))
                 .toList();
@@ -355,8 +367,8 @@ final class HostFirewall {
     private List<String> blockedTrafficMessages(Nftables.Hook hook, String trafficDescription) {
         return blockingChains.stream()
                 .filter(chain -> chain.hook() == hook)
-                .map(chain ->
-                        "the firewall's %s blocks %s: %s".formatted(chain.name().displayName(), trafficDescription, chain.remedy()))
+                .map(chain -> "the firewall's %s blocks %s: %s"
+                        .formatted(chain.name().displayName(), trafficDescription, chain.remedy()))
                 .toList();
     }
 

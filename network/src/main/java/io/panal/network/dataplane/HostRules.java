@@ -2,11 +2,11 @@ package io.panal.network.dataplane;
 
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.hasBits;
 import static io.panal.kernel.netfilter.Expression.host32;
 import static io.panal.kernel.netfilter.Expression.incoming;
 import static io.panal.kernel.netfilter.Expression.isFamily;
-import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.outgoing;
 import static io.panal.kernel.netfilter.Expression.toThisHost;
 
@@ -77,7 +77,8 @@ final class HostRules {
     /// Adds the rules that redirect connections to published ports, and reject connections to ports without tasks.
     /// A port published on a single address works only while this host has that address.
     private static void addPublishing(Nftables table, PortScope scope, boolean ipv6) {
-        Expression[] publish = all(toThisHost(), scope.portKey(), group(Expression.dispatch(scope.publishedMapName(), FIRST)));
+        Expression[] publish =
+                all(toThisHost(), scope.portKey(), group(Expression.dispatch(scope.publishedMapName(), FIRST)));
         for (String chain : List.of("arriving", "own")) {
             if (scope.hasIpv4()) {
                 table.rule(chain, all(isFamily(Expression.FAMILY_IPV4), publish));
@@ -186,7 +187,9 @@ final class HostRules {
         // Most packets belong to known connections and need no further rule.
         table.rule(
                 "forwarded",
-                all(hasBits(Expression.Connection.STATE, Expression.STATE_ESTABLISHED_OR_RELATED, true), group(Expression.accept())));
+                all(
+                        hasBits(Expression.Connection.STATE, Expression.STATE_ESTABLISHED_OR_RELATED, true),
+                        group(Expression.accept())));
         table.rule(
                 "forwarded",
                 all(
@@ -259,7 +262,8 @@ final class HostRules {
     private static Expression[] loopbackAddress(int offset) {
         return all(
                 isFamily(Expression.FAMILY_IPV4),
-                group(Expression.load(Expression.Base.NETWORK, offset, 1, FIRST), Expression.equal(FIRST, new byte[] {127
-                })));
+                group(
+                        Expression.load(Expression.Base.NETWORK, offset, 1, FIRST),
+                        Expression.equal(FIRST, new byte[] {127})));
     }
 }

@@ -3,8 +3,8 @@ package io.panal.network.dataplane;
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.SECOND;
 import static io.panal.kernel.netfilter.Expression.all;
-import static io.panal.kernel.netfilter.Expression.isFamily;
 import static io.panal.kernel.netfilter.Expression.group;
+import static io.panal.kernel.netfilter.Expression.isFamily;
 import static io.panal.kernel.netfilter.Expression.port;
 
 import io.panal.kernel.netfilter.Expression;

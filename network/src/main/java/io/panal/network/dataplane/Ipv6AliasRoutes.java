@@ -115,7 +115,8 @@ final class Ipv6AliasRoutes {
 
     /// Updates an interface's neighbour entries to the given aliases. Reports a missing entry only if previously
     /// configured, because tasks start and stop between two checks.
-    private void reconcileNeighbours(Links.Link link, Set<InetAddress> aliases, Deviations findings) throws IOException {
+    private void reconcileNeighbours(Links.Link link, Set<InetAddress> aliases, Deviations findings)
+            throws IOException {
         NeighbourEntries entries = new NeighbourEntries(host, "node");
         Set<InetAddress> before = configuredNeighbours.getOrDefault(link.name(), aliases);
         if (findings.isDeep()) {

@@ -1,9 +1,9 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.netfilter.Protocol;
-import io.panal.network.names.SavedDnsNames;
 import io.panal.network.names.NameTable;
 import io.panal.network.names.Resolver;
+import io.panal.network.names.SavedDnsNames;
 import io.panal.network.names.UpstreamServers;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.HostNetwork;
@@ -259,7 +259,8 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    private void reconcileServices(Map<String, ServiceBackends> byNetwork, BackendChains.DifferenceCache differences, Task task)
+    private void reconcileServices(
+            Map<String, ServiceBackends> byNetwork, BackendChains.DifferenceCache differences, Task task)
             throws IOException {
         List<ServiceBackends> backends = task.plan().endpoints().stream()
                 .flatMap(endpoint -> Optional.ofNullable(byNetwork.get(endpoint.networkId())).stream())
@@ -279,7 +280,9 @@ final class LocalTasks implements Closeable {
     /// @param servers the addresses of the tasks behind all ports
     /// @param host the host's conntrack table
     void onPortsOpened(
-            Set<HostPortKey> opened, Supplier<Set<InetSocketAddress>> servers, StaleConnectionCleaner.ConntrackTable host) {
+            Set<HostPortKey> opened,
+            Supplier<Set<InetSocketAddress>> servers,
+            StaleConnectionCleaner.ConntrackTable host) {
         // Only UDP clients may have an entry: TCP connections were rejected.
         Set<Integer> ports = opened.stream()
                 .filter(key -> key.protocol() == Protocol.UDP)
@@ -291,7 +294,8 @@ final class LocalTasks implements Closeable {
                     host,
                     connection -> connection.protocol() == Protocol.UDP.number()
                             && ports.contains(connection.destination().getPort())
-                            && (connection.isUntranslated() || (connection.isRedirected() && !present.contains(connection.server())))));
+                            && (connection.isUntranslated()
+                                    || (connection.isRedirected() && !present.contains(connection.server())))));
         }
     }
 
@@ -445,14 +449,15 @@ final class LocalTasks implements Closeable {
                                         : new EndpointOwner(plan.task().taskId(), false)));
             }
             plan.gatewayAddress()
-                    .ifPresent(address ->
-                            endpoints.put(new Endpoint(HostTable.GATEWAY, address.address()), EndpointOwner.ON_HOST_BRIDGE));
+                    .ifPresent(address -> endpoints.put(
+                            new Endpoint(HostTable.GATEWAY, address.address()), EndpointOwner.ON_HOST_BRIDGE));
         }
         state.flatMap(NetworkState::ingress).filter(Ipv6Aliases::hasAliases).ifPresent(ingress -> {
             for (Endpoint endpoint : List.copyOf(endpoints.keySet())) {
                 if (endpoint.networkId().equals(ingress.id()) && endpoint.address() instanceof Inet4Address) {
                     endpoints.put(
-                            new Endpoint(ingress.id(), Ipv6Aliases.of(endpoint.address())), new EndpointOwner("", false));
+                            new Endpoint(ingress.id(), Ipv6Aliases.of(endpoint.address())),
+                            new EndpointOwner("", false));
                 }
             }
         });

@@ -28,7 +28,8 @@ final class NamespaceChanges implements Closeable {
     /// run. A deep check always runs the comparison.
     ///
     /// @param problemMessages the list to which the comparison adds a message for each problem
-    void reconcileIfChanged(List<?> desired, List<String> problemMessages, Deviations findings, Comparison comparison) throws IOException {
+    void reconcileIfChanged(List<?> desired, List<String> problemMessages, Deviations findings, Comparison comparison)
+            throws IOException {
         if (findings.isDeep() || !desired.equals(lastReconciledState) || !isUnchanged()) {
             lastReconciledState = List.of();
             int previousCount = problemMessages.size();

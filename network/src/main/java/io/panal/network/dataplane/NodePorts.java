@@ -93,8 +93,8 @@ final class NodePorts implements Closeable {
         updateReservations(desired, preparing, problems);
         reservations.relayTo(directRelayTargets(desired));
         boolean hasIpv6Only = desired.values().stream().flatMap(List::stream).anyMatch(HostTable.Target::isIpv6Only);
-        HostTable.ContainerNetworks networks =
-                new HostTable.ContainerNetworks(gateway.subnet(), bridges.desiredNetworks(), RoutedPorts.of(tasks, bridges));
+        HostTable.ContainerNetworks networks = new HostTable.ContainerNetworks(
+                gateway.subnet(), bridges.desiredNetworks(), RoutedPorts.of(tasks, bridges));
         List<String> devices = new ArrayList<>(networks.devices());
         ingress.ifPresent(_ -> devices.addFirst(HostTable.INGRESS));
         List<String> direct = networks.bridges().stream()
@@ -144,7 +144,8 @@ final class NodePorts implements Closeable {
 
     /// Returns the task addresses for the ports that the userspace relay cannot reach through the same port of
     /// 127.0.0.1.
-    private static Map<HostPortKey, List<InetSocketAddress>> directRelayTargets(Map<HostPortKey, List<HostTable.Target>> desired) {
+    private static Map<HostPortKey, List<InetSocketAddress>> directRelayTargets(
+            Map<HostPortKey, List<HostTable.Target>> desired) {
         Map<HostPortKey, List<InetSocketAddress>> relayed = new TreeMap<>();
         desired.forEach((key, targets) -> {
             if (PortScope.of(key) == PortScope.ONE_IPV6 || targets.stream().anyMatch(HostTable.Target::isIpv6Only)) {
@@ -187,7 +188,8 @@ final class NodePorts implements Closeable {
 
     /// Reserves the desired ports and releases obsolete ports. A port that another program uses is removed from
     /// `desired` and reported.
-    private void updateReservations(Map<HostPortKey, List<HostTable.Target>> desired, List<TaskPlan> preparing, List<String> problems)
+    private void updateReservations(
+            Map<HostPortKey, List<HostTable.Target>> desired, List<TaskPlan> preparing, List<String> problems)
             throws IOException {
         Set<HostPortKey> keep = new HashSet<>(desired.keySet());
         preparing.forEach(plan -> keep.addAll(plan.hostPortKeys()));

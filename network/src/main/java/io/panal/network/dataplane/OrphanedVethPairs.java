@@ -71,9 +71,7 @@ final class OrphanedVethPairs {
     private List<Links.Link> overdue(List<Links.Link> orphans, Duration timeout) {
         List<Links.Link> overdue = new ArrayList<>();
         for (Links.Link orphan : orphans) {
-            if (firstSeen
-                    .computeIfAbsent(orphan.name(), _ -> Stopwatch.start())
-                    .hasReached(timeout)) {
+            if (firstSeen.computeIfAbsent(orphan.name(), _ -> Stopwatch.start()).hasReached(timeout)) {
                 overdue.add(orphan);
             }
         }

@@ -34,7 +34,8 @@ import java.util.Set;
 final class OverlayBridge implements Closeable {
     private static final String BRIDGE = "br0";
     private static final String TUNNEL = "vx0";
-    private static final Set<String> INFRASTRUCTURE_DEVICES = Set.of(BRIDGE, TUNNEL, DirectTunnel.VXLAN_DEVICE, DirectTunnel.IPSEC_DEVICE);
+    private static final Set<String> INFRASTRUCTURE_DEVICES =
+            Set.of(BRIDGE, TUNNEL, DirectTunnel.VXLAN_DEVICE, DirectTunnel.IPSEC_DEVICE);
     private static final String MISSING = "missing";
     private static final int LOOPBACK_INDEX = 1;
 
@@ -125,7 +126,8 @@ final class OverlayBridge implements Closeable {
 
     /// Returns whether any program has changed the overlay's namespace since the last call.
     boolean hasChanged() throws IOException {
-        return changes.hasChanged() || (antiSpoofingTable.isPresent() && antiSpoofingTable.get().hasChanged());
+        return changes.hasChanged()
+                || (antiSpoofingTable.isPresent() && antiSpoofingTable.get().hasChanged());
     }
 
     /// Returns the overlay's nf_tables table with the rules of [AntiSpoofingRules], creating the handle on first
@@ -133,7 +135,9 @@ final class OverlayBridge implements Closeable {
     SetTable antiSpoofingTable(boolean isIngress) throws IOException {
         if (antiSpoofingTable.isEmpty()) {
             antiSpoofingTable = Optional.of(new SetTable(
-                    netfilter, AntiSpoofingRules.TABLE, isIngress ? AntiSpoofingRules::addIngress : AntiSpoofingRules::addOverlay));
+                    netfilter,
+                    AntiSpoofingRules.TABLE,
+                    isIngress ? AntiSpoofingRules::addIngress : AntiSpoofingRules::addOverlay));
         }
         return antiSpoofingTable.get();
     }
@@ -145,10 +149,13 @@ final class OverlayBridge implements Closeable {
     void reconcile(OverlayNetwork desired, Underlay underlay, Set<InetAddress> local, Deviations findings)
             throws IOException {
         String where = "network " + desired.name();
-        Optional<DeviceConfiguration> next = Optional.of(new DeviceConfiguration(desired.vni(), desired.mtu(), underlay));
+        Optional<DeviceConfiguration> next =
+                Optional.of(new DeviceConfiguration(desired.vni(), desired.mtu(), underlay));
         // IPsec peers are negotiated independently of the orders, so encrypted overlays are always compared.
-        boolean isUnchanged =
-                !findings.isDeep() && desired.keys().isEmpty() && next.equals(appliedConfiguration) && changes.isUnchanged();
+        boolean isUnchanged = !findings.isDeep()
+                && desired.keys().isEmpty()
+                && next.equals(appliedConfiguration)
+                && changes.isUnchanged();
         if (isUnchanged) {
             updatePeers(peers(desired, local), where);
             return;
@@ -176,7 +183,8 @@ final class OverlayBridge implements Closeable {
             if (desired.keys().isPresent()) {
                 directPeers =
                         findings.isDeep() ? directPeers : underlay.encrypted().directPeers(desired.id());
-                entries.reconcileEncrypted(port, reconcileDirectTunnel(desired, underlay, bridge, findings), directPeers, peers, findings);
+                entries.reconcileEncrypted(
+                        port, reconcileDirectTunnel(desired, underlay, bridge, findings), directPeers, peers, findings);
                 underlay.encrypted().update(desired);
             } else {
                 entries.reconcile(port, peers, findings);
@@ -201,15 +209,16 @@ final class OverlayBridge implements Closeable {
     ///
     /// @return the index of the VXLAN interface; empty if this node does not use kernel encryption, or the
     ///     interface is missing
-    private OptionalInt reconcileDirectTunnel(OverlayNetwork desired, Underlay underlay, Links.Link bridge, Deviations findings)
-            throws IOException {
+    private OptionalInt reconcileDirectTunnel(
+            OverlayNetwork desired, Underlay underlay, Links.Link bridge, Deviations findings) throws IOException {
         if (!underlay.encrypted().usesKernel()) {
             return OptionalInt.empty();
         }
         String where = "network " + desired.name();
-        DirectTunnel.Configuration direct =
-                new DirectTunnel.Configuration(desired.vni(), underlay.encrypted().advertisedAddress(), underlay.port(), mtu);
-        Optional<Links.Link> port = new DirectTunnel(namespace, inside).reconcile(direct, underlay.host(), where, findings);
+        DirectTunnel.Configuration direct = new DirectTunnel.Configuration(
+                desired.vni(), underlay.encrypted().advertisedAddress(), underlay.port(), mtu);
+        Optional<Links.Link> port =
+                new DirectTunnel(namespace, inside).reconcile(direct, underlay.host(), where, findings);
         if (port.isEmpty()) {
             return OptionalInt.empty();
         }
@@ -302,7 +311,8 @@ final class OverlayBridge implements Closeable {
                 refused);
     }
 
-    private void ensureAttachedToBridge(String where, Links.Link port, Links.Link bridge, Deviations findings) throws IOException {
+    private void ensureAttachedToBridge(String where, Links.Link port, Links.Link bridge, Deviations findings)
+            throws IOException {
         boolean isPort = port.master() == bridge.index();
         if (findings.reportUnless(
                 isPort, where, "interface " + port.name(), "not a port of " + BRIDGE, "a port of " + BRIDGE)) {
@@ -394,7 +404,8 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    private void reconcilePort(VethPair pair, Links.Link port, Links.Link bridge, Deviations findings) throws IOException {
+    private void reconcilePort(VethPair pair, Links.Link port, Links.Link bridge, Deviations findings)
+            throws IOException {
         ensureAttachedToBridge(pair.owner(), port, bridge, findings);
         if (findings.reportUnless(port.up(), pair.owner(), "interface " + port.name(), "down", Deviations.UP)) {
             inside.send(Links.up(port.index()));
@@ -421,11 +432,16 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    private void ensureFdbEntry(VethPair pair, Links.Link port, boolean exists, Deviations findings) throws IOException {
+    private void ensureFdbEntry(VethPair pair, Links.Link port, boolean exists, Deviations findings)
+            throws IOException {
         String mac = NeighbourEntries.mac(pair.address());
         String what = "FDB entry of " + port.name();
         if (findings.reportUnless(
-                exists, pair.owner(), what, NeighbourEntries.formatMac(mac) + " missing", NeighbourEntries.formatMac(mac))) {
+                exists,
+                pair.owner(),
+                what,
+                NeighbourEntries.formatMac(mac) + " missing",
+                NeighbourEntries.formatMac(mac))) {
             inside.send(Neighbours.addPortEntry(port.index(), NeighbourEntries.parseMac(mac)));
         }
     }

@@ -73,7 +73,8 @@ final class Overlays implements Closeable {
     }
 
     /// Creates or repairs all desired overlays. An obsolete overlay is removed once the last local task has left.
-    void reconcile(NetworkState desired, LocalTasks tasks, List<String> problems, Deviations findings) throws IOException {
+    void reconcile(NetworkState desired, LocalTasks tasks, List<String> problems, Deviations findings)
+            throws IOException {
         setupErrors.clear();
         OverlayBridge.Underlay underlay;
         try {
@@ -169,7 +170,8 @@ final class Overlays implements Closeable {
         }
     }
 
-    private void reconcileOverlay(OverlayNetwork overlay, OverlayBridge.Underlay underlay, LocalTasks tasks, Deviations findings)
+    private void reconcileOverlay(
+            OverlayNetwork overlay, OverlayBridge.Underlay underlay, LocalTasks tasks, Deviations findings)
             throws IOException {
         OverlayBridge bridge = bridges.get(overlay.id());
         if (bridge == null) {
@@ -190,7 +192,8 @@ final class Overlays implements Closeable {
 
     /// Creates or repairs the veth pairs that connect the tasks, and in the ingress network the host, to an
     /// overlay.
-    private void reconcileVethPairs(OverlayNetwork overlay, List<TaskPlan> ready, List<String> problems, Deviations findings)
+    private void reconcileVethPairs(
+            OverlayNetwork overlay, List<TaskPlan> ready, List<String> problems, Deviations findings)
             throws IOException {
         List<VethPair> pairs = new ArrayList<>();
         if (overlay.ingress()) {
@@ -227,14 +230,16 @@ final class Overlays implements Closeable {
 
     /// Creates or repairs `panal_ingress`, the host's interface in the ingress network, including routes and
     /// sysctls.
-    private void reconcileIngressInterface(OverlayBridge bridge, Cidr hostAddress, List<Cidr> additionalSubnets, Deviations findings)
+    private void reconcileIngressInterface(
+            OverlayBridge bridge, Cidr hostAddress, List<Cidr> additionalSubnets, Deviations findings)
             throws IOException {
         String mark = "panal ingress " + hostAddress;
         Optional<Links.Link> existing = Links.find(route, HostTable.INGRESS);
         boolean right = existing.filter(link -> link.alias().equals(mark) && link.mtu() == bridge.mtu())
                 .isPresent();
         String what = "interface " + HostTable.INGRESS;
-        String found = existing.map(link -> describeInterface(link.alias(), link.mtu())).orElse("missing");
+        String found = existing.map(link -> describeInterface(link.alias(), link.mtu()))
+                .orElse("missing");
         if (findings.reportUnless(right, "node", what, found, describeInterface(mark, bridge.mtu()))) {
             route.send(Links.remove(HostTable.INGRESS));
             try (OpenDescriptor host = environment.host().open()) {

@@ -60,7 +60,8 @@ final class ParentInterfaces {
             try {
                 reconcile(network, findings);
             } catch (IOException failure) {
-                problems.add("network %s is not usable on this node: %s".formatted(network.name(), failure.getMessage()));
+                problems.add(
+                        "network %s is not usable on this node: %s".formatted(network.name(), failure.getMessage()));
             }
         }
     }
@@ -78,7 +79,8 @@ final class ParentInterfaces {
     private void reconcile(ParentNetwork network, Deviations findings) throws IOException {
         ParentNetwork.Parent parent = network.parent();
         Optional<Links.Link> existing = Links.find(host, parent.device());
-        boolean isOurs = existing.filter(link -> link.alias().equals(INTERFACE_ALIAS)).isPresent();
+        boolean isOurs =
+                existing.filter(link -> link.alias().equals(INTERFACE_ALIAS)).isPresent();
         if (existing.isEmpty()
                 && findings.report(
                         "network " + network.name(),

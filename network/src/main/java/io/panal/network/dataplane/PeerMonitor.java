@@ -150,7 +150,8 @@ final class PeerMonitor implements Closeable {
                                 + address.getHostAddress()));
         before.stream()
                 .filter(address -> !hosts.contains(address))
-                .forEach(address -> LOG.log(Level.INFO, () -> "node responds again address=" + address.getHostAddress()));
+                .forEach(address ->
+                        LOG.log(Level.INFO, () -> "node responds again address=" + address.getHostAddress()));
         onChange.run();
     }
 

@@ -61,24 +61,28 @@ public final class PeerProbes {
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Surroundings.Peer peer : around.peers()) {
                 for (int probe = 0; probe < BURST_PROBES; probe++) {
-                    scope.execute(() -> lost.merge(peer, reachesThroughOverlay(around.self(), peer) ? 0 : 1, Integer::sum));
+                    scope.execute(
+                            () -> lost.merge(peer, reachesThroughOverlay(around.self(), peer) ? 0 : 1, Integer::sum));
                 }
-                scope.execute(
-                        () -> Optional.of(peer).filter(PeerProbes::isHostReachable).ifPresent(reached::add));
+                scope.execute(() ->
+                        Optional.of(peer).filter(PeerProbes::isHostReachable).ifPresent(reached::add));
             }
         }
         List<Condition> found = new ArrayList<>();
         for (Surroundings.Peer peer : around.peers()) {
             int count = lost.getOrDefault(peer, 0);
             if (count > 1) {
-                String remedy = count < BURST_PROBES ? Remedy.CHECK_NETWORK.text() : remedy(around, peer, reached.contains(peer));
+                String remedy = count < BURST_PROBES
+                        ? Remedy.CHECK_NETWORK.text()
+                        : remedy(around, peer, reached.contains(peer));
                 found.add(Condition.warning(Kind.PEERS, PACKET_LOSS_MESSAGE + peer.hostname(), remedy)
                         .withSubject(peer.id().value()));
             }
         }
         sawLossLastTime = !found.isEmpty();
         if (sawLossLastTime && found.size() == around.peers().size()) {
-            diagnoseIsolation(around, found, Collections.min(lost.values()) == BURST_PROBES).ifPresent(found::add);
+            diagnoseIsolation(around, found, Collections.min(lost.values()) == BURST_PROBES)
+                    .ifPresent(found::add);
         }
         return found;
     }
@@ -88,7 +92,8 @@ public final class PeerProbes {
     /// If the path MTU is below the MTU of both ends, connections open and then stall. Small probes between the
     /// large probes prove that the cause is the size, and not a firewall.
     private List<Condition> checkPathMtu(Surroundings around) {
-        Surroundings.Peer peer = around.peers().get(mtuProbeIndex % around.peers().size());
+        Surroundings.Peer peer =
+                around.peers().get(mtuProbeIndex % around.peers().size());
         int large = overlayMtu() - IP_AND_UDP_BYTES;
         if (large > 0
                 && IntStream.of(large, 1, large, 1, large)
@@ -138,13 +143,15 @@ public final class PeerProbes {
 
     /// Returns a critical condition that attributes packet loss towards all peers to this node. Returns empty for
     /// a single peer, unless this node is cut off behind NAT.
-    private static Optional<Condition> diagnoseIsolation(Surroundings around, List<Condition> links, boolean isAllLost) {
+    private static Optional<Condition> diagnoseIsolation(
+            Surroundings around, List<Condition> links, boolean isAllLost) {
         if (isAllLost && !around.source().isEmpty()) {
             return Optional.of(Condition.critical(
                     Kind.PEERS,
                     "it is behind NAT, and cut off from the overlay networks: its packets come from %s, but it has joined with the address %s"
                             .formatted(around.source(), around.self().address()),
-                    Remedy.FORWARD_PORTS.text(around.dataPathPort(), around.self().port(), around.source())));
+                    Remedy.FORWARD_PORTS.text(
+                            around.dataPathPort(), around.self().port(), around.source())));
         }
         String peers = around.peers().stream()
                 .map(Surroundings.Peer::hostname)

@@ -23,7 +23,8 @@ final class PeriodicCheck implements Closeable {
             while (!closed) {
                 LockSupport.parkNanos(interval.toNanos());
                 if (!closed) {
-                    try (var _ = StallMonitor.begin("repair", "a check of the kernel's networks", Duration.ofSeconds(20))) {
+                    try (var _ =
+                            StallMonitor.begin("repair", "a check of the kernel's networks", Duration.ofSeconds(20))) {
                         check.run();
                     }
                 }

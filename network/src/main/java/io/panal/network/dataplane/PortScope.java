@@ -2,8 +2,8 @@ package io.panal.network.dataplane;
 
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
-import static io.panal.kernel.netfilter.Expression.isFamily;
 import static io.panal.kernel.netfilter.Expression.group;
+import static io.panal.kernel.netfilter.Expression.isFamily;
 
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Field;
@@ -101,7 +101,9 @@ enum PortScope {
     Expression[] portKey() {
         return all(
                 loadDestinationAddress(),
-                group(Expression.load(Expression.Meta.PROTOCOL, FIRST + addressRegisters), loadDestinationPort(addressRegisters + 1)));
+                group(
+                        Expression.load(Expression.Meta.PROTOCOL, FIRST + addressRegisters),
+                        loadDestinationPort(addressRegisters + 1)));
     }
 
     /// Returns the expressions that load the key `port . slot`, preceded by the destination address for a
@@ -113,7 +115,9 @@ enum PortScope {
         return all(
                 Expression.isProtocol(protocol),
                 loadDestinationAddress(),
-                group(loadDestinationPort(addressRegisters), Expression.nextNumber(slots, FIRST + addressRegisters + 1)));
+                group(
+                        loadDestinationPort(addressRegisters),
+                        Expression.nextNumber(slots, FIRST + addressRegisters + 1)));
     }
 
     private static Expression loadDestinationPort(int register) {

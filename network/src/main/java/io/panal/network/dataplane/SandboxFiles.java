@@ -53,8 +53,8 @@ final class SandboxFiles {
                 .map(hop -> Cidr.formatAddress(hop.gateway()));
         Stream<String> ownLines = plan.hostnameAddresses().stream()
                 .filter(address -> !address.address().isLinkLocalAddress())
-                .map(address ->
-                        Cidr.formatAddress(address.address()) + "\t" + withShortName(plan.task().hostname()));
+                .map(address -> Cidr.formatAddress(address.address()) + "\t"
+                        + withShortName(plan.task().hostname()));
         return Stream.concat(HostGateway.substitute(host, plan.task().names().extraHosts()).stream(), ownLines)
                 .toList();
     }

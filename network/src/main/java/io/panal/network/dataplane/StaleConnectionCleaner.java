@@ -74,8 +74,8 @@ final class StaleConnectionCleaner {
     private void processPendingRequests() {
         for (CleanupBatch next = takePending(); !next.isEmpty(); next = takePending()) {
             next.dead()
-                    .forEach((table, addresses) ->
-                            runLoggingFailures(() -> endConnections(table, Conntrack.listByServer(table.netfilter(), addresses))));
+                    .forEach((table, addresses) -> runLoggingFailures(
+                            () -> endConnections(table, Conntrack.listByServer(table.netfilter(), addresses))));
             next.misdirected()
                     .forEach((table, which) -> runLoggingFailures(
                             () -> Conntrack.delete(table.netfilter(), Conntrack.list(table.netfilter(), which))));
@@ -171,7 +171,8 @@ final class StaleConnectionCleaner {
     /// Removes and returns all pending requests. If there are none, marks the worker thread as stopped.
     private CleanupBatch takePending() {
         try (var _ = HeldLock.lock(lock)) {
-            CleanupBatch taken = new CleanupBatch(new HashMap<>(pendingDeadAddresses), new HashMap<>(pendingMisdirected));
+            CleanupBatch taken =
+                    new CleanupBatch(new HashMap<>(pendingDeadAddresses), new HashMap<>(pendingMisdirected));
             pendingDeadAddresses.clear();
             pendingMisdirected.clear();
             isWorkerRunning = !taken.isEmpty();

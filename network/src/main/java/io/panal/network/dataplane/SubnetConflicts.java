@@ -40,7 +40,8 @@ final class SubnetConflicts {
     }
 
     /// Returns the IPv4 subnet of each of Panal's interfaces in the host's namespace, by interface name.
-    static Map<String, Cidr> panalSubnets(Optional<NetworkState> state, Optional<Cidr> gateway, List<BridgeNetwork> bridges) {
+    static Map<String, Cidr> panalSubnets(
+            Optional<NetworkState> state, Optional<Cidr> gateway, List<BridgeNetwork> bridges) {
         Map<String, Cidr> subnets = new TreeMap<>();
         gateway.ifPresent(address -> subnets.put(HostTable.GATEWAY, address));
         state.flatMap(NetworkState::ingress)

@@ -159,7 +159,8 @@ final class TaskAttachments {
 
     void reconcilePublishedPorts(List<String> problems) throws IOException {
         if (mayReplaceTable()) {
-            Set<HostPortKey> opened = devices.ports().reconcile(state, tasks.readyPlans(), tasks.pendingPlans(), problems);
+            Set<HostPortKey> opened =
+                    devices.ports().reconcile(state, tasks.readyPlans(), tasks.pendingPlans(), problems);
             tasks.onPortsOpened(opened, devices.ports()::backendAddresses, hostConntrackTable());
             // After a boot, the setting exists only once the first rules have loaded conntrack.
             devices.extendHalfClosedTimeout();
@@ -329,11 +330,13 @@ final class TaskAttachments {
     private boolean needsGatewayBridge(TaskNetwork desired) {
         boolean throughIngress = desired.isInMesh(ingressId());
         boolean isOnBridge = desired.attachments().stream()
-                .anyMatch(attachment -> devices.bridges().find(attachment.networkId()).isPresent());
+                .anyMatch(attachment ->
+                        devices.bridges().find(attachment.networkId()).isPresent());
         // A macvlan or ipvlan network gives access to the outside, but no port
         // of this node leads to it.
         boolean hasParentNetwork = desired.attachments().stream()
-                .anyMatch(attachment -> devices.parents().find(attachment.networkId()).isPresent());
+                .anyMatch(attachment ->
+                        devices.parents().find(attachment.networkId()).isPresent());
         boolean needsAccess =
                 (desired.gateway() && !hasParentNetwork) || !desired.hostPorts().isEmpty();
         return needsAccess && !throughIngress && !isOnBridge;
@@ -424,7 +427,8 @@ final class TaskAttachments {
 
     private static TaskNamespace.Ipv6Alias alias(Cidr address, TaskPlan.NextHop hop) {
         return new TaskNamespace.Ipv6Alias(
-                Ipv6Aliases.of(address.address()), new TaskPlan.NextHop(Ipv6Aliases.linkLocalNextHop(hop.gateway()), hop.device()));
+                Ipv6Aliases.of(address.address()),
+                new TaskPlan.NextHop(Ipv6Aliases.linkLocalNextHop(hop.gateway()), hop.device()));
     }
 
     /// Configures the IPv6 aliases in existing task namespaces, such as the namespaces that a previous daemon
@@ -436,7 +440,10 @@ final class TaskAttachments {
     private Sandbox sandbox(TaskPlan plan) {
         Path namespace = environment.namespacesDirectory().resolve(plan.task().taskId());
         return SandboxFiles.sandbox(
-                plan, namespace, outboundRoutes(plan), environment.upstreamDnsServers().values("search"));
+                plan,
+                namespace,
+                outboundRoutes(plan),
+                environment.upstreamDnsServers().values("search"));
     }
 
     /// Removes a task's network namespace, releases addresses and ports, and terminates connections to the task.
@@ -454,7 +461,8 @@ final class TaskAttachments {
     /// Removes the interfaces, namespace and reservations of a task whose attachment failed.
     private void rollBackAttach(TaskPlan plan) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
-            Path namespace = environment.namespacesDirectory().resolve(plan.task().taskId());
+            Path namespace =
+                    environment.namespacesDirectory().resolve(plan.task().taskId());
             devices.vethPairs().disconnect(plan, new NetworkNamespace(namespace));
             releaseTask(plan);
         }

@@ -113,7 +113,8 @@ final class TaskFilters {
         gatewayTable.reconcile(members, "node", findings);
     }
 
-    private void reconcileOverlayTable(OverlayNetwork overlay, List<TaskPlan> plans, Deviations findings) throws IOException {
+    private void reconcileOverlayTable(OverlayNetwork overlay, List<TaskPlan> plans, Deviations findings)
+            throws IOException {
         Set<Member> members = new HashSet<>();
         for (TaskPlan plan : plans) {
             TaskFilterState task = stateOf(plan);
@@ -130,7 +131,8 @@ final class TaskFilters {
         }
     }
 
-    private IngressPorts ingressPortsOf(TaskPlan plan, TaskNamespace namespace, OverlayNetwork ingress) throws IOException {
+    private IngressPorts ingressPortsOf(TaskPlan plan, TaskNamespace namespace, OverlayNetwork ingress)
+            throws IOException {
         TaskFilterState task = stateOf(plan);
         if (task.ports.isEmpty()) {
             TaskEndpoint endpoint = plan.endpointOn(ingress.id()).orElseThrow();

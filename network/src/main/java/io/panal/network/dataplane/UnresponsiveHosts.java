@@ -31,7 +31,8 @@ final class UnresponsiveHosts {
 
     /// Returns whether any host has missed a ping, but too few pings to count as unresponsive.
     boolean hasSuspects() {
-        return missedPingsByHost.values().stream().anyMatch(requests -> requests > 0 && requests < MISSED_PINGS_THRESHOLD);
+        return missedPingsByHost.values().stream()
+                .anyMatch(requests -> requests > 0 && requests < MISSED_PINGS_THRESHOLD);
     }
 
     /// Returns the hosts that have missed at least three pings in a row.

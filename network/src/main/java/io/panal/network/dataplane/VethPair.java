@@ -34,7 +34,8 @@ record VethPair(
     }
 
     private static NetworkNamespace namespace(TaskPlan plan, Dataplane.Environment environment) {
-        return new NetworkNamespace(environment.namespacesDirectory().resolve(plan.task().taskId()));
+        return new NetworkNamespace(
+                environment.namespacesDirectory().resolve(plan.task().taskId()));
     }
 
     /// Returns the interface name inside the namespace, such as `eth0`.

@@ -168,14 +168,15 @@ final class VethPairs {
 
     /// Recreates a task's missing macvlan and ipvlan interfaces, which the kernel deletes together with the parent
     /// interface.
-    private void restoreChildInterfaces(TaskPlan plan, Dataplane.Environment environment, List<String> problems, Deviations findings) {
+    private void restoreChildInterfaces(
+            TaskPlan plan, Dataplane.Environment environment, List<String> problems, Deviations findings) {
         List<TaskEndpoint> onParents =
                 plan.endpoints().stream().filter(TaskEndpoint::isOnParent).toList();
         if (onParents.isEmpty()) {
             return;
         }
-        NetworkNamespace inside =
-                new NetworkNamespace(environment.namespacesDirectory().resolve(plan.task().taskId()));
+        NetworkNamespace inside = new NetworkNamespace(
+                environment.namespacesDirectory().resolve(plan.task().taskId()));
         try (Netlink route = Netlink.route(inside);
                 OpenDescriptor into = inside.open()) {
             for (TaskEndpoint endpoint : onParents) {
@@ -189,7 +190,8 @@ final class VethPairs {
                 }
             }
         } catch (IOException failure) {
-            problems.add("%s is not connected to all of its networks: %s".formatted(plan.owner(), failure.getMessage()));
+            problems.add(
+                    "%s is not connected to all of its networks: %s".formatted(plan.owner(), failure.getMessage()));
         }
     }
 

@@ -210,8 +210,8 @@ final class ActiveNetwork {
     private Optional<byte[]> handshakeKey(int generation) {
         return desired.keys()
                 .secret(generation)
-                .map(secret ->
-                        handshakeKeys.computeIfAbsent(generation, _ -> KeyDerivation.handshakeKey(secret, desired.id())));
+                .map(secret -> handshakeKeys.computeIfAbsent(
+                        generation, _ -> KeyDerivation.handshakeKey(secret, desired.id())));
     }
 
     private static long destinationMac(byte[] frame) {

@@ -74,7 +74,8 @@ public final class EncryptionLink implements Closeable {
     /// @param host the namespace with the node's addresses
     /// @throws IOException if the node's addresses are not IPv4 or the port cannot be bound; the message is for
     ///     users
-    public static EncryptionLink open(NetworkNamespace host, LocalEndpoint local, KernelOffload kernel) throws IOException {
+    public static EncryptionLink open(NetworkNamespace host, LocalEndpoint local, KernelOffload kernel)
+            throws IOException {
         if (!(local.advertised() instanceof Inet4Address) || !(local.source() instanceof Inet4Address source)) {
             throw new IOException("encrypted networks need IPv4 addresses between the nodes, and this one has "
                     + local.advertised().getHostAddress());

@@ -105,7 +105,8 @@ final class KernelTunnel {
         return KernelEncryption.interfaceId(context.vni());
     }
 
-    private void removeRetiredAssociations(Map<Integer, Xfrm.Association> associations, OverlayKeys keys) throws IOException {
+    private void removeRetiredAssociations(Map<Integer, Xfrm.Association> associations, OverlayKeys keys)
+            throws IOException {
         for (var entry : Map.copyOf(associations).entrySet()) {
             if (keys.secret(entry.getKey()).isEmpty()) {
                 kernel.xfrm().send(Xfrm.remove(entry.getValue()));

@@ -76,7 +76,9 @@ final class KernelTunnels {
 
     private void remove(List<Xfrm.Association> associations) throws IOException {
         kernel.xfrm().send(associations.stream().map(Xfrm::remove).toList());
-        staleAssociations = staleAssociations.stream().filter(association -> !associations.contains(association)).toList();
+        staleAssociations = staleAssociations.stream()
+                .filter(association -> !associations.contains(association))
+                .toList();
     }
 
     /// Installs an IPsec tunnel after a handshake has confirmed a peer's run ID, replacing the tunnel from before
@@ -105,7 +107,8 @@ final class KernelTunnels {
                     Level.WARNING,
                     () -> "the kernel refused to encrypt; the daemon encrypts instead network=%s node=%s reason=%s"
                             .formatted(context.network(), peer.getHostAddress(), refused.getMessage()));
-            staleAssociations = Stream.concat(staleAssociations.stream(), tunnel.associations()).toList();
+            staleAssociations = Stream.concat(staleAssociations.stream(), tunnel.associations())
+                    .toList();
             return false;
         }
     }
@@ -123,7 +126,8 @@ final class KernelTunnels {
         if (decrypts && handshake.hasReceived()) {
             tunnel.setPeerState(KernelTunnel.PeerState.CONFIRMED);
             remove(staleAssociations.stream()
-                    .filter(association -> association.from().equals(peer) || association.to().equals(peer))
+                    .filter(association ->
+                            association.from().equals(peer) || association.to().equals(peer))
                     .toList());
         } else if (!decrypts && isResponse && handshake.challenge() == 0) {
             // The peer knows this run, but its kernel does not decrypt.

@@ -68,7 +68,10 @@ final class NeighbourReplies {
         ByteBuffer reply = ByteBuffer.allocate(ADVERTISEMENT_BYTES);
         reply.put(frame, 6, 6);
         putMac(reply, mac);
-        reply.putShort((short) ETHER_TYPE_IPV6).putInt(6 << 28).putShort((short) 32).put((byte) ICMPV6);
+        reply.putShort((short) ETHER_TYPE_IPV6)
+                .putInt(6 << 28)
+                .putShort((short) 32)
+                .put((byte) ICMPV6);
         reply.put((byte) 255).put(frame, 62, 16).put(frame, 22, 16);
         reply.put(ADVERTISEMENT).put((byte) 0).putShort((short) 0).putInt(SOLICITED_AND_OVERRIDE);
         reply.put(frame, 62, 16).put((byte) 2).put((byte) 1);

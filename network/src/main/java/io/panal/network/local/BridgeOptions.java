@@ -54,8 +54,8 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
         String word = options.getOrDefault(GATEWAY_MODE_PREFIX + family, "nat");
         BridgeNetwork.Mode mode = MODES.get(word);
         if (mode == null) {
-            throw InvalidNetworkException.invalid(
-                    "failed to parse %s value: %s (unknown gateway mode %2$s)".formatted(GATEWAY_MODE_PREFIX + family, word));
+            throw InvalidNetworkException.invalid("failed to parse %s value: %s (unknown gateway mode %2$s)"
+                    .formatted(GATEWAY_MODE_PREFIX + family, word));
         }
         if (mode == BridgeNetwork.Mode.ISOLATED && !isInternal) {
             throw InvalidNetworkException.invalid("gateway mode 'isolated' can only be used for an internal network");
@@ -63,8 +63,8 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
         String text = options.getOrDefault(HOST_IP_PREFIX + family, "");
         Optional<InetAddress> source = parseAddress(text).filter(address -> address instanceof Inet4Address != ipv6);
         if (source.isEmpty() && !text.isEmpty()) {
-            throw InvalidNetworkException.invalid(
-                    "failed to parse %s value: %s (not an IPv%s address)".formatted(HOST_IP_PREFIX + family, text, family));
+            throw InvalidNetworkException.invalid("failed to parse %s value: %s (not an IPv%s address)"
+                    .formatted(HOST_IP_PREFIX + family, text, family));
         }
         return new BridgeNetwork.Gateway(mode, source.filter(address -> !address.isAnyLocalAddress()));
     }

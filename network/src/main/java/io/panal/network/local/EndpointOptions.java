@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 public record EndpointOptions(String device, Map<String, String> settings) {
     private static final String OPTION_PREFIX = "com.docker.network.endpoint.";
     private static final Pattern INTERFACE_NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]{0,14}");
-    private static final Pattern SYSCTL_ASSIGNMENT = Pattern.compile("net\\.([a-z0-9]+)\\.([a-z]+)\\.IFNAME\\.([a-z0-9_]+)=(.*)");
+    private static final Pattern SYSCTL_ASSIGNMENT =
+            Pattern.compile("net\\.([a-z0-9]+)\\.([a-z]+)\\.IFNAME\\.([a-z0-9_]+)=(.*)");
 
     /// Parses the endpoint options `ifname` and `sysctls`, and ignores all other options.
     ///

@@ -94,7 +94,9 @@ final class LocalLeases {
             if (!subnets.isEmpty()) {
                 String requestedIp = ipv6 ? requested.ipv6() : requested.ipv4();
                 assigned.add(
-                        requestedIp.isEmpty() ? lowestFreeAddress(network, subnets, used) : validateRequestedAddress(subnets, requestedIp, used));
+                        requestedIp.isEmpty()
+                                ? lowestFreeAddress(network, subnets, used)
+                                : validateRequestedAddress(subnets, requestedIp, used));
             }
         }
         for (String linkLocal : requested.linkLocal()) {
@@ -136,7 +138,8 @@ final class LocalLeases {
         return used;
     }
 
-    private static Cidr lowestFreeAddress(LocalNetwork network, List<LocalNetwork.Subnet> subnets, Set<InetAddress> used)
+    private static Cidr lowestFreeAddress(
+            LocalNetwork network, List<LocalNetwork.Subnet> subnets, Set<InetAddress> used)
             throws InvalidNetworkException {
         return subnets.stream()
                 .flatMap(subnet -> firstFree(subnet.subnetCidr(), subnet.rangeCidr(), used).stream()
@@ -151,7 +154,8 @@ final class LocalLeases {
                                         network.id())));
     }
 
-    private static Cidr validateRequestedAddress(List<LocalNetwork.Subnet> subnets, String requestedIp, Set<InetAddress> used)
+    private static Cidr validateRequestedAddress(
+            List<LocalNetwork.Subnet> subnets, String requestedIp, Set<InetAddress> used)
             throws InvalidNetworkException {
         Cidr leased = BridgeOptions.parseAddress(requestedIp)
                 .flatMap(address -> subnets.stream()
@@ -160,7 +164,8 @@ final class LocalLeases {
                         .findFirst()
                         .map(subnet -> new Cidr(address, subnet.prefix())))
                 .orElseThrow(() -> InvalidNetworkException.invalid(
-                        "Invalid address %s: It does not belong to any of this network's subnets".formatted(requestedIp)));
+                        "Invalid address %s: It does not belong to any of this network's subnets"
+                                .formatted(requestedIp)));
         if (used.contains(leased.address()) || !isHostAddress(leased, leased.address())) {
             throw InvalidNetworkException.forbidden("Address already in use");
         }

@@ -138,15 +138,12 @@ public record LocalNetwork(
                 name,
                 device,
                 subnets.stream()
-                        .map(subnet -> new Cidr(subnet.gatewayAddress(), subnet.subnetCidr().prefix()))
+                        .map(subnet -> new Cidr(
+                                subnet.gatewayAddress(), subnet.subnetCidr().prefix()))
                         .toList(),
                 bridge.mtu(),
                 new BridgeNetwork.Traffic(
-                        kind.internal(),
-                        bridge.isIccEnabled(),
-                        bridge.masquerade(),
-                        gateway(false),
-                        gateway(true)));
+                        kind.internal(), bridge.isIccEnabled(), bridge.masquerade(), gateway(false), gateway(true)));
     }
 
     private BridgeNetwork.Gateway gateway(boolean ipv6) {
@@ -162,7 +159,8 @@ public record LocalNetwork(
     /// binding address, and no host port is used if all of the port's address families are in `routed` mode.
     public TaskNetwork.HostPort resolveHostPort(TaskNetwork.HostPort requestedPort) {
         String address = requestedPort.address().isEmpty() ? bridgeOptions().bindingAddress() : requestedPort.address();
-        var port = new TaskNetwork.HostPort(requestedPort.protocol(), requestedPort.publishedPort(), requestedPort.targetPort(), address);
+        var port = new TaskNetwork.HostPort(
+                requestedPort.protocol(), requestedPort.publishedPort(), requestedPort.targetPort(), address);
         return isRouted(port::servesFamily)
                 ? new TaskNetwork.HostPort(port.protocol(), TaskNetwork.HostPort.ROUTED, port.targetPort(), address)
                 : port;
@@ -233,7 +231,9 @@ public record LocalNetwork(
     /// Returns the default host address for published ports, where an empty string means all addresses. Returns an
     /// empty optional if all address families are in `routed` mode.
     public Optional<String> defaultBindingAddress() {
-        return isRouted(_ -> true) ? Optional.empty() : Optional.of(bridgeOptions().bindingAddress());
+        return isRouted(_ -> true)
+                ? Optional.empty()
+                : Optional.of(bridgeOptions().bindingAddress());
     }
 
     /// Parses the stored bridge options, which were already validated when the network was created.

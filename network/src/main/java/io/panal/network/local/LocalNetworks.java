@@ -172,7 +172,8 @@ public final class LocalNetworks {
     }
 
     private LocalNetwork newDefault() throws IOException {
-        return buildNetwork(defaults.requestForDevice(DEFAULT_DEVICE), NetworkIds.fromName(LocalNetwork.DEFAULT), DEFAULT_DEVICE);
+        return buildNetwork(
+                defaults.requestForDevice(DEFAULT_DEVICE), NetworkIds.fromName(LocalNetwork.DEFAULT), DEFAULT_DEVICE);
     }
 
     /// Returns the address and prefix length of `docker_gwbridge`, or empty if the bridge does not exist.

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 /// @param options the default driver options for all other bridges
 public record NetworkDefaults(AddressPools pools, NetworkRequest defaultNetwork, Map<String, String> options) {
     /// The values that apply if the daemon has no network settings.
-    public static final NetworkDefaults DEFAULT =
-            new NetworkDefaults(AddressPools.DEFAULT, defaultNetworkRequest(Traffic.DOCKER, false, List.of()), Map.of());
+    public static final NetworkDefaults DEFAULT = new NetworkDefaults(
+            AddressPools.DEFAULT, defaultNetworkRequest(Traffic.DOCKER, false, List.of()), Map.of());
 
     public NetworkDefaults {
         options = new TreeMap<>(options);
@@ -33,7 +33,8 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest defaultNetwork,
     /// Builds the request that creates the default network `bridge`.
     ///
     /// @param subnets the configured subnets; empty for automatic allocation
-    public static NetworkRequest defaultNetworkRequest(Traffic traffic, boolean ipv6, List<NetworkRequest.Subnet> subnets) {
+    public static NetworkRequest defaultNetworkRequest(
+            Traffic traffic, boolean ipv6, List<NetworkRequest.Subnet> subnets) {
         Map<String, String> options = Map.of(
                 "com.docker.network.bridge.default_bridge",
                 "true",
@@ -74,6 +75,7 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest defaultNetwork,
     NetworkRequest requestForDevice(String device) {
         Map<String, String> all = new TreeMap<>(defaultNetwork.options());
         all.put(BridgeOptions.NAME, device);
-        return new NetworkRequest(defaultNetwork.name(), all, defaultNetwork.labels(), defaultNetwork.kind(), defaultNetwork.subnets());
+        return new NetworkRequest(
+                defaultNetwork.name(), all, defaultNetwork.labels(), defaultNetwork.kind(), defaultNetwork.subnets());
     }
 }

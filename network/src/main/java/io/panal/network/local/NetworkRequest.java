@@ -39,7 +39,9 @@ public record NetworkRequest(
     /// @param defaults the daemon's default options for bridges
     static NetworkRequest of(CreateNetwork body, Map<String, String> defaults) throws InvalidNetworkException {
         // A network that only stores settings for others has no driver, whatever the request says.
-        String driver = body.configOnly() ? LocalNetwork.CONFIG_ONLY_DRIVER : body.driver().equals("bridge") ? "" : body.driver();
+        String driver = body.configOnly()
+                ? LocalNetwork.CONFIG_ONLY_DRIVER
+                : body.driver().equals("bridge") ? "" : body.driver();
         String name = body.name().strip();
         String like = body.configFrom().map(CreateNetwork.Like::network).orElse("");
         boolean takesDefaults = driver.isEmpty() && like.isEmpty() && !name.equals(GatewayNetwork.NAME);
@@ -81,7 +83,8 @@ public record NetworkRequest(
     /// Returns the requested IPv6 subnets if IPv6 is disabled. Such subnets are ignored, as in Docker.
     public List<Subnet> unusedSubnets() {
         return subnets.stream()
-                .filter(requestedSubnet -> !kind.ipv6() && requestedSubnet.subnet().contains(":"))
+                .filter(requestedSubnet ->
+                        !kind.ipv6() && requestedSubnet.subnet().contains(":"))
                 .toList();
     }
 

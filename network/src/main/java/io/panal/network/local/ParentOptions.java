@@ -44,7 +44,11 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
 
     /// Translates an option such as `ipvlan_mode` into the kernel's constant, and rejects unknown values.
     private static int parseEnumOption(
-            Map<String, Integer> constants, Map<String, String> options, String driver, String optionSuffix, String defaultName)
+            Map<String, Integer> constants,
+            Map<String, String> options,
+            String driver,
+            String optionSuffix,
+            String defaultName)
             throws InvalidNetworkException {
         String requested = options.getOrDefault(driver + "_" + optionSuffix, "");
         Integer number = constants.get(requested);

@@ -42,7 +42,8 @@ public record RequestedAddresses(String ipv4, String ipv6, List<String> linkLoca
                         .noneMatch(subnet -> subnet.subnetCidr().contains(address)))
                 .isPresent();
         if (isOutside) {
-            throw InvalidNetworkException.invalid("no configured subnet or ip-range contain the IP address " + requestedIp);
+            throw InvalidNetworkException.invalid(
+                    "no configured subnet or ip-range contain the IP address " + requestedIp);
         }
     }
 }

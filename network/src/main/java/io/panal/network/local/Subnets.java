@@ -31,8 +31,8 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         List<NetworkRequest.Subnet> ipv6 = new ArrayList<>();
         for (NetworkRequest.Subnet requestedSubnet : request.subnets()) {
             Cidr whole = parseCidr(requestedSubnet.subnet())
-                    .orElseThrow(() -> InvalidNetworkException.invalid(
-                            "Invalid subnet %s : invalid CIDR address: %s".formatted(requestedSubnet.subnet(), requestedSubnet.subnet())));
+                    .orElseThrow(() -> InvalidNetworkException.invalid("Invalid subnet %s : invalid CIDR address: %s"
+                            .formatted(requestedSubnet.subnet(), requestedSubnet.subnet())));
             (whole.isIpv6() ? ipv6 : ipv4).add(requestedSubnet);
         }
         if (request.kind().driver().isEmpty() && (ipv4.size() > 1 || ipv6.size() > 1)) {
@@ -138,7 +138,8 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return range;
     }
 
-    private static Set<InetAddress> parseAuxiliaryAddresses(NetworkRequest.Subnet requestedSubnet, Cidr subnet) throws InvalidNetworkException {
+    private static Set<InetAddress> parseAuxiliaryAddresses(NetworkRequest.Subnet requestedSubnet, Cidr subnet)
+            throws InvalidNetworkException {
         Set<InetAddress> addresses = new HashSet<>();
         for (var entry : requestedSubnet.auxiliary().entrySet()) {
             Optional<InetAddress> address = BridgeOptions.parseAddress(entry.getValue());
@@ -151,7 +152,8 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return addresses;
     }
 
-    private static String validateGateway(String text, Cidr subnet, Set<InetAddress> auxiliary) throws InvalidNetworkException {
+    private static String validateGateway(String text, Cidr subnet, Set<InetAddress> auxiliary)
+            throws InvalidNetworkException {
         InetAddress gateway = BridgeOptions.parseAddress(text)
                 .orElseThrow(() -> InvalidNetworkException.invalid(
                         "invalid gateway address %s in Ipam configuration".formatted(text)));

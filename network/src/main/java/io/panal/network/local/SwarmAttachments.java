@@ -377,8 +377,8 @@ public final class SwarmAttachments {
         Map<AttachmentKey, TaskNetwork.Attachment> attachments = standaloneOverlayAttachments(dataplane.get());
         updateAndSignal(() -> releaseLeases(settled.stream()
                 .filter(guest -> releasedLeases.contains(guest.id())
-                        || !attachments.containsKey(
-                                new AttachmentKey(guest.container(), guest.network().value())))
+                        || !attachments.containsKey(new AttachmentKey(
+                                guest.container(), guest.network().value())))
                 .map(Guest::id)
                 .toList()));
         attachments.forEach((key, attachment) -> {

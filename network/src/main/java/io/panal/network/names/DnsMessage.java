@@ -73,16 +73,17 @@ public final class DnsMessage {
         }
         int type = Short.toUnsignedInt(in.getShort(at + 1));
         int end = at + 5;
-        return Optional.of(new DnsMessage(bytes, name.toString().toLowerCase(Locale.ROOT), type, end, udpPayloadLimit(in, end)));
+        return Optional.of(
+                new DnsMessage(bytes, name.toString().toLowerCase(Locale.ROOT), type, end, udpPayloadLimit(in, end)));
     }
 
     /// Returns the UDP payload size from the query's EDNS record, and at least 512 bytes.
     private static int udpPayloadLimit(ByteBuffer in, int end) {
-        boolean hasOptions = in.getShort(10) == 1
-                && in.limit() >= end + 5
-                && in.get(end) == 0
-                && in.getShort(end + 1) == TYPE_OPT;
-        return hasOptions ? Math.max(UDP_BYTES_WITHOUT_EDNS, Short.toUnsignedInt(in.getShort(end + 3))) : UDP_BYTES_WITHOUT_EDNS;
+        boolean hasOptions =
+                in.getShort(10) == 1 && in.limit() >= end + 5 && in.get(end) == 0 && in.getShort(end + 1) == TYPE_OPT;
+        return hasOptions
+                ? Math.max(UDP_BYTES_WITHOUT_EDNS, Short.toUnsignedInt(in.getShort(end + 3)))
+                : UDP_BYTES_WITHOUT_EDNS;
     }
 
     /// Returns the queried name in lower case, without a trailing dot.
@@ -138,11 +139,15 @@ public final class DnsMessage {
     /// @param datagram whether the response is sent by UDP; an oversized response is then truncated and flagged
     public ByteBuffer response(List<InetAddress> addresses, boolean datagram) {
         int length = type == TYPE_AAAA ? 16 : 4;
-        List<InetAddress> fitting = addresses.stream().filter(this::matchesAddressType).toList();
+        List<InetAddress> fitting =
+                addresses.stream().filter(this::matchesAddressType).toList();
         int room = datagram ? Math.max(0, limitBytes - questionEnd) / (12 + length) : 0xffff / (12 + length);
         boolean cut = fitting.size() > room;
         List<InetAddress> includedAddresses = cut ? fitting.subList(0, room) : fitting;
-        ByteBuffer out = beginResponse(FLAG_AUTHORITATIVE | (cut ? FLAG_TRUNCATED : 0), includedAddresses.size(), includedAddresses.size() * (12 + length));
+        ByteBuffer out = beginResponse(
+                FLAG_AUTHORITATIVE | (cut ? FLAG_TRUNCATED : 0),
+                includedAddresses.size(),
+                includedAddresses.size() * (12 + length));
         for (InetAddress address : includedAddresses) {
             putRecord(out, type, address.getAddress());
         }

@@ -256,7 +256,8 @@ public final class NameTable {
                     .flatMap(id -> subnets.getOrDefault(id, List.of()).stream())
                     .anyMatch(subnet -> Cidr.of(subnet.cidr()).contains(address.get()));
         }
-        Predicate<NameScope> isSeen = visibleToStack(stack).or(scope -> scope.ownsNetwork() && countWithNames(networkIds) == 1);
+        Predicate<NameScope> isSeen =
+                visibleToStack(stack).or(scope -> scope.ownsNetwork() && countWithNames(networkIds) == 1);
         return ServiceNames.TASKS_OF_SERVICE.matcher(name).matches()
                 || isTaskName(name, networkIds, stack)
                 || (!name.contains(".")
@@ -292,7 +293,8 @@ public final class NameTable {
     /// @param name the name in lower case
     boolean lacksReadyTask(String name, String networkId, Optional<String> stack) {
         return zone(networkId)
-                .filter(zone -> zone.find("tasks." + name, visibleToStack(stack)).isEmpty())
+                .filter(zone ->
+                        zone.find("tasks." + name, visibleToStack(stack)).isEmpty())
                 .isPresent();
     }
 
@@ -313,7 +315,9 @@ public final class NameTable {
         }
         if (reverse.endsWith(IPV6_REVERSE_SUFFIX)) {
             String digits = String.join("", reverseLabels(reverse, IPV6_REVERSE_SUFFIX));
-            return digits.length() == 32 ? parseAddress(String.join(":", digits.split("(?<=\\G.{4})"))) : Optional.empty();
+            return digits.length() == 32
+                    ? parseAddress(String.join(":", digits.split("(?<=\\G.{4})")))
+                    : Optional.empty();
         }
         return Optional.empty();
     }

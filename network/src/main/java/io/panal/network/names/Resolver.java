@@ -150,8 +150,11 @@ public final class Resolver implements Closeable {
             InetSocketAddress any = new InetSocketAddress(ADDRESS, 0);
             DatagramChannel udp = DatagramChannel.open(StandardProtocolFamily.INET);
             ServerSocketChannel tcp = ServerSocketChannel.open(StandardProtocolFamily.INET);
-            Sockets sockets =
-                    new Sockets(udp, tcp, new Semaphore(TCP_CONNECTIONS_PER_TASK_MAX), new Semaphore(FORWARDED_QUERIES_PER_TASK_MAX));
+            Sockets sockets = new Sockets(
+                    udp,
+                    tcp,
+                    new Semaphore(TCP_CONNECTIONS_PER_TASK_MAX),
+                    new Semaphore(FORWARDED_QUERIES_PER_TASK_MAX));
             try {
                 udp.bind(any).configureBlocking(false);
                 tcp.bind(any).configureBlocking(false);
@@ -240,7 +243,9 @@ public final class Resolver implements Closeable {
         while (selector.isOpen()) {
             try {
                 selector.select();
-                for (Client client = pendingRegistrations.poll(); client != null; client = pendingRegistrations.poll()) {
+                for (Client client = pendingRegistrations.poll();
+                        client != null;
+                        client = pendingRegistrations.poll()) {
                     register(client);
                 }
                 for (SelectionKey key : selector.selectedKeys()) {
@@ -315,7 +320,8 @@ public final class Resolver implements Closeable {
 
     private void respondToStream(Client client, SocketChannel stream) {
         try (stream;
-                Budget.Share share = memory.take(client.sockets(), TCP_CLIENT_BYTES, () -> Acceptor.closeQuietly(stream))) {
+                Budget.Share share =
+                        memory.take(client.sockets(), TCP_CLIENT_BYTES, () -> Acceptor.closeQuietly(stream))) {
             stream.socket().setSoTimeout(STREAM_TIMEOUT_MILLIS);
             byte[] length = stream.socket().getInputStream().readNBytes(2);
             while (length.length == 2) {
@@ -398,7 +404,8 @@ public final class Resolver implements Closeable {
         }
         // Names such as `db.backend` belong to the cluster too, but those of the outside must not wait.
         ByteBuffer outside = queryUpstream(client, query, datagram);
-        boolean isDoubted = DnsMessage.isError(outside) && System.nanoTime() - startedNanos < STARTUP_GRACE_PERIOD.toNanos();
+        boolean isDoubted =
+                DnsMessage.isError(outside) && System.nanoTime() - startedNanos < STARTUP_GRACE_PERIOD.toNanos();
         return isDoubted ? awaitNames(client, query, datagram).orElse(outside) : outside;
     }
 

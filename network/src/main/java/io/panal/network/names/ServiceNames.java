@@ -27,7 +27,9 @@ import org.pcollections.PMap;
 /// @param recordSets the addresses of each service that has a name, by lower-case name
 /// @param names the name for reverse queries, by address
 record ServiceNames(
-        List<OverlayNetwork.Service> services, PMap<String, List<RecordSet>> recordSets, PMap<InetAddress, String> names) {
+        List<OverlayNetwork.Service> services,
+        PMap<String, List<RecordSet>> recordSets,
+        PMap<InetAddress, String> names) {
     static final ServiceNames NONE = new ServiceNames(List.of(), HashTreePMap.empty(), HashTreePMap.empty());
     /// Matches `tasks.NAME` and `all-tasks.NAME`, which always belong to the cluster. Does not match
     /// `tasks.example.org`, which may exist externally.
@@ -59,7 +61,8 @@ record ServiceNames(
             for (var entry : addressesByName(added).entrySet()) {
                 Optional<NameScope> scope = unique.contains(entry.getKey()) ? Optional.empty() : added.scope();
                 List<RecordSet> others = nextRecordSets.getOrDefault(entry.getKey(), List.of());
-                List<RecordSet> all = Stream.concat(others.stream(), Stream.of(new RecordSet(added, entry.getValue(), scope)))
+                List<RecordSet> all = Stream.concat(
+                                others.stream(), Stream.of(new RecordSet(added, entry.getValue(), scope)))
                         .toList();
                 nextRecordSets = nextRecordSets.plus(entry.getKey(), all);
             }
@@ -79,7 +82,8 @@ record ServiceNames(
     /// Returns whether a name denotes a slot, a task or all tasks of a service, even if the name has no address.
     boolean isTaskName(String name, Predicate<NameScope> isVisible) {
         Matcher task = TASK.matcher(name);
-        return (task.matches() && visibleRecordSets(task.group(1), isVisible).findAny().isPresent())
+        return (task.matches()
+                        && visibleRecordSets(task.group(1), isVisible).findAny().isPresent())
                 || visibleRecordSets(name, isVisible)
                         .anyMatch(recordSet -> TASKS_OF_SERVICE.matcher(name).matches()
                                 || recordSet.service().slotNames().stream().anyMatch(name::equalsIgnoreCase));

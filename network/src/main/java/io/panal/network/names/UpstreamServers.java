@@ -98,7 +98,8 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
             channel.connect(to);
             channel.write(query.asReceived());
             channel.socket().setSoTimeout(TIMEOUT_MILLIS);
-            DatagramPacket response = new DatagramPacket(new byte[UDP_RESPONSE_BYTES_MAX + 1], UDP_RESPONSE_BYTES_MAX + 1);
+            DatagramPacket response =
+                    new DatagramPacket(new byte[UDP_RESPONSE_BYTES_MAX + 1], UDP_RESPONSE_BYTES_MAX + 1);
             channel.socket().receive(response);
             if (response.getLength() > UDP_RESPONSE_BYTES_MAX) {
                 response.getData()[FLAGS_OFFSET] |= TRUNCATED;

@@ -108,8 +108,8 @@ public final class UpstreamWatch {
         if (servers.isEmpty()) {
             return "the host has no DNS server";
         }
-        Optional<ByteBuffer> response =
-                upstream.forward(DnsMessage.parseQuery(ByteBuffer.wrap(ROOT_NS_QUERY)).orElseThrow(), servers, true);
+        Optional<ByteBuffer> response = upstream.forward(
+                DnsMessage.parseQuery(ByteBuffer.wrap(ROOT_NS_QUERY)).orElseThrow(), servers, true);
         if (isUseful(response) || isUseful(fallbackQuery.flatMap(query -> upstream.forward(query, servers, true)))) {
             return "";
         }

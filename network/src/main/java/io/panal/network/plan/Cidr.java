@@ -117,7 +117,8 @@ public record Cidr(
             return full;
         }
         String plain = full.replaceFirst("%.*", "");
-        Optional<MatchResult> longest = ZERO_GROUPS.matcher(plain)
+        Optional<MatchResult> longest = ZERO_GROUPS
+                .matcher(plain)
                 .results()
                 .reduce((one, other) -> other.group().length() > one.group().length() ? other : one);
         return longest.map(zeros -> plain.substring(0, zeros.start()).replaceFirst(":$", "")
@@ -130,7 +131,8 @@ public record Cidr(
     ///
     /// @throws IllegalArgumentException for other forms, such as Java's `10.9` for 10.0.0.9
     public static InetAddress parseAddress(String text) {
-        if (!text.contains(":") && text.chars().filter(character -> character == '.').count() != 3) {
+        if (!text.contains(":")
+                && text.chars().filter(character -> character == '.').count() != 3) {
             throw new IllegalArgumentException("not an address: " + text);
         }
         return InetAddress.ofLiteral(text);

@@ -51,7 +51,9 @@ public record HostPortKey(Protocol protocol, int port, String address) implement
     }
 
     private byte[] prependAddress(byte[] key) {
-        return hasAddress() ? Nftables.concatenate(InetAddress.ofLiteral(address).getAddress(), key) : key;
+        return hasAddress()
+                ? Nftables.concatenate(InetAddress.ofLiteral(address).getAddress(), key)
+                : key;
     }
 
     @Override

@@ -53,7 +53,9 @@ public record NetworkState(
     /// Returns the addresses that may send cluster traffic to this node: all swarm nodes, or without a node list,
     /// the hosts of remote endpoints.
     public List<String> trustedNodeAddresses() {
-        return nodes.isEmpty() ? peerHosts().stream().map(Cidr::formatAddress).sorted().toList() : nodes;
+        return nodes.isEmpty()
+                ? peerHosts().stream().map(Cidr::formatAddress).sorted().toList()
+                : nodes;
     }
 
     /// Returns the UDP port for encrypted overlays, which is the VXLAN port plus 1.
@@ -78,8 +80,9 @@ public record NetworkState(
     public NetworkState withoutBackendsOn(Set<InetAddress> hosts) {
         return hosts.isEmpty()
                 ? this
-                : withOverlays(
-                        overlays.stream().map(overlay -> overlay.withoutBackendsOn(hosts)).toList());
+                : withOverlays(overlays.stream()
+                        .map(overlay -> overlay.withoutBackendsOn(hosts))
+                        .toList());
     }
 
     /// Returns the subnets of all overlays, such as `10.0.0.0/24`.

@@ -57,7 +57,9 @@ public record OverlayNetwork(
                 hostAddress,
                 keys,
                 peers,
-                services.stream().map(service -> service.withoutBackends(avoided)).toList(),
+                services.stream()
+                        .map(service -> service.withoutBackends(avoided))
+                        .toList(),
                 published.stream()
                         .map(port -> new Published(
                                 port.protocol(),

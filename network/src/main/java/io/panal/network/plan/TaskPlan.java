@@ -46,8 +46,8 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         List<TaskEndpoint> endpoints = new ArrayList<>();
         Set<String> devices = new HashSet<>();
         for (TaskNetwork.Attachment attachment : Stream.concat(ingress, others).toList()) {
-            endpoints.add(
-                    TaskEndpoint.of(attachment, allocateDeviceName(attachment, devices), networks.apply(attachment.networkId())));
+            endpoints.add(TaskEndpoint.of(
+                    attachment, allocateDeviceName(attachment, devices), networks.apply(attachment.networkId())));
         }
         endpoints.sort(Comparator.comparing(TaskEndpoint::isForRoutes));
         return new TaskPlan(task, endpoints, gatewayAddress);
@@ -107,7 +107,8 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         Set<String> devices = new HashSet<>();
         endpoints.forEach(endpoint -> devices.add(endpoint.device()));
         for (TaskNetwork.Attachment attachment : added) {
-            next.add(TaskEndpoint.of(attachment, allocateDeviceName(attachment, devices), networks.apply(attachment.networkId())));
+            next.add(TaskEndpoint.of(
+                    attachment, allocateDeviceName(attachment, devices), networks.apply(attachment.networkId())));
         }
         return new TaskPlan(desired, next, newGatewayAddress);
     }

@@ -98,7 +98,10 @@ public final class Deviations implements Closeable {
     public static String summary(List<String> names) {
         return names.size() <= SUMMARY_NAMES_MAX
                 ? String.join(", ", names)
-                : "%s and %d more".formatted(String.join(", ", names.subList(0, SUMMARY_NAMES_MAX)), names.size() - SUMMARY_NAMES_MAX);
+                : "%s and %d more"
+                        .formatted(
+                                String.join(", ", names.subList(0, SUMMARY_NAMES_MAX)),
+                                names.size() - SUMMARY_NAMES_MAX);
     }
 
     /// Returns the differences recorded so far, in order of discovery.

@@ -2,10 +2,10 @@ package io.panal.network.task;
 
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.incoming;
 import static io.panal.kernel.netfilter.Expression.isFamily;
 import static io.panal.kernel.netfilter.Expression.isProtocol;
-import static io.panal.kernel.netfilter.Expression.group;
 
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Nftables;

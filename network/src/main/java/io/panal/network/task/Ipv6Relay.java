@@ -2,8 +2,8 @@ package io.panal.network.task;
 
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
-import static io.panal.kernel.netfilter.Expression.isProtocol;
 import static io.panal.kernel.netfilter.Expression.group;
+import static io.panal.kernel.netfilter.Expression.isProtocol;
 import static io.panal.kernel.netfilter.Expression.port;
 
 import io.panal.kernel.listener.Acceptor;
@@ -106,7 +106,8 @@ final class Ipv6Relay implements Closeable {
         Expression[] toAlias = all(
                 isProtocol(Protocol.TCP),
                 group(
-                        Expression.load(Expression.Base.NETWORK, IPV6_DESTINATION_OFFSET, Ipv6Aliases.prefix().length, FIRST),
+                        Expression.load(
+                                Expression.Base.NETWORK, IPV6_DESTINATION_OFFSET, Ipv6Aliases.prefix().length, FIRST),
                         Expression.equal(FIRST, Ipv6Aliases.prefix())));
         Nftables table = new Nftables(TABLE.family(), TABLE.name()).recreateTable();
         table.chain("arriving", "nat", Nftables.Hook.PREROUTING, -100);
@@ -116,7 +117,8 @@ final class Ipv6Relay implements Closeable {
                 all(
                         toAlias,
                         group(
-                                Expression.load(Arrays.copyOf(REDIRECT_RANGE.address().getAddress(), 8), FIRST),
+                                Expression.load(
+                                        Arrays.copyOf(REDIRECT_RANGE.address().getAddress(), 8), FIRST),
                                 Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST + 2),
                                 Expression.load(Expression.Base.NETWORK, IPV6_DESTINATION_OFFSET + 12, 4, FIRST + 3),
                                 Expression.load(port(relayPort), FIRST + 4),

@@ -3,10 +3,10 @@ package io.panal.network.task;
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.SECOND;
 import static io.panal.kernel.netfilter.Expression.all;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.host32;
 import static io.panal.kernel.netfilter.Expression.isFamily;
 import static io.panal.kernel.netfilter.Expression.isProtocol;
-import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.port;
 
 import io.panal.kernel.netfilter.Expression;
@@ -157,7 +157,9 @@ public final class ServiceTable {
     }
 
     private static boolean hasSameBackends(
-            Optional<List<InetAddress>> old, Optional<List<InetAddress>> now, BackendChains.DifferenceCache differences) {
+            Optional<List<InetAddress>> old,
+            Optional<List<InetAddress>> now,
+            BackendChains.DifferenceCache differences) {
         if (old.isEmpty() || now.isEmpty()) {
             return old.equals(now);
         }
@@ -201,8 +203,9 @@ public final class ServiceTable {
         List<InetAddress> after = next.slots();
         List<byte[]> removed = new ArrayList<>();
         List<Nftables.Element> added = new ArrayList<>();
-        for (int slot :
-                before.isEmpty() || after.isEmpty() ? slotIndexes(Math.max(before.size(), after.size())) : next.changed()) {
+        for (int slot : before.isEmpty() || after.isEmpty()
+                ? slotIndexes(Math.max(before.size(), after.size()))
+                : next.changed()) {
             byte[] key = Nftables.concatenate(address.getAddress(), host32(slot));
             if (slot < before.size()) {
                 removed.add(key);
@@ -267,8 +270,8 @@ public final class ServiceTable {
     private static Optional<String> chainName(InetAddress address, int backends) {
         return backends == 0
                 ? Optional.empty()
-                : Optional.of(
-                        BackendChains.chainName("of" + IpFamily.of(address).digit(), slotCount(backends), address.hashCode()));
+                : Optional.of(BackendChains.chainName(
+                        "of" + IpFamily.of(address).digit(), slotCount(backends), address.hashCode()));
     }
 
     /// Returns the name of the fallback chain, which always selects the backend in slot 0.

@@ -190,8 +190,8 @@ public final class TaskNamespace implements Closeable {
         try (Netlink route = Netlink.route(namespace);
                 OpenDescriptor here = namespace.open()) {
             namespace.enter(() -> {
-                KernelSettings.writeHere(
-                        ipv6Sysctls(plan, outbound.flatMap(OutboundRoutes::alias).isPresent()));
+                KernelSettings.writeHere(ipv6Sysctls(
+                        plan, outbound.flatMap(OutboundRoutes::alias).isPresent()));
                 return plan;
             });
             connection.connect(here);
@@ -285,7 +285,8 @@ public final class TaskNamespace implements Closeable {
         return netfilter;
     }
 
-    private static void configureAddressesAndRoutes(Netlink route, TaskPlan plan, Optional<OutboundRoutes> outbound) throws IOException {
+    private static void configureAddressesAndRoutes(Netlink route, TaskPlan plan, Optional<OutboundRoutes> outbound)
+            throws IOException {
         List<NetlinkMessage> messages = new ArrayList<>();
         for (TaskEndpoint endpoint : plan.endpoints()) {
             int index = Links.require(route, endpoint.device()).index();
@@ -344,13 +345,15 @@ public final class TaskNamespace implements Closeable {
             return false;
         }
         reconcileInterfaces(plan, outbound, findings);
-        reconcileTable(plan, ServiceTable.DNS_TABLE, netlink -> ServiceTable.redirectDns(netlink, resolverSockets), findings);
+        reconcileTable(
+                plan, ServiceTable.DNS_TABLE, netlink -> ServiceTable.redirectDns(netlink, resolverSockets), findings);
         if (outbound.filter(OutboundRoutes::isMarked).isPresent()) {
             reconcileTable(plan, ConnectionMarks.TABLE, ConnectionMarks::writeTable, findings);
         }
         if (outbound.filter(routes -> routes.isMarked() && routes.replyRouting() == ReplyRouting.HOOK)
                 .isPresent()) {
-            reconcileTable(plan, ReplyRouting.TABLE_ID, netlink -> ReplyRouting.addHook(netlink, INGRESS_DEVICE), findings);
+            reconcileTable(
+                    plan, ReplyRouting.TABLE_ID, netlink -> ReplyRouting.addHook(netlink, INGRESS_DEVICE), findings);
         }
         if (relay.isPresent()) {
             reconcileTable(plan, Ipv6Relay.TABLE, relay.get()::writeTable, findings);
@@ -371,18 +374,24 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
-    private void reconcileInterfaces(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings) throws IOException {
+    private void reconcileInterfaces(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings)
+            throws IOException {
         try (Netlink route = Netlink.route(namespace)) {
             List<Routes.LinkAddress> existing = Routes.addresses(route);
             boolean needsRepair = false;
             boolean isComplete = true;
-            for (Map.Entry<String, List<Cidr>> device : addressesByInterface(plan, outbound).entrySet()) {
+            for (Map.Entry<String, List<Cidr>> device :
+                    addressesByInterface(plan, outbound).entrySet()) {
                 Optional<Links.Link> link = Links.find(route, device.getKey());
-                Optional<String> wrong = link.flatMap(found -> findInterfaceProblem(found, device.getValue(), existing));
+                Optional<String> wrong =
+                        link.flatMap(found -> findInterfaceProblem(found, device.getValue(), existing));
                 isComplete &= link.isPresent();
                 if (wrong.isPresent()) {
                     needsRepair |= findings.report(
-                            plan.owner(), "interface " + device.getKey(), wrong.get(), describeDesiredInterface(device.getValue()));
+                            plan.owner(),
+                            "interface " + device.getKey(),
+                            wrong.get(),
+                            describeDesiredInterface(device.getValue()));
                 }
             }
             if (needsRepair && isComplete) {
@@ -402,14 +411,15 @@ public final class TaskNamespace implements Closeable {
     }
 
     /// Returns a description if an interface is down or lacks a desired address.
-    private static Optional<String> findInterfaceProblem(Links.Link link, List<Cidr> addresses, List<Routes.LinkAddress> existing) {
+    private static Optional<String> findInterfaceProblem(
+            Links.Link link, List<Cidr> addresses, List<Routes.LinkAddress> existing) {
         if (!link.up()) {
             return Optional.of("down");
         }
         return addresses.stream()
                 .filter(address -> existing.stream()
-                        .noneMatch(assigned ->
-                                assigned.link() == link.index() && assigned.address().equals(address.address())))
+                        .noneMatch(assigned -> assigned.link() == link.index()
+                                && assigned.address().equals(address.address())))
                 .map(address -> "without address " + address)
                 .findFirst();
     }

@@ -87,7 +87,8 @@ class BridgeTest {
                 dataplane.attach(container(id, List.of(), attachments)).namespace());
     }
 
-    private NetworkNamespace startPublishedServer(String id, int port, TaskNetwork.Attachment... attachments) throws IOException {
+    private NetworkNamespace startPublishedServer(String id, int port, TaskNetwork.Attachment... attachments)
+            throws IOException {
         var published = List.of(new TaskNetwork.HostPort("tcp", port, 80), new TaskNetwork.HostPort("udp", port, 80));
         Sandbox sandbox = dataplane.attach(container(id, published, attachments));
         NetworkNamespace namespace = new NetworkNamespace(sandbox.namespace());
@@ -254,8 +255,8 @@ class BridgeTest {
         Hosts.runOn(1, "sh", "-c", "iptables -P FORWARD DROP; ip6tables -P FORWARD DROP");
         Files.writeString(hosts.runDirectory(1).resolve("open-firewall"), "");
         LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
-        LocalNetwork routed =
-                createNetwork(networks, 31, false, "bridge.gateway_mode_ipv4=routed", "bridge.gateway_mode_ipv6=routed");
+        LocalNetwork routed = createNetwork(
+                networks, 31, false, "bridge.gateway_mode_ipv4=routed", "bridge.gateway_mode_ipv6=routed");
         NetworkNamespace web = startContainer(routed, 2, true);
         startContainer(routed, 3, true);
         var _ = dataplane.examine(true);
@@ -276,7 +277,10 @@ class BridgeTest {
     @ValueSource(booleans = {false, true})
     void theHostsPortServesOnlyTheFamilyThatIsNotRouted(boolean ipv6, @TempDir Path directory) throws IOException {
         LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
-        startContainer(createNetwork(networks, 31, false, "bridge.gateway_mode_ipv%d=routed".formatted(ipv6 ? 6 : 4)), 2, true);
+        startContainer(
+                createNetwork(networks, 31, false, "bridge.gateway_mode_ipv%d=routed".formatted(ipv6 ? 6 : 4)),
+                2,
+                true);
 
         assertThat(hosts.fetch(Hosts.client(), ipv6 ? Hosts.address(1) : Hosts.address6(1), 8001))
                 .isEqualTo("web " + (ipv6 ? Hosts.CLIENT : Hosts.CLIENT6));
@@ -426,7 +430,8 @@ class BridgeTest {
         assertThat(listInterfaces()).isEqualTo(links);
         assertThat(next.tasks())
                 .singleElement()
-                .satisfies(task -> assertThat(task.attachments()).containsExactly(attachmentTo(APP, 2), attachmentTo(SIDE, 2)));
+                .satisfies(task ->
+                        assertThat(task.attachments()).containsExactly(attachmentTo(APP, 2), attachmentTo(SIDE, 2)));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8001)).isEqualTo("web " + Hosts.CLIENT);
     }
 

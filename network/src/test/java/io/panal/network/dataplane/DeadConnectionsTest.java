@@ -46,7 +46,10 @@ class DeadConnectionsTest {
 
     private SocketChannel connectThrough(String address) throws IOException {
         Hosts.runOn(1, "nft", "flush chain ip published arriving");
-        Hosts.runOn(1, "nft", "add rule ip published arriving tcp dport %d dnat to %s:80".formatted(PUBLISHED_PORT, address));
+        Hosts.runOn(
+                1,
+                "nft",
+                "add rule ip published arriving tcp dport %d dnat to %s:80".formatted(PUBLISHED_PORT, address));
         SocketChannel channel = hosts.connect(Hosts.client(), Hosts.address(1), PUBLISHED_PORT, CLIENT_PORT);
         assertThat(Hosts.sendRequest(channel)).isEqualTo("server " + Hosts.CLIENT);
         return channel;

@@ -111,7 +111,9 @@ class EncryptedOverlayTest {
 
     private Dataplane start(int host, OverlayKeys keys) throws IOException {
         Dataplane started = hosts.dataplane(
-                host, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), PeriodicCheck.DEFAULT_INTERVAL, mode.isByKernel(host)));
+                host,
+                new Dataplane.Tuning(
+                        ReplyRouting.ofThisKernel(), PeriodicCheck.DEFAULT_INTERVAL, mode.isByKernel(host)));
         assertThat(started.apply(state(host, keys))).isEmpty();
         return started;
     }
@@ -127,7 +129,8 @@ class EncryptedOverlayTest {
     }
 
     private boolean bypassesDaemon(int host) {
-        return Hosts.run("nsenter", overlayNamespaceFlag(host), "bridge", "fdb", "show").contains("dst " + Hosts.address(3 - host));
+        return Hosts.run("nsenter", overlayNamespaceFlag(host), "bridge", "fdb", "show")
+                .contains("dst " + Hosts.address(3 - host));
     }
 
     private String overlayNamespaceFlag(int host) {

@@ -20,6 +20,7 @@ class HostProbesTest {
 
         Files.writeString(settings.resolve("nf_conntrack_count"), "950\n");
 
-        assertThat(HostProbes.checkConntrackUsage(settings).orElseThrow().cure()).contains("nf_conntrack_max=2000");
+        assertThat(HostProbes.checkConntrackUsage(settings).orElseThrow().cure())
+                .contains("nf_conntrack_max=2000");
     }
 }

@@ -32,7 +32,8 @@ final class Hosts implements AutoCloseable {
     static final String CLIENT = "192.168.66.200";
     static final String CLIENT6 = "2001:db8:0:0:0:0:0:200";
     /// The name prefix of all network namespaces. Contains the PID, so that concurrent test runs do not conflict.
-    private static final String NAMESPACE_PREFIX = "pdp" + ProcessHandle.current().pid() + "-";
+    private static final String NAMESPACE_PREFIX =
+            "pdp" + ProcessHandle.current().pid() + "-";
 
     static final String CLIENT_NAMESPACE = NAMESPACE_PREFIX + "cli";
     private static final String SWITCH = NAMESPACE_PREFIX + "sw";

@@ -33,9 +33,10 @@ class Ipv6MeshTest {
     private static final String ALIAS_PREFIX = "fd70:616e:616c";
     /// An Ethernet frame, in hexadecimal, with an IPv6 router advertisement from fe80::1 that is valid for 30
     /// minutes.
-    private static final String ROUTER_ADVERTISEMENT = "33330000000102000000000186dd6000000000183afffe800000000000000000000000000001"
-            + "ff0200000000000000000000000000018600321d400007080000000000000000010102000000"
-            + "0001";
+    private static final String ROUTER_ADVERTISEMENT =
+            "33330000000102000000000186dd6000000000183afffe800000000000000000000000000001"
+                    + "ff0200000000000000000000000000018600321d400007080000000000000000010102000000"
+                    + "0001";
 
     private Hosts hosts;
     private List<Dataplane> dataplanes;
@@ -150,7 +151,8 @@ class Ipv6MeshTest {
         assertThatThrownBy(() -> Hosts.sendRequest(held))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("reset");
-        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(Map.of("task2 " + Hosts.CLIENT6, 2));
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2))
+                .isEqualTo(Map.of("task2 " + Hosts.CLIENT6, 2));
     }
 
     @Test
@@ -227,14 +229,17 @@ class Ipv6MeshTest {
         }
         dataplaneOf(3).apply(state(3));
         assertThat(Hosts.runOn(3, "ip", "-6", "route")).contains("default via fe80::1");
-        assertThat(Hosts.runOn(3, "sysctl", "-n", "net.ipv6.conf.all.forwarding")).isEqualTo("1\n");
+        assertThat(Hosts.runOn(3, "sysctl", "-n", "net.ipv6.conf.all.forwarding"))
+                .isEqualTo("1\n");
         Hosts.runOn(3, "ip", "link", "add", "late", "type", "veth");
         dataplaneOf(3).examine(true);
-        assertThat(Hosts.runOn(3, "sysctl", "-n", "net.ipv6.conf.late.accept_ra")).isEqualTo("2\n");
+        assertThat(Hosts.runOn(3, "sysctl", "-n", "net.ipv6.conf.late.accept_ra"))
+                .isEqualTo("2\n");
 
         // A bridge network with only IPv4 is no reason to continue forwarding IPv6.
         List<Cidr> gateways = List.of(Cidr.of("10.20.0.1/24"));
-        dataplaneOf(3).hostNetworks()
+        dataplaneOf(3)
+                .hostNetworks()
                 .reconcileBridges(
                         List.of(new BridgeNetwork("own", "own", "br-own", gateways, 0, BridgeNetwork.Traffic.DEFAULT)));
         dataplaneOf(3).clear();

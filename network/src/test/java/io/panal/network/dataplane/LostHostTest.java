@@ -45,7 +45,8 @@ class LostHostTest {
     /// @param taskHosts the hosts whose tasks are the backends of the published port
     private static NetworkState state(int host, List<Integer> taskHosts) {
         List<String> backends = taskHosts.stream().map(Hosts::taskAddress).toList();
-        return Hosts.state(host, 2, taskHosts, List.of(new OverlayNetwork.Published("tcp", PUBLISHED_PORT, 80, backends)));
+        return Hosts.state(
+                host, 2, taskHosts, List.of(new OverlayNetwork.Published("tcp", PUBLISHED_PORT, 80, backends)));
     }
 
     private SocketChannel openIdleConnection(NetworkNamespace from, String address) throws IOException {
@@ -64,8 +65,9 @@ class LostHostTest {
 
     @Test
     void connectionsEndWhenTheTaskIsRemovedAndNotBefore() throws IOException {
-        List<SocketChannel> outside =
-                List.of(openIdleConnection(Hosts.client(), Hosts.address(2)), openIdleConnection(Hosts.client(), Hosts.address6(2)));
+        List<SocketChannel> outside = List.of(
+                openIdleConnection(Hosts.client(), Hosts.address(2)),
+                openIdleConnection(Hosts.client(), Hosts.address6(2)));
         cutPower();
         for (SocketChannel channel : outside) {
             assertThat(Hosts.read(channel)).isEqualTo("waiting");
@@ -100,8 +102,8 @@ class LostHostTest {
     @Test
     void endsConnectionsOfContainersOnTheEntryHost() throws IOException {
         TaskNetwork outside = new TaskNetwork("inside", "inside", List.of(), List.of(), true, TaskNetwork.Names.NONE);
-        SocketChannel contained =
-                openIdleConnection(new NetworkNamespace(entryDataplane.attach(outside).namespace()), Hosts.address(2));
+        SocketChannel contained = openIdleConnection(
+                new NetworkNamespace(entryDataplane.attach(outside).namespace()), Hosts.address(2));
         cutPower();
         removeTheTask();
         assertThat(Hosts.read(contained)).isEqualTo("ended");
@@ -115,7 +117,8 @@ class LostHostTest {
         hosts.serve(new NetworkNamespace(next.namespace()), "next", 80);
         entryDataplane.apply(state(2, List.of(2)));
         assertThat(Hosts.read(outside)).isEqualTo("ended");
-        assertThat(hosts.fetch(Hosts.client(), Hosts.address(2), PUBLISHED_PORT)).isEqualTo("next " + Hosts.CLIENT);
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address(2), PUBLISHED_PORT))
+                .isEqualTo("next " + Hosts.CLIENT);
     }
 
     @Test

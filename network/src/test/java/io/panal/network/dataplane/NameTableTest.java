@@ -42,14 +42,23 @@ class NameTableTest {
 
     @Test
     void findsNamesOfIpv6Addresses() {
-        assertThat(table.nameOf("2.0.1.0.0.0.a.0." + REVERSE_ZONE, CLIENT_NETWORKS)).contains("web.six");
-        assertThat(table.nameOf("3.0.1.0.0.0.a.0." + REVERSE_ZONE, CLIENT_NETWORKS)).contains("web.1.x.six");
-        assertThat(table.nameOf("4.0.1.0.0.0.a.0." + REVERSE_ZONE, CLIENT_NETWORKS)).isEmpty();
+        assertThat(table.nameOf("2.0.1.0.0.0.a.0." + REVERSE_ZONE, CLIENT_NETWORKS))
+                .contains("web.six");
+        assertThat(table.nameOf("3.0.1.0.0.0.a.0." + REVERSE_ZONE, CLIENT_NETWORKS))
+                .contains("web.1.x.six");
+        assertThat(table.nameOf("4.0.1.0.0.0.a.0." + REVERSE_ZONE, CLIENT_NETWORKS))
+                .isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"ip6.arpa", ".ip6.arpa", "1.2.ip6.arpa", "x.0.1.0.0.0.a.0." + REVERSE_ZONE, "256.1.0.10.in-addr.arpa"})
+            strings = {
+                "ip6.arpa",
+                ".ip6.arpa",
+                "1.2.ip6.arpa",
+                "x.0.1.0.0.0.a.0." + REVERSE_ZONE,
+                "256.1.0.10.in-addr.arpa"
+            })
     void ignoresInvalidReverseNames(String reverse) {
         assertThat(table.nameOf(reverse, CLIENT_NETWORKS)).isEmpty();
     }
@@ -72,7 +81,8 @@ class NameTableTest {
             // Zones are created only when a name is looked up, so some versions are
             // skipped.
             if (random.nextBoolean()) {
-                assertThat(resolveAll(updated)).isEqualTo(resolveAll(NameTable.EMPTY.next(overlays, List.of(), List.of())));
+                assertThat(resolveAll(updated))
+                        .isEqualTo(resolveAll(NameTable.EMPTY.next(overlays, List.of(), List.of())));
             }
         }
     }
@@ -107,7 +117,9 @@ class NameTableTest {
         for (int number = 0; number < 20; number++) {
             for (String name :
                     List.of("s" + number, "tasks.s" + number + ".six", "shared" + number, "t" + number + 0)) {
-                results.put(name, table.addresses(name, CLIENT_NETWORKS, Optional.of("")).map(Set::copyOf));
+                results.put(
+                        name,
+                        table.addresses(name, CLIENT_NETWORKS, Optional.of("")).map(Set::copyOf));
             }
             results.put("vip" + number, table.nameOf(number + ".0.0.10.in-addr.arpa", CLIENT_NETWORKS));
             results.put("task" + number, table.nameOf("0." + number + ".1.10.in-addr.arpa", CLIENT_NETWORKS));
@@ -115,7 +127,8 @@ class NameTableTest {
         return results;
     }
 
-    private static OverlayNetwork.Service deployersService(String name, int number, boolean ownsNetwork, String... aliases) {
+    private static OverlayNetwork.Service deployersService(
+            String name, int number, boolean ownsNetwork, String... aliases) {
         List<String> names = new ArrayList<>(List.of(aliases));
         names.addFirst(name + ".1.x");
         return new OverlayNetwork.Service(

@@ -162,8 +162,8 @@ class NeighboursTest {
 
     private Sandbox attach(int task, boolean hasGateway, TaskNetwork.Attachment... networks) throws IOException {
         Dataplane plane = dataplanes.get(task / 20);
-        Sandbox sandbox = plane.attach(
-                new TaskNetwork("task" + task, "name", List.of(networks), List.of(), hasGateway, TaskNetwork.Names.NONE));
+        Sandbox sandbox = plane.attach(new TaskNetwork(
+                "task" + task, "name", List.of(networks), List.of(), hasGateway, TaskNetwork.Names.NONE));
         plane.configureTaskFilters("task" + task, "web", false);
         return sandbox;
     }
@@ -254,7 +254,8 @@ class NeighboursTest {
     @Test
     void aTaskCannotSpoofAddressesEvenAfterARepairAndAnUpgrade() throws Exception {
         attach(11, true, ingressAttachment(11), appAttachment(11));
-        Sandbox.Endpoint gateway = attach(12, true, appAttachment(12)).endpoints().getLast();
+        Sandbox.Endpoint gateway =
+                attach(12, true, appAttachment(12)).endpoints().getLast();
         hosts.serve(task(11), "web", 80);
         hosts.serve(task(11), "admin", 81);
         assertFiltered(gateway);
@@ -299,7 +300,8 @@ class NeighboursTest {
         String address = gateway.addressCidr().replaceAll("/.*", "");
         assertThat(spoofOnApp()).isEqualTo(LEGITIMATE_FRAMES);
         assertThat(spoofOnIngress()).isEqualTo(LEGITIMATE_FRAMES);
-        assertThat(sendSpoofedFrames(12, Hosts.host(1), "eth1", HostTable.GATEWAY, address, gateway.gateway(), ALIAS_PREFIX))
+        assertThat(sendSpoofedFrames(
+                        12, Hosts.host(1), "eth1", HostTable.GATEWAY, address, gateway.gateway(), ALIAS_PREFIX))
                 .isEqualTo(LEGITIMATE_FRAMES);
         assertThat(hosts.fetch(task(12), "fd00:1::a00:10b", 81)).startsWith("admin");
         assertThat(hosts.fetch(task(12), "fe80::42:aff:fe00:10b%2", 81)).startsWith("admin");
@@ -313,7 +315,8 @@ class NeighboursTest {
         hosts.serve(Hosts.host(1), "node", 81);
         for (boolean leadsOut : List.of(true, false)) {
             String without = describeNetworkSetup(attach(11, leadsOut, appAttachment(11)));
-            assertThat(describeNetworkSetup(attach(11, leadsOut, routesOnlyAttachment(11), appAttachment(11)))).isEqualTo(without);
+            assertThat(describeNetworkSetup(attach(11, leadsOut, routesOnlyAttachment(11), appAttachment(11))))
+                    .isEqualTo(without);
             try (var _ =
                     task(11).enter(() -> ServerSocketChannel.open().bind(new InetSocketAddress("10.0.1.11", 80)))) {
                 hosts.connect(Hosts.host(1), "10.0.0.11", 80).close();
@@ -335,7 +338,8 @@ class NeighboursTest {
     /// Returns a task's hosts entries, resolver settings, addresses and routing, without the interface `routes`.
     /// Omits the address on the gateway bridge, which differs for each attach.
     private static String describeNetworkSetup(Sandbox sandbox) {
-        String kernel = runIn(sandbox.namespace(), "(ip -o -4 address; ip route; ip -6 route; ip rule) | grep -vw routes");
+        String kernel =
+                runIn(sandbox.namespace(), "(ip -o -4 address; ip route; ip -6 route; ip rule) | grep -vw routes");
         return sandbox.hosts() + sandbox.resolvConf() + kernel.replaceAll("(inet|src) 172\\S+", "");
     }
 }

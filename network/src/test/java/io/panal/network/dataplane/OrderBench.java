@@ -95,7 +95,8 @@ final class OrderBench {
             for (int number = 0; number < crowd.localTasks(); number++) {
                 dataplane.attach(crowd.task(number));
             }
-            System.out.printf("%d tasks attached in %d ms%n", crowd.localTasks(), (System.nanoTime() - begun) / 1_000_000);
+            System.out.printf(
+                    "%d tasks attached in %d ms%n", crowd.localTasks(), (System.nanoTime() - begun) / 1_000_000);
             for (int pass = 0; pass < 3; pass++) {
                 measure("one more task of the large service", dataplane, crowd, true);
                 measure("one more service", dataplane, crowd, false);
@@ -104,7 +105,8 @@ final class OrderBench {
         System.exit(0);
     }
 
-    private static void measure(String what, Dataplane dataplane, Workload workload, boolean addsTasks) throws IOException {
+    private static void measure(String what, Dataplane dataplane, Workload workload, boolean addsTasks)
+            throws IOException {
         var machine = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         List<Long> latencies = new ArrayList<>();
         long cpuNanos = machine.getProcessCpuTime();

@@ -168,7 +168,9 @@ class PeriodicCheckTest {
     /// from the previous change for a while.
     private void awaitAllPathsWork() {
         Instant deadline = Instant.now().plus(TIMEOUT);
-        for (Set<String> responses = probeAllPaths(); !responses.equals(EXPECTED_RESPONSES); responses = probeAllPaths()) {
+        for (Set<String> responses = probeAllPaths();
+                !responses.equals(EXPECTED_RESPONSES);
+                responses = probeAllPaths()) {
             assertThat(Instant.now()).as("answers %s", responses).isBefore(deadline);
         }
     }
@@ -283,12 +285,18 @@ class PeriodicCheckTest {
     void theMtuOfTasksFollowsThatOfTheNodesInterface() {
         reports.clear();
         runIn("node", "ip link set eth0 mtu 1400");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1450\" desired=\"mtu 1350\"", EXPECTED_RESPONSES, this::probeAllPaths);
+        reports.awaitRepair(
+                "what=\"interface eth0\" found=\"mtu 1450\" desired=\"mtu 1350\"",
+                EXPECTED_RESPONSES,
+                this::probeAllPaths);
         assertThat(Hosts.run("nsenter", "--net=" + client().path(), "ip", "-o", "link", "show", "eth0"))
                 .contains("mtu 1350");
         reports.clear();
         runIn("node", "ip link set eth0 mtu 1500");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" desired=\"mtu 1450\"", EXPECTED_RESPONSES, this::probeAllPaths);
+        reports.awaitRepair(
+                "what=\"interface eth0\" found=\"mtu 1350\" desired=\"mtu 1450\"",
+                EXPECTED_RESPONSES,
+                this::probeAllPaths);
     }
 
     /// Verifies that VXLAN uses a small range of source ports, so that firewalls between the nodes track only few

@@ -105,7 +105,8 @@ class RoutingMeshTest {
         await(() -> echoRepliesSentBy(2) >= 6);
 
         Hosts.runOn(2, "ip", "link", "set", "eth0", "down");
-        await(() -> hosts.countResponses(Hosts.client(), Hosts.address(3), 4).equals(Map.of("task1 " + Hosts.CLIENT, 4)));
+        await(() ->
+                hosts.countResponses(Hosts.client(), Hosts.address(3), 4).equals(Map.of("task1 " + Hosts.CLIENT, 4)));
 
         Hosts.runOn(2, "ip", "link", "set", "eth0", "up");
         await(() -> hosts.countResponses(Hosts.client(), Hosts.address(3), 4)
@@ -268,7 +269,8 @@ class RoutingMeshTest {
             held.add(hosts.connect(Hosts.client(), Hosts.address(3), 8080));
         }
         dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
-        assertThat(hosts.countResponses(Hosts.client(), Hosts.address(3), 4)).isEqualTo(Map.of("task2 " + Hosts.CLIENT, 4));
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address(3), 4))
+                .isEqualTo(Map.of("task2 " + Hosts.CLIENT, 4));
         assertThat(List.of(Hosts.sendRequest(held.get(0)), Hosts.sendRequest(held.get(1))))
                 .containsExactlyInAnyOrder("task1 " + Hosts.CLIENT, "task2 " + Hosts.CLIENT);
     }
@@ -380,7 +382,8 @@ class RoutingMeshTest {
         next.detachAllExcept(Set.of("task1"));
         next.attach(Hosts.task("task1", 1));
         assertThat(Hosts.sendRequest(held)).isEqualTo(response);
-        assertThat(hosts.countResponses(Hosts.client(), Hosts.address(1), 4).values()).containsExactly(2, 2);
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address(1), 4).values())
+                .containsExactly(2, 2);
         next.detachAllExcept(Set.of());
         assertThat(hosts.runDirectory(1).resolve("netns")).isEmptyDirectory();
     }

@@ -30,7 +30,8 @@ final class Rulesets {
     /// Fails unless Panal's tables, as listed by `nft`, can be loaded at boot, when none of Panal's interfaces
     /// exists.
     static void requireLoadable(NetworkNamespace namespace) throws IOException {
-        String tables = PANAL_TABLE.matcher(list(namespace))
+        String tables = PANAL_TABLE
+                .matcher(list(namespace))
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.joining());

@@ -332,7 +332,9 @@ class ServiceNamesTest {
                     return;
                 }
             });
-            assertThat(queryOverUdp("many.example.org", A)[2] & 2).as("truncated").isEqualTo(2);
+            assertThat(queryOverUdp("many.example.org", A)[2] & 2)
+                    .as("truncated")
+                    .isEqualTo(2);
             assertThat(parseResponse(queryOverTcp("many.example.org", A))).hasSize(100);
         }
     }
@@ -426,8 +428,8 @@ class ServiceNamesTest {
     void aTasksServersMayBeServicesOnItsNetworks() throws IOException {
         // The old client task has the same address, and would keep receiving the responses.
         first.detach("client");
-        client = new NetworkNamespace(
-                first.attach(taskWithDnsServers("asker", "10.0.1.20", true, VIP)).namespace());
+        client = new NetworkNamespace(first.attach(taskWithDnsServers("asker", "10.0.1.20", true, VIP))
+                .namespace());
         try (DatagramChannel one =
                         bindDnsPort(new NetworkNamespace(hosts.runDirectory(1).resolve("netns/web.1")), "10.0.1.11");
                 DatagramChannel two =

@@ -99,7 +99,8 @@ class ServiceTableTest {
                 for (int now : new int[] {tasks, tasks + 1, tasks, tasks - 1}) {
                     table.reconcile(backends(addresses, now), new BackendChains.DifferenceCache());
                     assertThat(connectionsPerTask(servers, now))
-                            .allSatisfy(share -> assertThat(share).isBetween(CONNECTIONS_PER_TASK * 3 / 4, CONNECTIONS_PER_TASK * 5 / 4));
+                            .allSatisfy(share -> assertThat(share)
+                                    .isBetween(CONNECTIONS_PER_TASK * 3 / 4, CONNECTIONS_PER_TASK * 5 / 4));
                 }
                 for (SelectionKey key : servers.keys()) {
                     key.channel().close();

@@ -42,7 +42,8 @@ class VirtualAddressesTest {
             for (int change = random.nextInt(4); change > 0; change--) {
                 changeRandomService(services);
             }
-            List<ServiceBackends> next = List.of(addresses.backendsByNetwork(state(services)).get("net"));
+            List<ServiceBackends> next =
+                    List.of(addresses.backendsByNetwork(state(services)).get("net"));
             // A reader may skip versions.
             if (random.nextInt(10) == 0) {
                 continue;
@@ -85,10 +86,12 @@ class VirtualAddressesTest {
         for (int number = 0; number < 250; number++) {
             services.add(service(number, 1));
         }
-        List<ServiceBackends> before = List.of(addresses.backendsByNetwork(state(services)).get("net"));
+        List<ServiceBackends> before =
+                List.of(addresses.backendsByNetwork(state(services)).get("net"));
         services.set(100, service(100, 2));
 
-        List<ServiceBackends> after = List.of(addresses.backendsByNetwork(state(services)).get("net"));
+        List<ServiceBackends> after =
+                List.of(addresses.backendsByNetwork(state(services)).get("net"));
 
         assertThat(ServiceBackends.changedVips(before, after)).containsExactly(InetAddress.ofLiteral("10.0.0.100"));
         assertThat(ServiceBackends.changedVips(after, after)).isEmpty();

@@ -90,7 +90,8 @@ class LocalNetworksTest {
         LocalNetworks networks = LocalNetworks.withoutDataplane(directory);
         LocalNetwork one = networks.create(networkRequest("one", Map.of()));
         LocalNetwork two = networks.create(networkRequest("two", Map.of()));
-        assertThatThrownBy(() -> networks.lease("run-1", List.of(leaseRequest(one, ""), leaseRequest(two, "172.16.136.9"))))
+        assertThatThrownBy(() ->
+                        networks.lease("run-1", List.of(leaseRequest(one, ""), leaseRequest(two, "172.16.136.9"))))
                 .hasMessageContaining("user configured subnets");
         assertThat(networks.isUsed(one)).isFalse();
     }
@@ -138,11 +139,13 @@ class LocalNetworksTest {
                 .hasMessage("network with name one already exists");
         assertThatThrownBy(() -> networks.create(networkRequest("two", device)))
                 .hasMessageEndingWith("networks have same bridge name");
-        assertThatThrownBy(() -> networks.create(networkRequest("two", Map.of("com.docker.network.bridge.enable_icc", "maybe"))))
+        assertThatThrownBy(() ->
+                        networks.create(networkRequest("two", Map.of("com.docker.network.bridge.enable_icc", "maybe"))))
                 .hasMessage(
                         "failed to parse com.docker.network.bridge.enable_icc value: maybe (strconv.ParseBool: parsing \"maybe\": invalid syntax)");
         for (String mtu : List.of("-5", "70000")) {
-            assertThatThrownBy(() -> networks.create(networkRequest("two", Map.of("com.docker.network.driver.mtu", mtu))))
+            assertThatThrownBy(
+                            () -> networks.create(networkRequest("two", Map.of("com.docker.network.driver.mtu", mtu))))
                     .hasMessage("invalid MTU number: " + mtu);
         }
     }

@@ -18,7 +18,8 @@ class DnsMessageTest {
     private static final String WEB_A = "037765620000010001";
 
     private static DnsMessage query(String hex) {
-        return DnsMessage.parseQuery(ByteBuffer.wrap(HexFormat.of().parseHex(hex))).orElseThrow();
+        return DnsMessage.parseQuery(ByteBuffer.wrap(HexFormat.of().parseHex(hex)))
+                .orElseThrow();
     }
 
     @ParameterizedTest(name = "{0}")

@@ -167,7 +167,10 @@ public record Configuration(ObjectNode values) {
 
     /// Returns the strings of a list setting, or an empty list if unset.
     public List<String> list(String key) {
-        return values.path(key).valueStream().map(element -> element.asString("")).toList();
+        return values.path(key)
+                .valueStream()
+                .map(element -> element.asString(""))
+                .toList();
     }
 
     /// Returns the entries of a setting with string values, or an empty map if unset.

@@ -53,7 +53,10 @@ final class ContainerSettings {
         List<String> named = configuration.list("cdi-spec-dirs");
         return named.isEmpty()
                 ? ContainerDefaults.DEFAULT.deviceDirectories()
-                : named.stream().filter(directory -> !directory.isBlank()).map(Path::of).toList();
+                : named.stream()
+                        .filter(directory -> !directory.isBlank())
+                        .map(Path::of)
+                        .toList();
     }
 
     private static Runtimes runtimes(Configuration configuration) throws IOException {

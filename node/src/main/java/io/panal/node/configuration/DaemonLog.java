@@ -68,9 +68,7 @@ public record DaemonLog(Level level, boolean isJson) {
         try {
             return !named.isEmpty()
                     && named.equals("%s:%s"
-                            .formatted(
-                                    Files.getAttribute(STDERR, "unix:dev"),
-                                    Files.getAttribute(STDERR, "unix:ino")));
+                            .formatted(Files.getAttribute(STDERR, "unix:dev"), Files.getAttribute(STDERR, "unix:ino")));
         } catch (IOException _) {
             return false;
         }

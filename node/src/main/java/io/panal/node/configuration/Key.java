@@ -10,7 +10,8 @@ import tools.jackson.databind.JsonNode;
 /// @param about the help text: the effect, the reason for ignoring the setting, or the reason for rejection with
 ///     an alternative
 /// @param harmless the JSON values of an unsupported setting that are accepted because nothing changes
-public record Key(String name, String flag, SettingType form, Treatment treatment, String about, List<String> harmless) {
+public record Key(
+        String name, String flag, SettingType form, Treatment treatment, String about, List<String> harmless) {
     /// The level of support that the daemon has for a setting.
     public enum Treatment {
         /// Takes effect when the daemon starts.

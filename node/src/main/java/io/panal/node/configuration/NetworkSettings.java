@@ -77,7 +77,8 @@ final class NetworkSettings {
                         bridge.isPresent() && part.isPresent()
                                 ? part.get().network().toString()
                                 : "",
-                        bridge.map(address -> Cidr.formatAddress(address.address())).orElse(""),
+                        bridge.map(address -> Cidr.formatAddress(address.address()))
+                                .orElse(""),
                         Map.of()));
     }
 

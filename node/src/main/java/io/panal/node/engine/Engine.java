@@ -32,6 +32,7 @@ import io.panal.node.engine.cluster.AccessCalls;
 import io.panal.node.engine.cluster.AddressCalls;
 import io.panal.node.engine.cluster.BackupCalls;
 import io.panal.node.engine.cluster.BuiltImages;
+import io.panal.node.engine.cluster.CarryCalls;
 import io.panal.node.engine.cluster.ClusterCalls;
 import io.panal.node.engine.cluster.InvitationCalls;
 import io.panal.node.engine.cluster.ManagerDigests;
@@ -89,7 +90,6 @@ import io.panal.node.usage.NodeUsages;
 import io.panal.node.usage.SwarmUsage;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.docker.VolumeCarrier;
-import io.panal.node.engine.cluster.CarryCalls;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
@@ -302,7 +302,9 @@ public final class Engine implements Handler, AutoCloseable {
         return exchange -> router.handle(
                 exchange,
                 (route, call, endpoint) -> accessControl.intercept(
-                        route, call, allowed -> respond(allowed, admitted -> dispatcher.intercept(route, admitted, endpoint))));
+                        route,
+                        call,
+                        allowed -> respond(allowed, admitted -> dispatcher.intercept(route, admitted, endpoint))));
     }
 
     /// Sends an authorized request to the cluster API, to the node of the addressed task, or to the local

@@ -118,7 +118,8 @@ final class AlertSender {
     ///
     /// A failure is retried at the next poll; until then, only a new leader would send an alert twice.
     private void storeDeliveryState() throws InterruptedException {
-        Optional<Receiver> stale = receiver().filter(stored -> !stored.sentAlerts().equals(plan.state()));
+        Optional<Receiver> stale =
+                receiver().filter(stored -> !stored.sentAlerts().equals(plan.state()));
         if (stale.isPresent()) {
             Secret stored = stale.get().secret();
             var update = new Command.UpdateSecret(

@@ -12,8 +12,8 @@ import io.panal.core.model.Service;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
-import io.panal.node.health.HealthRequest.Reply;
 import io.panal.manager.runtime.ManagerRole;
+import io.panal.node.health.HealthRequest.Reply;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -85,12 +85,15 @@ final class LeaderHealth {
             boolean isCostly = stopwatch.hasReached(CACHE_THRESHOLD)
                     && (observation.view().tasks().size() > LARGE_SWARM_SIZE
                             || observation.view().footprints().total().values() > LARGE_SWARM_SIZE);
-            cacheExpiry = Deadline.after(isCostly ? stopwatch.elapsed().multipliedBy(CACHE_TIME_FACTOR) : Duration.ZERO);
+            cacheExpiry =
+                    Deadline.after(isCostly ? stopwatch.elapsed().multipliedBy(CACHE_TIME_FACTOR) : Duration.ZERO);
         }
-        return observation.view()
+        return observation
+                .view()
                 .nodes()
                 .find(observation.leader())
-                .map(self -> Problems.withLocalConditions(cachedProblems, Problem.Subject.of(self), leaderConditions.get()))
+                .map(self ->
+                        Problems.withLocalConditions(cachedProblems, Problem.Subject.of(self), leaderConditions.get()))
                 .orElse(cachedProblems);
     }
 

@@ -3,8 +3,8 @@ package io.panal.node.health;
 import static java.lang.System.Logger.Level.DEBUG;
 
 import io.panal.consensus.log.Member;
-import io.panal.containers.watch.DiskWatch;
 import io.panal.containers.watch.CpuWatch;
+import io.panal.containers.watch.DiskWatch;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.api.SwarmStanding;
 import io.panal.core.health.ConditionHistory;
@@ -17,20 +17,20 @@ import io.panal.core.member.NodeFacts;
 import io.panal.core.model.AddressReport;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Remedy;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
+import io.panal.core.model.Remedy;
 import io.panal.core.model.Service;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.time.Deadline;
-import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.StallMonitor;
-import io.panal.network.dataplane.PeerProbes;
+import io.panal.kernel.time.Stopwatch;
 import io.panal.manager.runtime.Halt;
 import io.panal.manager.runtime.HealthLink;
 import io.panal.manager.runtime.ManagerRole;
 import io.panal.manager.runtime.ManagerRuntime;
+import io.panal.network.dataplane.PeerProbes;
 import io.panal.node.swarm.NodeDescription;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.SwarmNode;
@@ -154,7 +154,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
             default ->
                 Condition.critical(
                         Kind.DAEMON,
-                        "in its daemon, %s takes more than %d s (%s)".formatted(late.operation(), seconds, late.worker()),
+                        "in its daemon, %s takes more than %d s (%s)"
+                                .formatted(late.operation(), seconds, late.worker()),
                         Remedy.CHECK_LOAD.text());
         };
         return found.withSubject(late.worker()).withSince(late.since());
@@ -187,11 +188,15 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         SwarmStanding _ = started.node().standing();
         var self = new Problem.Subject("node", started.node().membership().nodeId(), NodeDescription.hostname());
         Optional<ManagerRole> votingRole = votingManager(started.node());
-        Optional<List<Problem>> swarmProblems = votingRole.isEmpty() ? Optional.empty() : fetchSwarmProblems(votingRole.get());
+        Optional<List<Problem>> swarmProblems =
+                votingRole.isEmpty() ? Optional.empty() : fetchSwarmProblems(votingRole.get());
         List<Condition> roleConditions = List.of();
         if (swarmProblems.isEmpty()) {
             roleConditions = membershipConditions(
-                    started.node(), votingRole.isPresent() && votingManager(started.node()).isPresent() ? votingRole : Optional.empty());
+                    started.node(),
+                    votingRole.isPresent() && votingManager(started.node()).isPresent()
+                            ? votingRole
+                            : Optional.empty());
         }
         synchronized (membershipHistory) {
             roleConditions = membershipHistory.update(roleConditions, Instant.now(), uptime.elapsed());
@@ -293,8 +298,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public List<TrafficStatus> traffic(String service) throws IOException, InterruptedException {
-        return askLeader(new HealthRequest.ShowTraffic(service), LEADER_TIMEOUT)
-                .traffic();
+        return askLeader(new HealthRequest.ShowTraffic(service), LEADER_TIMEOUT).traffic();
     }
 
     private HealthRequest.Reply askLeader(HealthRequest question, Duration timeout)

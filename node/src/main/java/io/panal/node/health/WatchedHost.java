@@ -3,8 +3,8 @@ package io.panal.node.health;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.reserve.HostReserve;
-import io.panal.containers.watch.DiskWatch;
 import io.panal.containers.watch.CpuWatch;
+import io.panal.containers.watch.DiskWatch;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.health.Problems;
 import io.panal.core.model.Condition;
@@ -94,8 +94,9 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 .toList();
         deadlines.keySet().retainAll(names);
         return names.stream()
-                .filter(name ->
-                        deadlines.computeIfAbsent(name, _ -> Deadline.after(PAUSE_WARNING_DELAY)).isOver())
+                .filter(name -> deadlines
+                        .computeIfAbsent(name, _ -> Deadline.after(PAUSE_WARNING_DELAY))
+                        .isOver())
                 .map(name -> Condition.warning(
                                 Kind.RUNTIME, "task %s is paused".formatted(name), Remedy.UNPAUSE.text(name))
                         .withSubject("paused " + name));

@@ -98,7 +98,8 @@ public final class BuildCaches {
                     : useCounts.containsKey(claimed)) {
                 freed.await();
             }
-            useCounts.put(claimed, sharing == Build.Sharing.SHARED ? useCounts.getOrDefault(claimed, 0) + 1 : EXCLUSIVE);
+            useCounts.put(
+                    claimed, sharing == Build.Sharing.SHARED ? useCounts.getOrDefault(claimed, 0) + 1 : EXCLUSIVE);
             return claimed;
         }
     }

@@ -51,7 +51,8 @@ public final class BuildMounts implements AutoCloseable {
 
     /// Acquires the requested caches, sorted by ID. All builds lock caches in the same order, which prevents
     /// deadlocks.
-    private void acquireCaches(List<Build.Mount> requested, BuildCaches caches) throws IOException, InterruptedException {
+    private void acquireCaches(List<Build.Mount> requested, BuildCaches caches)
+            throws IOException, InterruptedException {
         List<Build.Mount.Cache> sorted = new ArrayList<>();
         for (Build.Mount mount : requested) {
             if (mount instanceof Build.Mount.Cache cache) {
@@ -80,7 +81,8 @@ public final class BuildMounts implements AutoCloseable {
                 }
                 yield new MountPlan.Bind(use.directory().toString(), cache.target(), cache.readOnly(), "");
             }
-            case Build.Mount.Secret secret -> new MountPlan.Bind(writeSecret(secret).toString(), secret.target(), true, "");
+            case Build.Mount.Secret secret ->
+                new MountPlan.Bind(writeSecret(secret).toString(), secret.target(), true, "");
         };
     }
 

@@ -11,8 +11,10 @@ import java.util.Optional;
 public final class BuiltInNetworks {
     /// The name of the bridge network that connects tasks to the outside.
     public static final String GATEWAY = "docker_gwbridge";
-    private static final List<BuiltInNetwork> ALL =
-            List.of(new BuiltInNetwork(GATEWAY, "bridge"), new BuiltInNetwork("host", "host"), new BuiltInNetwork("none", "null"));
+    private static final List<BuiltInNetwork> ALL = List.of(
+            new BuiltInNetwork(GATEWAY, "bridge"),
+            new BuiltInNetwork("host", "host"),
+            new BuiltInNetwork("none", "null"));
 
     private final LocalNetworks local;
 

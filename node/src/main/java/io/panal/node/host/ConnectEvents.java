@@ -40,7 +40,8 @@ public final class ConnectEvents {
         taskNetworks(details).forEach(network -> add(container.id(), network));
         for (EndpointSettings endpoint : details.endpoints()) {
             local.find(endpoint.network())
-                    .ifPresent(network -> add(container.id(), new ConnectedNetwork(network.id(), network.name(), "bridge")));
+                    .ifPresent(network ->
+                            add(container.id(), new ConnectedNetwork(network.id(), network.name(), "bridge")));
         }
     }
 
@@ -83,7 +84,9 @@ public final class ConnectEvents {
     }
 
     private void add(String container, ConnectedNetwork network) {
-        networksByContainer.computeIfAbsent(container, _ -> new LinkedHashMap<>()).put(network.id(), network);
+        networksByContainer
+                .computeIfAbsent(container, _ -> new LinkedHashMap<>())
+                .put(network.id(), network);
     }
 
     /// Publishes a `disconnect` event for each network that a container is still connected to.

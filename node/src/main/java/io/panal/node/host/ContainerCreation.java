@@ -1,7 +1,7 @@
 package io.panal.node.host;
 
-import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.Cgroups;
+import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerLimits;
 import io.panal.containers.plan.ContainerOrigin;
@@ -224,7 +224,8 @@ public final class ContainerCreation {
             if (!mac.isEmpty()
                     && endpoint.network().equals(resolveNetworkName(details.networkMode()))
                     && endpoint.asked().macAddress().isEmpty()) {
-                details = details.withNetwork(endpoint.network(), endpoint.asked().withMacAddress(mac));
+                details =
+                        details.withNetwork(endpoint.network(), endpoint.asked().withMacAddress(mac));
             }
         }
         return details;
@@ -243,7 +244,8 @@ public final class ContainerCreation {
                 : "";
         return name.isEmpty()
                 ? mode
-                : IsolationOptions.CONTAINER_MODE_PREFIX + lookup.requireReferenced(name).id();
+                : IsolationOptions.CONTAINER_MODE_PREFIX
+                        + lookup.requireReferenced(name).id();
     }
 
     private String resolveNetworkName(String network) {
@@ -253,7 +255,8 @@ public final class ContainerCreation {
 
     /// Collects the container's metadata that a log driver may include: ID, name, image, labels and environment
     /// variables.
-    private static LogDriverOptions.ContainerMetadata logSubject(Prepared prepared, ContainerDetails details, StoredImage image) {
+    private static LogDriverOptions.ContainerMetadata logSubject(
+            Prepared prepared, ContainerDetails details, StoredImage image) {
         Map<String, String> labels = new TreeMap<>(image.configuration().labels());
         labels.putAll(details.config().labels());
         List<String> environment =
@@ -276,7 +279,8 @@ public final class ContainerCreation {
                 process.entrypoint().map(words -> words.equals(List.of("")) ? List.of() : words),
                 Optional.of(command).filter(words -> !words.isEmpty()),
                 process.env(),
-                nonEmpty(process.workingDir()).map(path -> Path.of(path).normalize().toString()),
+                nonEmpty(process.workingDir())
+                        .map(path -> Path.of(path).normalize().toString()),
                 nonEmpty(process.user()),
                 nonEmpty(process.stopSignal()),
                 config.streams().tty(),
@@ -301,8 +305,8 @@ public final class ContainerCreation {
         ContainerConfig config = details.config();
         boolean isOnHost = details.networkMode().equals("host");
         boolean usesHostsHostname = isOnHost || host.namespaces().utsMode().equals("host");
-        String hostname =
-                nonEmpty(config.hostname()).orElse(usesHostsHostname ? HostFacts.read().hostname() : id.substring(0, 12));
+        String hostname = nonEmpty(config.hostname())
+                .orElse(usesHostsHostname ? HostFacts.read().hostname() : id.substring(0, 12));
         // On other networks the host's address is known only at each start.
         Optional<String> hostGateway = isOnHost ? Optional.of(HostGateway.HOST_NETWORK_ADDRESS) : Optional.empty();
         NamesPlan resolver = new NamesPlan(
@@ -318,7 +322,9 @@ public final class ContainerCreation {
                 prepared.names().orElse(resolver),
                 prepared.network().isPresent() ? prepared.network().get() : networkPlan(id, details),
                 securityPlan(host, options),
-                containers.defaults().applyLimitDefaults(limits(host), host.files().shmSize() > 0),
+                containers
+                        .defaults()
+                        .applyLimitDefaults(limits(host), host.files().shmSize() > 0),
                 logOptions(host).plan(logSubject(prepared, details, image)),
                 host.init().orElse(containers.defaults().flags().init()),
                 config.healthcheck().isPresent()
@@ -340,7 +346,8 @@ public final class ContainerCreation {
                 config.retries());
     }
 
-    private static Duration validateHealthDuration(String name, Optional<Duration> requested) throws ContainersException {
+    private static Duration validateHealthDuration(String name, Optional<Duration> requested)
+            throws ContainersException {
         Duration duration = requested.orElse(Duration.ZERO);
         if (!duration.isZero() && duration.compareTo(Duration.ofMillis(1)) < 0) {
             throw ContainersException.invalid(name + " in Healthcheck cannot be less than 1ms");

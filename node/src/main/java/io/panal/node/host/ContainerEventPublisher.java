@@ -101,7 +101,8 @@ public final class ContainerEventPublisher implements ContainerListener {
         feed.publish(event(container, action, extraAttributes, at));
     }
 
-    private static EngineEvent event(Container container, String action, Map<String, String> extraAttributes, Instant at) {
+    private static EngineEvent event(
+            Container container, String action, Map<String, String> extraAttributes, Instant at) {
         Map<String, String> attributes = new TreeMap<>();
         attributes.put("image", ContainerDetails.image(container));
         attributes.put("name", container.plan().name());

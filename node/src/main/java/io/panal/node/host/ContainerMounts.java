@@ -54,8 +54,8 @@ final class ContainerMounts {
         int volumeCount = Math.max(
                 image.volumes().size(), isOfBuild ? details.config().volumes().size() : 0);
         if (volumeCount > IMAGE_VOLUMES_MAX) {
-            throw ContainersException.invalid(
-                    "the image asks for %d volumes, and may ask for at most %d".formatted(volumeCount, IMAGE_VOLUMES_MAX));
+            throw ContainersException.invalid("the image asks for %d volumes, and may ask for at most %d"
+                    .formatted(volumeCount, IMAGE_VOLUMES_MAX));
         }
         rejectNonLocalDriver(details, image);
         Map<String, MountPlan> mounts = new LinkedHashMap<>();
@@ -192,7 +192,8 @@ final class ContainerMounts {
         return Files.exists(source);
     }
 
-    private static MountPlan.Submounts submountMode(ContainerSpec.Mount.BindOptions options) throws ContainersException {
+    private static MountPlan.Submounts submountMode(ContainerSpec.Mount.BindOptions options)
+            throws ContainersException {
         if (options.readOnlyForceRecursive() && !KernelVersion.ofHost().hasRecursiveReadOnly()) {
             throw ContainersException.invalid(
                     "ReadOnlyForceRecursive needs Linux 5.12 or later: this kernel would leave submounts writable");
@@ -239,7 +240,8 @@ final class ContainerMounts {
         return new MountPlan.Memory(mount.target(), options.sizeBytes(), options.mode(), words);
     }
 
-    private MountPlan planBindMount(ContainerSpec.Mount mount, ContainerSpec.Mount.BindOptions options) throws IOException {
+    private MountPlan planBindMount(ContainerSpec.Mount mount, ContainerSpec.Mount.BindOptions options)
+            throws IOException {
         Path source = volumes.resolveBindSource(mount.source());
         Path root = volumes.dataRoot();
         boolean overlaps = source.normalize().startsWith(root) || root.startsWith(source.normalize());

@@ -84,7 +84,9 @@ public final class ContainerNetworks {
             LocalNetwork network = local.defaultNetwork();
             var settings = new EndpointSettings(network.name(), EndpointConfig.DEFAULT);
             var _ = attach(
-                    containerId, new SandboxOptions(hostname, NamesPlan.of(hostname), List.of(), false), List.of(settings));
+                    containerId,
+                    new SandboxOptions(hostname, NamesPlan.of(hostname), List.of(), false),
+                    List.of(settings));
         }
         return namespacePlan(containerId);
     }
@@ -110,8 +112,8 @@ public final class ContainerNetworks {
             return Optional.empty();
         }
         NamesPlan requestedNames = details.names(container.plan().host().names());
-        NamesPlan names = requestedNames.withHosts(
-                Stream.concat(requestedNames.hosts().stream(), linkedHosts.stream()).toList());
+        NamesPlan names = requestedNames.withHosts(Stream.concat(requestedNames.hosts().stream(), linkedHosts.stream())
+                .toList());
         boolean disablesIpv6 = container.plan().host().security().disablesIpv6();
         var options = new SandboxOptions(container.plan().name(), names, ports(details), disablesIpv6);
         Sandbox sandbox = attach(container.id(), options, endpoints);
@@ -124,7 +126,8 @@ public final class ContainerNetworks {
                 }
             }
         }
-        boolean hasDns = endpoints.stream().anyMatch(settings -> !settings.network().equals(LocalNetwork.DEFAULT));
+        boolean hasDns =
+                endpoints.stream().anyMatch(settings -> !settings.network().equals(LocalNetwork.DEFAULT));
         return Optional.of(hasDns ? withNetworkDns(names, sandbox) : withSandboxHosts(names, sandbox));
     }
 
@@ -161,7 +164,8 @@ public final class ContainerNetworks {
 
     /// A container's network settings that apply to all endpoints: name, DNS configuration, published ports and
     /// IPv6.
-    private record SandboxOptions(String name, NamesPlan names, List<TaskNetwork.HostPort> ports, boolean disablesIpv6) {}
+    private record SandboxOptions(
+            String name, NamesPlan names, List<TaskNetwork.HostPort> ports, boolean disablesIpv6) {}
 
     /// Leases an address in each network, and has the data plane set up the container's network namespace.
     private Sandbox attach(String id, SandboxOptions options, List<EndpointSettings> endpoints) throws IOException {
@@ -179,8 +183,10 @@ public final class ContainerNetworks {
                 Optional<LocalNetwork> localNetwork = findLocal(endpoint.network());
                 if (localNetwork.isPresent()) {
                     rejectIpvlanMac(endpoint, localNetwork.get());
-                    List<String> addresses =
-                            localNetwork.get().usableAddresses(leases.getOrDefault(localNetwork.get().id(), List.of()), hasIpv6);
+                    List<String> addresses = localNetwork
+                            .get()
+                            .usableAddresses(
+                                    leases.getOrDefault(localNetwork.get().id(), List.of()), hasIpv6);
                     attachments.add(new TaskNetwork.Attachment(
                             localNetwork.get().id(),
                             addresses.getFirst(),
@@ -194,8 +200,8 @@ public final class ContainerNetworks {
                     swarmLeaseCount++;
                     rejectSwarmMac(endpoint);
                     rejectLocalOnlyOptions(endpoint);
-                    SwarmAttachments.Lease lease =
-                            this.attachments.lease(sandboxName(id), endpoint.network(), endpoint.addresses(), dnsNames, hasIpv6);
+                    SwarmAttachments.Lease lease = this.attachments.lease(
+                            sandboxName(id), endpoint.network(), endpoint.addresses(), dnsNames, hasIpv6);
                     needsGateway |= !lease.internal();
                     List<String> addresses = lease.addresses();
                     attachments.add(new TaskNetwork.Attachment(
@@ -208,9 +214,18 @@ public final class ContainerNetworks {
                 links.addAll(endpoint.links(attachments.getLast().networkId()));
             }
             var names = new TaskNetwork.Names(
-                    requestedNames.nameservers(), requestedNames.searches(), requestedNames.options(), requestedNames.hosts(), links);
-            return plane.attach(
-                    new TaskNetwork(sandboxName(id), requestedNames.fullyQualifiedName(), attachments, options.ports(), needsGateway, names));
+                    requestedNames.nameservers(),
+                    requestedNames.searches(),
+                    requestedNames.options(),
+                    requestedNames.hosts(),
+                    links);
+            return plane.attach(new TaskNetwork(
+                    sandboxName(id),
+                    requestedNames.fullyQualifiedName(),
+                    attachments,
+                    options.ports(),
+                    needsGateway,
+                    names));
         } finally {
             // Even after a failure, the container keeps the addresses of exactly the networks that it is on.
             Set<String> kept = plane.findSandbox(sandboxName(id)).stream()
@@ -258,7 +273,8 @@ public final class ContainerNetworks {
         }
     }
 
-    private Map<String, List<Cidr>> leaseLocalAddresses(String id, List<EndpointSettings> endpoints) throws IOException {
+    private Map<String, List<Cidr>> leaseLocalAddresses(String id, List<EndpointSettings> endpoints)
+            throws IOException {
         List<LocalNetworks.LeaseRequest> requests = new ArrayList<>();
         for (EndpointSettings endpoint : endpoints) {
             findLocal(endpoint.network())
@@ -279,7 +295,8 @@ public final class ContainerNetworks {
                 .map(network -> new ConnectEvents.ConnectedNetwork(network.id(), network.name(), network.driver()))
                 .or(() -> attachments
                         .network(text)
-                        .map(overlay -> new ConnectEvents.ConnectedNetwork(overlay.id().value(), overlay.name(), "overlay")));
+                        .map(overlay ->
+                                new ConnectEvents.ConnectedNetwork(overlay.id().value(), overlay.name(), "overlay")));
     }
 
     /// Returns the filters with the IDs of local networks in the `network` filter replaced by names.
@@ -348,7 +365,10 @@ public final class ContainerNetworks {
     /// addresses and that server.
     private static NamesPlan withNetworkDns(NamesPlan names, Sandbox sandbox) {
         return withSandboxHosts(names, sandbox)
-                .withDns(sandbox.resolvConfValues("nameserver"), sandbox.resolvConfValues("search"), sandbox.resolvConfValues("options"));
+                .withDns(
+                        sandbox.resolvConfValues("nameserver"),
+                        sandbox.resolvConfValues("search"),
+                        sandbox.resolvConfValues("options"));
     }
 
     private static NamesPlan withSandboxHosts(NamesPlan names, Sandbox sandbox) {

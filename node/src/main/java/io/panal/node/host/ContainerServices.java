@@ -20,7 +20,11 @@ public record ContainerServices(
     /// @param watch the listener of `containers`
     /// @param dataRoot the daemon's data directory
     public static ContainerServices of(
-            Containers containers, ContainerEventPublisher watch, ContainerNetworks networks, Volumes volumes, Path dataRoot) {
+            Containers containers,
+            ContainerEventPublisher watch,
+            ContainerNetworks networks,
+            Volumes volumes,
+            Path dataRoot) {
         return new ContainerServices(
                 containers,
                 new ContainerLookup(containers),

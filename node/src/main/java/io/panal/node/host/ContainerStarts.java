@@ -119,10 +119,12 @@ public final class ContainerStarts implements Supervisor {
     /// Rejects the IPC mode `container:X` if container X has a private IPC namespace.
     private void requireShareableIpc(String mode) throws IOException {
         if (mode.startsWith(IsolationOptions.CONTAINER_MODE_PREFIX)) {
-            Container other =
-                    new ContainerLookup(containers).requireReferenced(mode.substring(IsolationOptions.CONTAINER_MODE_PREFIX.length()));
-            String otherMode = ContainerDetails.of(other).hostConfig().namespaces().ipcMode();
-            if (!List.of("shareable", "host").contains(otherMode) && !otherMode.startsWith(IsolationOptions.CONTAINER_MODE_PREFIX)) {
+            Container other = new ContainerLookup(containers)
+                    .requireReferenced(mode.substring(IsolationOptions.CONTAINER_MODE_PREFIX.length()));
+            String otherMode =
+                    ContainerDetails.of(other).hostConfig().namespaces().ipcMode();
+            if (!List.of("shareable", "host").contains(otherMode)
+                    && !otherMode.startsWith(IsolationOptions.CONTAINER_MODE_PREFIX)) {
                 throw ContainersException.invalid(
                         "failed to join IPC namespace: container %s: non-shareable IPC (hint: use IpcMode:shareable for the donor container)"
                                 .formatted(other.id()));
@@ -135,7 +137,8 @@ public final class ContainerStarts implements Supervisor {
     /// With the network mode `container:X`, container X must be running, and the name resolution settings of X are
     /// copied.
     private void prepareSharedNamespaces(Container container) throws IOException {
-        requireShareableIpc(ContainerDetails.of(container).hostConfig().namespaces().ipcMode());
+        requireShareableIpc(
+                ContainerDetails.of(container).hostConfig().namespaces().ipcMode());
         links.requireTargetsRunning(container);
         String mode = ContainerDetails.of(container).networkMode();
         if (mode.startsWith("container:")) {
@@ -181,7 +184,9 @@ public final class ContainerStarts implements Supervisor {
         HostConfig hostConfig = details.hostConfig();
         boolean holdsPorts = details.origin().chosenPorts().isPresent()
                 && !networks.endpoints(container).isEmpty();
-        if (holdsPorts || !details.canJoinNetworks() || (hostConfig.portBindings().isEmpty() && !hostConfig.publishAllPorts())) {
+        if (holdsPorts
+                || !details.canJoinNetworks()
+                || (hostConfig.portBindings().isEmpty() && !hostConfig.publishAllPorts())) {
             return container;
         }
         var chosen = ports.allocate(container, portsOfImage(container));

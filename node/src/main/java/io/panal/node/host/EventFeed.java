@@ -36,7 +36,9 @@ public final class EventFeed {
         List<Listener> taskListeners =
                 listeners.stream().filter(listener -> listener.wantsTasks).toList();
         if (!taskListeners.isEmpty()) {
-            events.get().stream().map(EngineEvent::of).forEach(event -> taskListeners.forEach(subscriber -> subscriber.add(event)));
+            events.get().stream()
+                    .map(EngineEvent::of)
+                    .forEach(event -> taskListeners.forEach(subscriber -> subscriber.add(event)));
         }
     }
 

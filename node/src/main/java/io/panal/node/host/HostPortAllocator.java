@@ -38,12 +38,14 @@ final class HostPortAllocator {
     /// [#releaseReservation].
     ///
     /// @param imagePorts the ports that the image exposes, as `port/protocol`
-    synchronized Map<String, List<PortBinding>> allocate(Container container, List<String> imagePorts) throws IOException {
+    synchronized Map<String, List<PortBinding>> allocate(Container container, List<String> imagePorts)
+            throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         Map<String, List<PortBinding>> requested = new LinkedHashMap<>();
         details.hostConfig()
                 .portBindings()
-                .forEach((port, bindings) -> requested.computeIfAbsent(ExposedPorts.normalize(port), _ -> new ArrayList<>())
+                .forEach((port, bindings) -> requested
+                        .computeIfAbsent(ExposedPorts.normalize(port), _ -> new ArrayList<>())
                         .addAll(bindings));
         if (details.hostConfig().publishAllPorts()) {
             details.config().ports(imagePorts).forEach(port -> requested.putIfAbsent(port, List.of()));
@@ -152,7 +154,8 @@ final class HostPortAllocator {
             rejectPortIf(!isFixed(target) || Integer.parseInt(target) > LAST_PORT, target);
             for (PortBinding binding : entry.getValue()) {
                 rejectPortIf(!binding.hostPort().isEmpty() && !isRange(binding.hostPort()), binding.hostPort());
-                if (hostAddress(binding).equals("::1") && protocol(entry.getKey()).equals("udp")) {
+                if (hostAddress(binding).equals("::1")
+                        && protocol(entry.getKey()).equals("udp")) {
                     throw ContainersException.invalid("UDP ports cannot be published on ::1: use 127.0.0.1");
                 }
             }

@@ -63,14 +63,17 @@ final class IsolationOptions {
         addDiskRates(limits, "throttleWriteBpsDevice", rates.blkioDeviceWriteBps());
         addDiskRates(limits, "throttleReadIOPSDevice", rates.blkioDeviceReadIops());
         addDiskRates(limits, "throttleWriteIOPSDevice", rates.blkioDeviceWriteIops());
-        Optional<List<CdiRequest>> devices = HostDevices.toCdiRequests(host.rights().deviceRequests());
+        Optional<List<CdiRequest>> devices =
+                HostDevices.toCdiRequests(host.rights().deviceRequests());
         Optional<String> runtime = Optional.of(host.namespaces().runtime())
                 .filter(name -> !List.of("", Runtimes.RUNC).contains(name));
-        var further = new IsolationPlan.ExtraSettings(host.annotations(), limits, devices, runtime, options.writableCgroups());
+        var further = new IsolationPlan.ExtraSettings(
+                host.annotations(), limits, devices, runtime, options.writableCgroups());
         return Optional.of(further).filter(extras -> !extras.equals(IsolationPlan.ExtraSettings.NONE));
     }
 
-    private static void addDiskRates(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> requested) {
+    private static void addDiskRates(
+            List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> requested) {
         requested.forEach(device -> limits.add(new IsolationPlan.DiskRate(limit, device.path(), device.rate())));
     }
 

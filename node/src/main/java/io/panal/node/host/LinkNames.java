@@ -52,7 +52,8 @@ public final class LinkNames {
     /// Returns a container's links, without links whose target has been removed.
     List<ResolvedLink> linksOf(Container container) {
         return Link.of(ContainerDetails.of(container).hostConfig()).stream()
-                .flatMap(link -> lookup.find(link.target()).map(other -> new ResolvedLink(other, link.alias())).stream())
+                .flatMap(
+                        link -> lookup.find(link.target()).map(other -> new ResolvedLink(other, link.alias())).stream())
                 .toList();
     }
 

@@ -87,7 +87,8 @@ final class MountRules {
     }
 
     private static boolean isValidMode(String mode) {
-        long kinds = OPTION_GROUPS.stream().filter(kind -> hasOption(mode, kind)).count();
+        long kinds =
+                OPTION_GROUPS.stream().filter(kind -> hasOption(mode, kind)).count();
         return mode.isEmpty() || kinds == mode.split(",", -1).length;
     }
 

@@ -92,8 +92,12 @@ final class RequestRules {
                     !endpoint.asked().aliases().isEmpty(),
                     errorPrefix + "network-scoped alias is supported only for containers in user defined networks");
         }
-        rejectIf(!isEmptyOrHostAddress(addresses.ipv4(), Inet4Address.class), errorPrefix + "invalid IPv4 address: " + addresses.ipv4());
-        rejectIf(!isEmptyOrHostAddress(addresses.ipv6(), Inet6Address.class), errorPrefix + "invalid IPv6 address: " + addresses.ipv6());
+        rejectIf(
+                !isEmptyOrHostAddress(addresses.ipv4(), Inet4Address.class),
+                errorPrefix + "invalid IPv4 address: " + addresses.ipv4());
+        rejectIf(
+                !isEmptyOrHostAddress(addresses.ipv6(), Inet6Address.class),
+                errorPrefix + "invalid IPv6 address: " + addresses.ipv6());
         for (String linkLocal : addresses.linkLocal()) {
             rejectIf(
                     linkLocal.isEmpty() || !isEmptyOrHostAddress(linkLocal, InetAddress.class),

@@ -58,7 +58,8 @@ record SecurityOptions(
                         new SecurityOptions(noNewPrivileges, false, Optional.empty(), appArmor, writableCgroups);
                     case "builtin", "" ->
                         new SecurityOptions(noNewPrivileges, true, Optional.empty(), appArmor, writableCgroups);
-                    default -> new SecurityOptions(noNewPrivileges, true, Optional.of(value), appArmor, writableCgroups);
+                    default ->
+                        new SecurityOptions(noNewPrivileges, true, Optional.of(value), appArmor, writableCgroups);
                 };
             case "apparmor" ->
                 new SecurityOptions(
@@ -76,7 +77,8 @@ record SecurityOptions(
                 yield this;
             }
             case "writable-cgroups" ->
-                new SecurityOptions(noNewPrivileges, filtered, seccomp, appArmor, Optional.of(parseBoolean(option, value)));
+                new SecurityOptions(
+                        noNewPrivileges, filtered, seccomp, appArmor, Optional.of(parseBoolean(option, value)));
             default -> throw invalidOptionError(option);
         };
     }

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 /// container can do without is ignored with a warning.
 public final class UnsupportedCombinations {
     /// Matches a unicast MAC address. The lowest bit of the first byte marks multicast addresses.
-    private static final Pattern UNICAST_MAC = Pattern.compile("[0-9a-f][02468ace](:[0-9a-f]{2}){5}", Pattern.CASE_INSENSITIVE);
+    private static final Pattern UNICAST_MAC =
+            Pattern.compile("[0-9a-f][02468ace](:[0-9a-f]{2}){5}", Pattern.CASE_INSENSITIVE);
 
     public static final String BLKIO_WEIGHT_WARNING =
             "Your kernel does not support Block I/O weight or the cgroup is not mounted. Weight discarded.";
@@ -118,7 +119,8 @@ public final class UnsupportedCombinations {
     /// `WARNING: `.
     static List<String> warnings(HostConfig host) {
         List<String> warnings = new ArrayList<>();
-        if (!SecurityOptions.hasSelinux() && host.rights().securityOpt().stream().anyMatch(SecurityOptions::isLabel)) {
+        if (!SecurityOptions.hasSelinux()
+                && host.rights().securityOpt().stream().anyMatch(SecurityOptions::isLabel)) {
             warnings.add("this host has no SELinux: --security-opt label is ignored.");
         }
         boolean isUnified = HostFacts.isCgroupUnified();

@@ -125,7 +125,8 @@ public final class TaskImages implements ImageSource {
     /// Pulls an image unless the digest is already stored. Concurrent and recent requests share one pull.
     ///
     /// @return the reason why the pull failed; empty on success
-    private Optional<String> pullIfNeeded(Reference name, TaskImage requested) throws IOException, InterruptedException {
+    private Optional<String> pullIfNeeded(Reference name, TaskImage requested)
+            throws IOException, InterruptedException {
         String key = name.storeName();
         if (name.digest().isPresent() && aliasIfStored(name.digest().get(), key)) {
             return Optional.empty();

@@ -81,7 +81,8 @@ public final class Invitations implements Closeable {
         InstalledPackage.Metadata _ = ownPackage.readMetadata();
         String host = ticket.manager().substring(0, ticket.manager().lastIndexOf(':'));
         try (var _ = HeldLock.lock(lock)) {
-            PinnedListener open = ensureListener(InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")), request.port());
+            PinnedListener open =
+                    ensureListener(InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")), request.port());
             InvitationSecret secret = new InvitationSecret(request.role(), ticket, request.validity());
             secrets.add(secret);
             ownPackage.prepare();
@@ -89,7 +90,8 @@ public final class Invitations implements Closeable {
                     INFO,
                     () -> "hosts invited role=%s port=%d for=%s"
                             .formatted(request.role(), open.port(), request.validity()));
-            return new Invitation("https://%s:%d%s?%s".formatted(host, open.port(), SCRIPT_PATH, secret.text()), open.pin());
+            return new Invitation(
+                    "https://%s:%d%s?%s".formatted(host, open.port(), SCRIPT_PATH, secret.text()), open.pin());
         }
     }
 
@@ -155,13 +157,16 @@ public final class Invitations implements Closeable {
     }
 
     private void handle(Exchange exchange) throws IOException {
-        String presentedSecret = exchange.target().substring(exchange.path().length()).replaceFirst("^\\?", "");
+        String presentedSecret =
+                exchange.target().substring(exchange.path().length()).replaceFirst("^\\?", "");
         secrets.removeIf(this::hasEnded);
-        Optional<InvitationSecret> secret =
-                secrets.stream().filter(candidate -> candidate.matches(presentedSecret)).findFirst();
+        Optional<InvitationSecret> secret = secrets.stream()
+                .filter(candidate -> candidate.matches(presentedSecret))
+                .findFirst();
         boolean isPackage = exchange.path().equals(PACKAGE_PATH);
-        boolean isOpen =
-                secret.filter(candidate -> isPackage || !candidate.expiry().isOver()).isPresent();
+        boolean isOpen = secret.filter(
+                        candidate -> isPackage || !candidate.expiry().isOver())
+                .isPresent();
         try {
             boolean isKnownPath = isPackage || exchange.path().equals(SCRIPT_PATH);
             if (!isOpen || !isKnownPath || !exchange.method().equals("GET")) {
@@ -174,7 +179,10 @@ public final class Invitations implements Closeable {
             }
         } catch (HttpRefusal refused) {
             // The host executes whatever it gets in place of the script, so an error must be a script too.
-            respond(exchange, refused.status(), isPackage ? refused.message() : JoinScript.errorScript(refused.message()));
+            respond(
+                    exchange,
+                    refused.status(),
+                    isPackage ? refused.message() : JoinScript.errorScript(refused.message()));
         }
     }
 

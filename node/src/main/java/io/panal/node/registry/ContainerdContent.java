@@ -2,8 +2,8 @@ package io.panal.node.registry;
 
 import io.panal.containers.store.KeptBlobs;
 import io.panal.images.reference.Digest;
-import io.panal.images.registry.RegistryContent;
 import io.panal.images.registry.ContentFiles;
+import io.panal.images.registry.RegistryContent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

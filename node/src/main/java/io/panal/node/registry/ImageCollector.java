@@ -164,7 +164,8 @@ public final class ImageCollector implements AutoCloseable {
     /// only if there is a candidate.
     ///
     /// @param names the lookup of an image's names by digest
-    private List<ImageBudget.Removal> selectRemovals(List<ImageBudget.Image> images, Function<String, List<String>> names)
+    private List<ImageBudget.Removal> selectRemovals(
+            List<ImageBudget.Image> images, Function<String, List<String>> names)
             throws IOException, InterruptedException {
         FileStore space = Files.getFileStore(sources.disk());
         var disk = new ImageBudget.Disk(space.getTotalSpace(), space.getUsableSpace());

@@ -135,7 +135,8 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     @Override
     public Optional<String> permit(String host, Push push) throws IOException {
         return Interrupts.callOrFail(
-                () -> isRegistryHost(host) ? Optional.of(sharing.permitPush(push)) : Optional.empty(), "context canceled");
+                () -> isRegistryHost(host) ? Optional.of(sharing.permitPush(push)) : Optional.empty(),
+                "context canceled");
     }
 
     /// Rejects access to the registry's address while this daemon does not hold the port.
@@ -239,7 +240,8 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
             return RegistryPort.open(loopback(port), this::connect);
         } catch (IOException taken) {
             throw new IOException(
-                    "port %d is already in use on this node by %s".formatted(port, PortOwners.HERE.describeOwner("tcp", port)),
+                    "port %d is already in use on this node by %s"
+                            .formatted(port, PortOwners.HERE.describeOwner("tcp", port)),
                     taken);
         }
     }

@@ -25,8 +25,9 @@ final class FetchPermits {
     void grant(String node, String piece) {
         try (var _ = HeldLock.lock(lock)) {
             permits.removeIf(permit -> permit.end().isOver());
-            List<Permit> ofNode =
-                    permits.stream().filter(permit -> permit.node().equals(node)).toList();
+            List<Permit> ofNode = permits.stream()
+                    .filter(permit -> permit.node().equals(node))
+                    .toList();
             if (ofNode.size() >= PERMITS_PER_NODE_MAX) {
                 permits.remove(ofNode.getFirst());
             }

@@ -16,7 +16,8 @@ import java.time.Duration;
 
 /// An input stream that downloads one piece (blob) of an image from another node. The digest is not verified here.
 final class PieceDownload extends BlockInput {
-    private static final int CONNECT_TIMEOUT_MILLIS = (int) Duration.ofSeconds(3).toMillis();
+    private static final int CONNECT_TIMEOUT_MILLIS =
+            (int) Duration.ofSeconds(3).toMillis();
     private static final int READ_TIMEOUT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
 
     private final Socket socket;
@@ -54,7 +55,8 @@ final class PieceDownload extends BlockInput {
         Socket socket = sendRequest(identity, keeper, new SharingProtocol.Request(purpose, 0));
         try {
             // The source of a volume may wait for its orders first.
-            socket.setSoTimeout(purpose.startsWith(SharingProtocol.VOLUME_PREFIX) ? 3 * READ_TIMEOUT_MILLIS : READ_TIMEOUT_MILLIS);
+            socket.setSoTimeout(
+                    purpose.startsWith(SharingProtocol.VOLUME_PREFIX) ? 3 * READ_TIMEOUT_MILLIS : READ_TIMEOUT_MILLIS);
             // Reads without a buffer, because the following bytes belong to the caller.
             long _ = SharingProtocol.readLength(new DataInputStream(socket.getInputStream()));
             socket.setSoTimeout(0);
@@ -65,8 +67,8 @@ final class PieceDownload extends BlockInput {
         }
     }
 
-    private static Socket sendRequest(Identity identity, LeaderImageMessage.Lender source, SharingProtocol.Request request)
-            throws IOException {
+    private static Socket sendRequest(
+            Identity identity, LeaderImageMessage.Lender source, SharingProtocol.Request request) throws IOException {
         Socket socket = new Socket();
         try {
             socket.connect(new InetSocketAddress(source.address(), source.port()), CONNECT_TIMEOUT_MILLIS);

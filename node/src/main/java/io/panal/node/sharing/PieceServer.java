@@ -65,7 +65,8 @@ final class PieceServer implements AutoCloseable {
         this.volumes = volumes;
         this.identity = identity;
         var handshakeBudget = Budget.ofMemory("TLS handshakes", 1, CONNECTION_BYTES);
-        this.acceptor = Acceptor.start(socket, handshakeBudget, (client, share) -> serveWithStallCheck(client.socket(), share));
+        this.acceptor =
+                Acceptor.start(socket, handshakeBudget, (client, share) -> serveWithStallCheck(client.socket(), share));
     }
 
     /// Binds a port on all addresses, and starts serving.
@@ -93,7 +94,8 @@ final class PieceServer implements AutoCloseable {
 
     /// Serves a connection on another thread, and closes the connection if the client stops reading, because a
     /// blocking write has no timeout.
-    private void serveWithStallCheck(Socket client, Budget.Share handshakeShare) throws IOException, InterruptedException {
+    private void serveWithStallCheck(Socket client, Budget.Share handshakeShare)
+            throws IOException, InterruptedException {
         AtomicLong sentBytes = new AtomicLong();
         Thread serving = Thread.ofVirtual().name("image-lender").start(() -> serve(client, handshakeShare, sentBytes));
         long before = -1;
@@ -133,7 +135,10 @@ final class PieceServer implements AutoCloseable {
         if (request.piece().startsWith(SharingProtocol.VOLUME_PREFIX)) {
             sentBytes.set(NO_STALL_CHECK);
             sendVolume(
-                    socket, out, new Id<>(peer.nodeId()), request.piece().substring(SharingProtocol.VOLUME_PREFIX.length()));
+                    socket,
+                    out,
+                    new Id<>(peer.nodeId()),
+                    request.piece().substring(SharingProtocol.VOLUME_PREFIX.length()));
             return;
         }
         if (!permits.consume(peer.nodeId(), request.piece(), PERMIT_TIMEOUT)) {

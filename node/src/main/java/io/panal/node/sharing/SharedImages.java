@@ -9,9 +9,9 @@ import io.panal.containers.store.ImageStore;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.sharing.ImageDistribution;
 import io.panal.core.sharing.LeaderImageMessage;
 import io.panal.core.sharing.NodeImageMessage;
-import io.panal.core.sharing.ImageDistribution;
 import io.panal.images.client.OwnRegistry;
 import io.panal.images.client.RegistryException;
 import io.panal.images.reference.Digest;
@@ -193,7 +193,8 @@ public final class SharedImages implements AutoCloseable {
         updateAndSignal(() -> {
             session = ++sessionCount;
             membership.ifPresent(now -> now.leader()
-                    .send(new NodeImageMessage.Lends(now.server().map(PieceServer::port).orElse(0))));
+                    .send(new NodeImageMessage.Lends(
+                            now.server().map(PieceServer::port).orElse(0))));
         });
     }
 
@@ -288,7 +289,9 @@ public final class SharedImages implements AutoCloseable {
     /// @return empty if no leader responds; the caller then fetches from the registry without reporting
     Optional<LeaderImageMessage.Source> findSource(String image, String piece, List<Id<Node>> excludedNodes)
             throws InterruptedException {
-        return queryLeader(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Seeks(request, image, piece, excludedNodes));
+        return queryLeader(
+                LeaderImageMessage.Source.class,
+                request -> new NodeImageMessage.Seeks(request, image, piece, excludedNodes));
     }
 
     /// Queries the leader for the images among `keys` that a service needs.
@@ -345,8 +348,8 @@ public final class SharedImages implements AutoCloseable {
 
     /// Sends a request to the leader, and retries in each new session. Returns empty outside a swarm, or if no
     /// session opens in time.
-    private <T extends LeaderImageMessage.Reply> Optional<T> queryLeader(Class<T> kind, LongFunction<NodeImageMessage> requestFactory)
-            throws InterruptedException {
+    private <T extends LeaderImageMessage.Reply> Optional<T> queryLeader(
+            Class<T> kind, LongFunction<NodeImageMessage> requestFactory) throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             Deadline deadline = Deadline.after(LEADER_TIMEOUT);
             while (membership.isPresent() && (session > 0 || !deadline.isOver())) {
@@ -355,7 +358,8 @@ public final class SharedImages implements AutoCloseable {
                     continue;
                 }
                 long request = ++lastRequestId;
-                Optional<LeaderImageMessage.Reply> response = sendAndAwaitReply(request, requestFactory.apply(request), membership.get());
+                Optional<LeaderImageMessage.Reply> response =
+                        sendAndAwaitReply(request, requestFactory.apply(request), membership.get());
                 if (response.isPresent()) {
                     return response.map(kind::cast);
                 }

@@ -32,7 +32,9 @@ final class SharingProtocol {
     static MutualTls.Connection handshake(Socket plain, MutualTls.Side side, Identity identity) throws IOException {
         Credentials credentials = identity.credentials();
         return new MutualTls(
-                        side, new TlsContexts.CertifiedKey(credentials.chain(), credentials.key()), identity.trustAnyNode())
+                        side,
+                        new TlsContexts.CertifiedKey(credentials.chain(), credentials.key()),
+                        identity.trustAnyNode())
                 .open(plain);
     }
 

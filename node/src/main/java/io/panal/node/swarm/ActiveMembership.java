@@ -24,12 +24,12 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
-import io.panal.network.dataplane.HostAddress;
-import io.panal.network.dataplane.NodeListeners;
 import io.panal.manager.runtime.Autolock;
 import io.panal.manager.runtime.ManagerRole;
 import io.panal.manager.runtime.StreamRelays;
 import io.panal.manager.runtime.SwarmKeys;
+import io.panal.network.dataplane.HostAddress;
+import io.panal.network.dataplane.NodeListeners;
 import io.panal.node.swarm.MembershipFile.Details;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -127,9 +127,12 @@ final class ActiveMembership implements AutoCloseable {
             case START_AGENT -> agent.start();
             case FOLLOW_ADDRESS -> adoptNewHostAddress();
             case STORE_SEAT -> store(details.withManagerRole(Files.exists(files.log())));
-            case CREATE_LOG -> startManager(new ManagerRole.StartMode.Join(links.fetchJoiningInformation(leaderAddress(), Duration.ZERO)));
+            case CREATE_LOG ->
+                startManager(
+                        new ManagerRole.StartMode.Join(links.fetchJoiningInformation(leaderAddress(), Duration.ZERO)));
             case OPEN_LOG -> openLog();
-            case ASK_FOR_VOTE -> links.join(leaderAddress(), manager.orElseThrow().consensus(), Duration.ZERO);
+            case ASK_FOR_VOTE ->
+                links.join(leaderAddress(), manager.orElseThrow().consensus(), Duration.ZERO);
             case CLOSE_LOG -> closeLog();
             case ERASE_LOG -> {
                 Consensus.erase(files.damagedLog());
@@ -149,7 +152,8 @@ final class ActiveMembership implements AutoCloseable {
             }
             case GET_MANAGER_CERTIFICATE -> keys.renewCertificate(leaderAddress(), NodeRole.MANAGER);
             case GET_WORKER_CERTIFICATE -> keys.renewCertificate(leaderAddress(), NodeRole.WORKER);
-            case RENEW_CERTIFICATE -> keys.renewCertificate(leaderAddress(), identity.name().role());
+            case RENEW_CERTIFICATE ->
+                keys.renewCertificate(leaderAddress(), identity.name().role());
             case ISSUE_CERTIFICATE ->
                 keys.install(SwarmKeys.managerCredentials(
                         cluster().orElseThrow(() -> new IOException("the log has no swarm")),
@@ -199,7 +203,8 @@ final class ActiveMembership implements AutoCloseable {
     /// cannot be reopened, the role starts halted.
     ManagerRole startManager(ManagerRole.StartMode startMode) throws IOException {
         ConsensusSettings settings = settings();
-        var callbacks = new ManagerRole.ExitCallbacks(onChange, onChange, contact::onNewerGeneration, host.onFatalError());
+        var callbacks =
+                new ManagerRole.ExitCallbacks(onChange, onChange, contact::onNewerGeneration, host.onFatalError());
         var role = new ManagerRole(settings, identity, startMode, links, callbacks);
         Runnable _ = role.state().watch((before, batch, _) -> {
             ClusterEvents.of(before, batch).forEach(host.events()::publish);
@@ -319,7 +324,8 @@ final class ActiveMembership implements AutoCloseable {
                 .toList();
     }
 
-    private void onStreamOpened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
+    private void onStreamOpened(String kind, byte[] request, ByteStream stream)
+            throws IOException, InterruptedException {
         if (kind.equals(StreamRelays.KIND)) {
             relays.onStreamOpened(request, stream);
         } else {

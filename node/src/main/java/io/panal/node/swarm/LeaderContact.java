@@ -56,8 +56,9 @@ final class LeaderContact {
     }
 
     synchronized ContactState snapshot() {
-        Session disconnectedState =
-                reconnectDeadline.map(end -> end.isOver() ? Session.LOST : Session.SEEKING).orElse(Session.STOPPED);
+        Session disconnectedState = reconnectDeadline
+                .map(end -> end.isOver() ? Session.LOST : Session.SEEKING)
+                .orElse(Session.STOPPED);
         Session session = isOpen ? Session.OPEN : disconnectedState;
         Session effectiveSession = otherHost.isPresent() ? Session.REFUSED : session;
         return new ContactState(orders, trust, managers, generation, effectiveSession, leader, otherHost);

@@ -37,7 +37,8 @@ public record MembershipFile(Path path) {
         /// Resolves the addresses of an init or join request, for a node that has no ID yet.
         ///
         /// @param managers the managers to join; empty if this node is the only manager
-        static Details fromRequest(Swarm.Addresses requested, List<String> managers, NodeOptions options) throws IOException {
+        static Details fromRequest(Swarm.Addresses requested, List<String> managers, NodeOptions options)
+                throws IOException {
             NodeAddresses.HostPort listen = NodeAddresses.resolveListen(requested.listen());
             String named = options.addressToAdvertise(requested.advertise(), listen);
             NodeAddresses.HostPort advertise = NodeAddresses.resolveAdvertise(
@@ -65,7 +66,8 @@ public record MembershipFile(Path path) {
                         .withIds(clusterId, nodeId)
                         .withManagerRole(manager);
             }
-            String dataPath = NodeAddresses.resolveDataPath(requested.dataPath(), new NodeAddresses.HostPort(dataPathAddress, 0));
+            String dataPath =
+                    NodeAddresses.resolveDataPath(requested.dataPath(), new NodeAddresses.HostPort(dataPathAddress, 0));
             String previousPort = listenAddress.substring(listenAddress.lastIndexOf(':'));
             String advertised = advertiseAddress.replaceFirst(previousPort + "$", ":" + listen.port());
             return new Details(

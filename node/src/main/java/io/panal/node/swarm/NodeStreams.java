@@ -25,7 +25,8 @@ public record NodeStreams(
         HttpsProxy proxy)
         implements WorkerRole.StreamHandler {
     @Override
-    public void onStreamOpened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
+    public void onStreamOpened(String kind, byte[] request, ByteStream stream)
+            throws IOException, InterruptedException {
         switch (kind) {
             case SwarmLogs.KIND -> SwarmLogs.respond(containers, request, stream);
             case SwarmNetworks.KIND -> SwarmNetworks.respond(dataplane, request, stream);

@@ -23,7 +23,7 @@ import java.util.Optional;
 /// thread-safe.
 ///
 /// An `HttpRefusal` carries the status and message for the user; other failures result in status 500.
-public interface Swarm extends  Gate.State {
+public interface Swarm extends Gate.State {
     /// Returns the generator of the swarm's keys and certificates.
     KeyMaker keys();
 

@@ -16,10 +16,10 @@ import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
-import io.panal.manager.runtime.NewSwarm;
 import io.panal.manager.runtime.Halt;
 import io.panal.manager.runtime.Ids;
 import io.panal.manager.runtime.ManagerRole;
+import io.panal.manager.runtime.NewSwarm;
 import io.panal.manager.runtime.SwarmKeys;
 import io.panal.node.swarm.MembershipFile.Details;
 import io.panal.node.swarm.SwarmFiles.StoredIntent;
@@ -46,7 +46,10 @@ public final class SwarmInitialization {
     }
 
     void initialize(Swarm.Init order) throws IOException, InterruptedException {
-        becomeSoleManager(() -> order.forceNewCluster() && membership.activeMembership().isPresent() ? beginForceNewCluster(order) : beginNewSwarm(order));
+        becomeSoleManager(
+                () -> order.forceNewCluster() && membership.activeMembership().isPresent()
+                        ? beginForceNewCluster(order)
+                        : beginNewSwarm(order));
     }
 
     /// Runs a request that makes this node the only manager, and waits until the node has received the first
@@ -73,7 +76,8 @@ public final class SwarmInitialization {
                 .withIds(Ids.generate(), Ids.generate())
                 .withManagerRole(true);
         var name = new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId());
-        NewSwarm founding = NewSwarm.of(order.settings(), order.addressing(), name, CertificateAuthority.create(Instant.now()));
+        NewSwarm founding =
+                NewSwarm.of(order.settings(), order.addressing(), name, CertificateAuthority.create(Instant.now()));
         new SwarmPorts(membership.host())
                 .requireFree(details, Optional.of(order.addressing().dataPathPort()));
         membership.files().archiveLog();
@@ -116,7 +120,8 @@ public final class SwarmInitialization {
         }
         Details details = node.details().withAddresses(order.addresses());
         if (node.manager().isEmpty()
-                && !Consensus.restoreSupersededLog(node.settings(), membership.files().previousLog())) {
+                && !Consensus.restoreSupersededLog(
+                        node.settings(), membership.files().previousLog())) {
             throw new HttpRefusal(503, new SwarmStanding.Worker().refusal().orElseThrow());
         }
         node.store(details);

@@ -40,9 +40,12 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     void run() throws IOException, InterruptedException {
         boolean isIn = membership.request(this::begin, TIMEOUT)
                 && membership.await(
-                        status -> status.isSettled() || membership.activeMembership().isEmpty(), TIMEOUT);
+                        status -> status.isSettled()
+                                || membership.activeMembership().isEmpty(),
+                        TIMEOUT);
         if (!isIn || membership.activeMembership().isEmpty()) {
-            throw new HttpRefusal(503, membership.state() instanceof State.Unusable(String reason) ? reason : TIMEOUT_MESSAGE);
+            throw new HttpRefusal(
+                    503, membership.state() instanceof State.Unusable(String reason) ? reason : TIMEOUT_MESSAGE);
         }
     }
 
@@ -110,7 +113,8 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                                 membership.host().options().get())
                         .withManagerRole(node.details().manager())
                 : node.details().withManagers(remotes());
-        CertificateResult response = CertificateRequests.rejoin(remote, node.identity().credentials(), token(), ENROL_TIMEOUT);
+        CertificateResult response =
+                CertificateRequests.rejoin(remote, node.identity().credentials(), token(), ENROL_TIMEOUT);
         if (response instanceof CertificateResult.TimedOut(String reason, boolean _)) {
             throw new HttpRefusal(
                     503,

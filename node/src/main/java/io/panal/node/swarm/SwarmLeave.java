@@ -81,7 +81,8 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
         SwarmFiles files = membership.files();
         if (files.belongToDocker()) {
             if (Files.exists(files.dockerArchiveDirectory())) {
-                throw new HttpRefusal(409, "%s exists already: move it away first".formatted(files.dockerArchiveDirectory()));
+                throw new HttpRefusal(
+                        409, "%s exists already: move it away first".formatted(files.dockerArchiveDirectory()));
             }
             Files.move(files.directory(), files.dockerArchiveDirectory());
         }

@@ -6,7 +6,6 @@ import io.panal.containers.logs.KeptQuery;
 import io.panal.containers.logs.KeptTask;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogReceiver;
-import io.panal.manager.logs.LogSearch;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
@@ -16,6 +15,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.memory.MemoryOwner;
+import io.panal.manager.logs.LogSearch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -78,12 +78,13 @@ public final class SwarmLogs implements TaskLogs {
 
     @Override
     public Optional<LogSearch> keptLogSearch() {
-        LogSearch.Link link =
-                (node, kept, receiver) -> readFromNode(node, new Request("", LogQuery.all(), true, Optional.of(kept)), receiver);
+        LogSearch.Link link = (node, kept, receiver) ->
+                readFromNode(node, new Request("", LogQuery.all(), true, Optional.of(kept)), receiver);
         return swarm.manager().map(role -> new LogSearch(role.state().logHolders(), link));
     }
 
-    private void readFromNode(Id<Node> node, Request request, LogReceiver receiver) throws IOException, InterruptedException {
+    private void readFromNode(Id<Node> node, Request request, LogReceiver receiver)
+            throws IOException, InterruptedException {
         if (swarm.nodeId().filter(node::equals).isPresent()) {
             readLocal(containers, request, receiver);
             return;

@@ -18,8 +18,8 @@ import io.panal.core.member.StepBackoff;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
-import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.StallMonitor;
+import io.panal.kernel.time.Stopwatch;
 import io.panal.manager.runtime.ChangeSignal;
 import io.panal.node.swarm.MembershipFile.Details;
 import io.panal.node.swarm.SwarmFiles.StoredIntent;
@@ -169,7 +169,8 @@ final class SwarmMembership implements AutoCloseable {
         var outcome = new LinkedBlockingQueue<Optional<IOException>>();
         runOnActor(() -> {
             BlockingAction entering = starter.begin();
-            completeRequest(Optional.of(new HttpRefusal(500, "another command has cancelled this one: see docker info")));
+            completeRequest(
+                    Optional.of(new HttpRefusal(500, "another command has cancelled this one: see docker info")));
             request = Optional.of(new PendingRequest(entering, outcome));
         });
         var result = Optional.ofNullable(outcome.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
@@ -242,13 +243,17 @@ final class SwarmMembership implements AutoCloseable {
         Optional<NodeFacts> facts =
                 active.isPresent() ? Optional.of(active.get().facts()) : Optional.empty();
         MembershipAction next = NodeReconciler.next(
-                intent.kind(), facts, pauses.pausedSteps(facts.flatMap(NodeFacts::orders), monotonicNow()), Instant.now());
+                intent.kind(),
+                facts,
+                pauses.pausedSteps(facts.flatMap(NodeFacts::orders), monotonicNow()),
+                Instant.now());
         if (active.isEmpty()) {
             return new Status(facts, next, "");
         }
         String problem = switch (next) {
             case Step _ -> status.problem();
-            case MembershipAction.Retry(Step step) -> pauses.lastingFailure(step, monotonicNow()).orElse("");
+            case MembershipAction.Retry(Step step) ->
+                pauses.lastingFailure(step, monotonicNow()).orElse("");
             case Wait wait -> MembershipInfo.describeProblem(wait, active.get(), files);
         };
         // The leader detects these two problems without a report.
@@ -268,7 +273,9 @@ final class SwarmMembership implements AutoCloseable {
             LOG.log(step == Step.ENTER ? DEBUG : INFO, () -> "membership step=" + step);
         } catch (IOException | UncheckedIOException failed) {
             if (pauses.recordFailure(step, String.valueOf(failed.getMessage()), monotonicNow())) {
-                LOG.log(WARNING, () -> "this node could not %s reason=%s".formatted(step.description(), failed.getMessage()));
+                LOG.log(
+                        WARNING,
+                        () -> "this node could not %s reason=%s".formatted(step.description(), failed.getMessage()));
             }
             try {
                 if (step == Step.ENTER || intent.kind() == Intent.FORCE_NEW) {
@@ -285,13 +292,18 @@ final class SwarmMembership implements AutoCloseable {
 
     private void perform(Step step) throws IOException, InterruptedException {
         switch (step) {
-            case ENTER -> request.map(PendingRequest::entering).orElse(this::abandonRequest).run();
+            case ENTER ->
+                request.map(PendingRequest::entering)
+                        .orElse(this::abandonRequest)
+                        .run();
             case LEAVE -> leave();
             case STAY_OUT -> {
                 saveIntentBestEffort(new StoredIntent(
                         Intent.STAY_OUT,
                         InitSettings.NONE,
-                        activeMembership().flatMap(active -> active.contactState().otherHost()).orElse(intent.otherHost())));
+                        activeMembership()
+                                .flatMap(active -> active.contactState().otherHost())
+                                .orElse(intent.otherHost())));
                 disableClone();
             }
             case REMOVE_OTHERS -> {
@@ -329,7 +341,8 @@ final class SwarmMembership implements AutoCloseable {
     /// Clears the intent and reloads the stored membership, after a request has failed or was lost in a crash.
     private void abandonRequest() throws IOException {
         transitionTo(new State.Outside());
-        if (intent.kind() != Intent.RESTORE && !Files.exists(files.membershipFile().path())) {
+        if (intent.kind() != Intent.RESTORE
+                && !Files.exists(files.membershipFile().path())) {
             files.delete();
         }
         saveIntent(new StoredIntent(Intent.NONE));
@@ -344,7 +357,10 @@ final class SwarmMembership implements AutoCloseable {
             saveIntent(new StoredIntent(Intent.NONE));
         } catch (IOException failed) {
             intent = new StoredIntent(Intent.NONE);
-            LOG.log(WARNING, "could not remove everything of the previous swarm; trying again at the next start", failed);
+            LOG.log(
+                    WARNING,
+                    "could not remove everything of the previous swarm; trying again at the next start",
+                    failed);
         }
     }
 

@@ -24,12 +24,12 @@ import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
-import io.panal.network.dataplane.NodeListeners;
-import io.panal.network.local.SwarmAttachments;
-import io.panal.node.host.EventFeed;
 import io.panal.manager.runtime.HealthLink;
 import io.panal.manager.runtime.ManagerRole;
 import io.panal.manager.runtime.SwarmKeys;
+import io.panal.network.dataplane.NodeListeners;
+import io.panal.network.local.SwarmAttachments;
+import io.panal.node.host.EventFeed;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.swarm.SwarmMembership.State;
 import io.panal.node.work.TaskDirectories;
@@ -120,7 +120,8 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// Waits at most 20 s until the Raft log is open and the agent is running.
     private void awaitStart() throws InterruptedException {
         boolean _ = membership.await(
-                status -> !(status.next() instanceof MembershipAction.Step) && status.next() != MembershipAction.Wait.IDENTITY,
+                status -> !(status.next() instanceof MembershipAction.Step)
+                        && status.next() != MembershipAction.Wait.IDENTITY,
                 RESTORE_TIMEOUT);
     }
 
@@ -182,7 +183,10 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// Returns the state of this node's session with the leader.
     public NodeFacts.Session session() {
         NodeFacts.Session without = restored.getCount() > 0 ? NodeFacts.Session.SEEKING : NodeFacts.Session.STOPPED;
-        return membership.activeMembership().map(active -> active.contactState().session()).orElse(without);
+        return membership
+                .activeMembership()
+                .map(active -> active.contactState().session())
+                .orElse(without);
     }
 
     /// Sends this host's health conditions to the leader, if the conditions have changed.
@@ -373,7 +377,8 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// Opens a stream from this manager to a node of the swarm.
     ByteStream openStream(Id<Node> node, String kind, byte[] request) throws IOException, InterruptedException {
         ManagerRole manager = requireManager();
-        ActiveMembership now = membership.activeMembership().orElseThrow(() -> new IOException("this node has left the swarm"));
+        ActiveMembership now =
+                membership.activeMembership().orElseThrow(() -> new IOException("this node has left the swarm"));
         return now.openStream(manager, node, kind, request);
     }
 

@@ -56,7 +56,8 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
         membership.transitionTo(new SwarmMembership.State.Outside());
         membership.files().archiveLog();
         ActiveMembership node = membership.open(details, credentials);
-        Node self = SwarmInitialization.firstManagerNode(details, node.buildHello("").description(), Node.Availability.ACTIVE);
+        Node self = SwarmInitialization.firstManagerNode(
+                details, node.buildHello("").description(), Node.Availability.ACTIVE);
         try {
             node.startManager(new ManagerRole.StartMode.Bootstrap(Instant.now().getEpochSecond()))
                     .writeRestoredState(prepareRestoredState(self), SwarmInitialization.TIMEOUT);

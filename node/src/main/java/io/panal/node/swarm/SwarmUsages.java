@@ -14,7 +14,8 @@ public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeU
     static final String KIND = "usage";
 
     @Override
-    public UsageReport fetchReport(Id<Node> node, UsageReport.Selector question) throws IOException, InterruptedException {
+    public UsageReport fetchReport(Id<Node> node, UsageReport.Selector question)
+            throws IOException, InterruptedException {
         if (swarm.nodeId().filter(node::equals).isPresent()) {
             return local.report(question);
         }

@@ -2,8 +2,8 @@ package io.panal.node.swarm;
 
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogReceiver;
-import io.panal.manager.logs.LogSearch;
 import io.panal.core.model.Task;
+import io.panal.manager.logs.LogSearch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

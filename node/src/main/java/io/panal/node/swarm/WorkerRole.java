@@ -22,10 +22,10 @@ import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.sharing.LeaderImageMessage;
 import io.panal.kernel.system.LastingThreads;
-import io.panal.network.local.SwarmAttachments;
 import io.panal.manager.runtime.HealthLink;
 import io.panal.manager.runtime.Ids;
 import io.panal.manager.runtime.ManagerRuntime;
+import io.panal.network.local.SwarmAttachments;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.work.TaskDirectories;
 import io.panal.node.work.TaskExecutor;
@@ -178,7 +178,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         if (next.equals(sentHello) || contactState.session() != NodeFacts.Session.OPEN || departureNotice.isPresent()) {
             return;
         }
-        if (!next.description().equals(sentHello.description()) || !next.address().equals(sentHello.address())) {
+        if (!next.description().equals(sentHello.description())
+                || !next.address().equals(sentHello.address())) {
             reconnect("this node has changed");
         } else {
             outgoing.add(new Upward.OfMembership(next.report().orElseThrow()));

@@ -78,7 +78,8 @@ final class UsageAggregator {
         for (int step = STEPS - 1; step >= 0; step--) {
             counts.add(reportingNodeCounts[step]);
             for (var worst : pressure.entrySet()) {
-                waits.withArrayProperty(worst.getKey()).add(reportingNodeCounts[step] == 0 ? null : worst.getValue()[step]);
+                waits.withArrayProperty(worst.getKey())
+                        .add(reportingNodeCounts[step] == 0 ? null : worst.getValue()[step]);
             }
             if (reportingNodeCounts[step] == 0) {
                 cores.addNull();

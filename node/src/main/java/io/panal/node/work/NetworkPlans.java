@@ -46,7 +46,8 @@ final class NetworkPlans {
         List<OverlayNetwork> overlays = orders.overlays().stream()
                 .map(overlay -> overlay(overlay, orders.nodeAddress(), cache))
                 .toList();
-        return new NetworkState(orders.nodeAddress(), orders.dataPathPort(), overlays, orders.nodes(), ingressTargetPorts(orders));
+        return new NetworkState(
+                orders.nodeAddress(), orders.dataPathPort(), overlays, orders.nodes(), ingressTargetPorts(orders));
     }
 
     private static Map<String, Set<HostPortKey>> ingressTargetPorts(NetworkOrders orders) {
@@ -66,7 +67,8 @@ final class NetworkPlans {
                 .flatMap(Optional::stream);
     }
 
-    private static OverlayNetwork overlay(NetworkOrders.Overlay overlay, String nodeAddress, TranslatedServiceCache known) {
+    private static OverlayNetwork overlay(
+            NetworkOrders.Overlay overlay, String nodeAddress, TranslatedServiceCache known) {
         List<Cidr> ipv6 = ipv6Subnets(overlay);
         List<OverlayNetwork.Published> published = new ArrayList<>();
         List<OverlayNetwork.Service> services =
@@ -286,6 +288,11 @@ final class NetworkPlans {
         List<String> searches = new ArrayList<>(sandbox.resolvConfValues("search"));
         searches.addAll(sandbox.resolvConfValues("domain"));
         return new NamesPlan(
-                hostname, "", sandbox.hosts(), sandbox.resolvConfValues("nameserver"), searches, sandbox.resolvConfValues("options"));
+                hostname,
+                "",
+                sandbox.hosts(),
+                sandbox.resolvConfValues("nameserver"),
+                searches,
+                sandbox.resolvConfValues("options"));
     }
 }

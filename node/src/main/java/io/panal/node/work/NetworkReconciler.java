@@ -70,7 +70,8 @@ final class NetworkReconciler implements AutoCloseable {
     /// @param done the callback for when the kernel and the proxy match these or later orders
     void submitOrders(NetworkOrders orders, Runnable done) {
         if (pending.getAndSet(Optional.of(new PendingOrders(orders, done))).isEmpty()) {
-            executor.execute(() -> pending.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, INITIAL_BACKOFF)));
+            executor.execute(
+                    () -> pending.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, INITIAL_BACKOFF)));
         }
     }
 
@@ -85,8 +86,9 @@ final class NetworkReconciler implements AutoCloseable {
     /// program holds is retried later, but does not delay the completion callback.
     private boolean tryApply(PendingOrders desired) {
         try {
-            boolean isWhole =
-                    dataplane.apply(NetworkPlans.state(desired.orders(), serviceCache)).isEmpty();
+            boolean isWhole = dataplane
+                    .apply(NetworkPlans.state(desired.orders(), serviceCache))
+                    .isEmpty();
             // The proxy is updated after the kernel, because a task must be reachable before receiving requests.
             proxy.submitOrders(desired.orders(), desired.done());
             return isWhole;
@@ -119,7 +121,12 @@ final class NetworkReconciler implements AutoCloseable {
                 .collect(Collectors.toSet());
         NetworkNamespace namespace = new NetworkNamespace(dataplane.namespace(task.value()));
         TaskReadiness readiness = TaskReadiness.of(
-                task, service.get(), namespace, currentOrders, exposed, port -> proxy.isHoldingRequests(service.get(), port));
+                task,
+                service.get(),
+                namespace,
+                currentOrders,
+                exposed,
+                port -> proxy.isHoldingRequests(service.get(), port));
         return readiness.isPending() ? Optional.of(readiness) : Optional.empty();
     }
 
@@ -134,7 +141,8 @@ final class NetworkReconciler implements AutoCloseable {
     /// ID as the name.
     private List<Owner.OfTask.Network> taskNetworks(Assignment order) {
         Map<String, String> names = new TreeMap<>();
-        currentOrders.known()
+        currentOrders
+                .known()
                 .forEach(network ->
                         names.put(network.id().value(), network.spec().name()));
         currentOrders.overlays().forEach(overlay -> names.put(overlay.id().value(), overlay.name()));
@@ -181,7 +189,8 @@ final class NetworkReconciler implements AutoCloseable {
     /// @throws IOException with the reason for the user
     TaskAttachment attach(Assignment order, String hostname) throws IOException, InterruptedException {
         return executor.call(() -> new TaskAttachment(
-                dataplane.attach(NetworkPlans.taskNetwork(order, hostname, currentOrders).attachedTo(attachLocal(order, hostname))),
+                dataplane.attach(NetworkPlans.taskNetwork(order, hostname, currentOrders)
+                        .attachedTo(attachLocal(order, hostname))),
                 taskNetworks(order)));
     }
 

@@ -179,7 +179,8 @@ public final class TaskExecutor implements AutoCloseable {
                 .forEach(foundTask -> reportFailingChecks(foundTask.task(), foundTask.containerId()));
         found.stream()
                 .filter(foundTask -> foundTask.condition() == AgentEvent.FoundTask.Condition.UNHEALTHY)
-                .forEach(foundTask -> onHealthChanged(foundTask.task(), foundTask.containerId(), Health.Status.UNHEALTHY));
+                .forEach(foundTask ->
+                        onHealthChanged(foundTask.task(), foundTask.containerId(), Health.Status.UNHEALTHY));
     }
 
     /// Removes the containers of all tasks, running or not, including anonymous volumes and logs.
@@ -263,7 +264,8 @@ public final class TaskExecutor implements AutoCloseable {
                 network.submitOrders(orders, () -> agent.accept(new AgentEvent.Connected(session, generation)));
             case AgentEffect.Acknowledge _ ->
                 throw new IllegalStateException("this effect is for the leader, not for the host");
-            case AgentEffect.Prepare(Assignment order) -> threads.execute(failTaskOnException(order.task(), () -> prepare(order)));
+            case AgentEffect.Prepare(Assignment order) ->
+                threads.execute(failTaskOnException(order.task(), () -> prepare(order)));
             case AgentEffect.Pull pull -> threads.execute(() -> images.pull(pull, agent));
             case AgentEffect.Start(Id<Task> task, String container) ->
                 threads.execute(failTaskOnException(task, () -> start(task, container)));
@@ -272,7 +274,8 @@ public final class TaskExecutor implements AutoCloseable {
             case AgentEffect.Stop(Id<Task> task, String container, String signal, Duration grace, boolean isSurplus) ->
                 threads.execute(() -> stop(task, container, signal, isSurplus ? drain(container, grace) : grace));
             case AgentEffect.Remove(Id<Task> task, String container) -> threads.execute(() -> remove(task, container));
-            case AgentEffect.SendReports _ -> throw new IllegalStateException("reports go to the leader, not to the host");
+            case AgentEffect.SendReports _ ->
+                throw new IllegalStateException("reports go to the leader, not to the host");
         }
     }
 
@@ -297,7 +300,10 @@ public final class TaskExecutor implements AutoCloseable {
         for (PortConfig desired : order.hostPorts()) {
             boolean isOpen = desired.publishedPort() == 0;
             ports.add(
-                    isOpen ? desired.withPublishedPort(FreePort.of(desired.protocol().word())) : desired);
+                    isOpen
+                            ? desired.withPublishedPort(
+                                    FreePort.of(desired.protocol().word()))
+                            : desired);
         }
         return order.withHostPorts(ports);
     }
@@ -310,8 +316,8 @@ public final class TaskExecutor implements AutoCloseable {
             String image = images.ensure(TaskImage.of(order));
             Assignment hooked = pullHookImages(order);
             kind = TaskStatus.Reason.OTHER;
-            CreateContainer request =
-                    TaskRequests.of(order, localNode.node(), localNode.description().get());
+            CreateContainer request = TaskRequests.of(
+                    order, localNode.node(), localNode.description().get());
             List<ContainerSpec.Mount> mounts = request.hostConfig().files().mounts();
             volumes.requireCarried(mounts);
             volumes.awaitVolumes(order.volumes());

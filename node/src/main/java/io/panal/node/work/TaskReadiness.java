@@ -160,7 +160,9 @@ final class TaskReadiness {
                     && !end.isOver()
                     && !Thread.currentThread().isInterrupted()) {
                 LockSupport.parkNanos(pause.toNanos());
-                pause = pause.multipliedBy(2).compareTo(POLL_INTERVAL_MAX) < 0 ? pause.multipliedBy(2) : POLL_INTERVAL_MAX;
+                pause = pause.multipliedBy(2).compareTo(POLL_INTERVAL_MAX) < 0
+                        ? pause.multipliedBy(2)
+                        : POLL_INTERVAL_MAX;
             }
         }
     }

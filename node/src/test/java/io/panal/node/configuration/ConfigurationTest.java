@@ -37,7 +37,8 @@ class ConfigurationTest {
     private Path folder;
 
     private Configuration.CommandLine writeSources(String json, Map<String, List<String>> flags) throws IOException {
-        return new Configuration.CommandLine(flags, Optional.of(Files.writeString(folder.resolve("daemon.json"), json)));
+        return new Configuration.CommandLine(
+                flags, Optional.of(Files.writeString(folder.resolve("daemon.json"), json)));
     }
 
     @Test
@@ -134,7 +135,8 @@ class ConfigurationTest {
 
     @Test
     void aKeyWithoutEffectIsAcceptedWithAWarning() throws IOException {
-        Configuration read = writeSources("{\"live-restore\": true, \"userns-remap\": \"\", \"debug\": false}", Map.of())
+        Configuration read = writeSources(
+                        "{\"live-restore\": true, \"userns-remap\": \"\", \"debug\": false}", Map.of())
                 .read();
 
         assertThat(read.ignoredSettingWarnings())

@@ -49,7 +49,8 @@ class ReloadableSettingsTest {
     private Path folder;
 
     private Configuration.CommandLine write(String json) throws IOException {
-        return new Configuration.CommandLine(Map.of(), Optional.of(Files.writeString(folder.resolve("daemon.json"), json)));
+        return new Configuration.CommandLine(
+                Map.of(), Optional.of(Files.writeString(folder.resolve("daemon.json"), json)));
     }
 
     @Test
@@ -65,7 +66,8 @@ class ReloadableSettingsTest {
                 .contains(Cidr.of("10.200.1.0/24"));
         assertThat(options.networks().defaultNetwork().subnets())
                 .containsExactly(new NetworkRequest.Subnet("10.201.0.0/24", "10.201.0.128/25", "10.201.0.1", Map.of()));
-        assertThat(options.networks().defaultNetwork().options()).containsEntry("com.docker.network.driver.mtu", "1400");
+        assertThat(options.networks().defaultNetwork().options())
+                .containsEntry("com.docker.network.driver.mtu", "1400");
         assertThat(options.swarm().labels()).isEqualTo(Map.of("zone", "a"));
         assertThat(options.swarm().resources()).hasSize(3);
         assertThat(options.sockets().hosts()).containsExactly("fd://", "tcp://0.0.0.0:2375");

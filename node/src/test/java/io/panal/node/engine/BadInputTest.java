@@ -19,7 +19,8 @@ class BadInputTest extends SharedEngineFixture {
 
     private static String send(String request, String body) throws IOException {
         String[] words = request.split(" ", 2);
-        return SdkCallsTest.sendRequest(words[0], words[1], body.replace('`', '"')).replace("\\\"", "`");
+        return SdkCallsTest.sendRequest(words[0], words[1], body.replace('`', '"'))
+                .replace("\\\"", "`");
     }
 
     @BeforeAll

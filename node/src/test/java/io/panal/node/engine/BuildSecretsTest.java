@@ -73,7 +73,8 @@ class BuildSecretsTest {
                 ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(agent));
             ContainerServices parts = host.services;
-            var runs = new BuildCommandRunner(parts, "none", HostRequests.readTrustedPart(JsonBodies.object(), HostConfig.class));
+            var runs = new BuildCommandRunner(
+                    parts, "none", HostRequests.readTrustedPart(JsonBodies.object(), HostConfig.class));
             StoredImage image = Builder.run(
                     build(agent),
                     new Build.Environment(

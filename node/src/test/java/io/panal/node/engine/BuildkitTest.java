@@ -194,7 +194,8 @@ class BuildkitTest {
     void aDockerfileFromStdinNeedsNoContext() throws Exception {
         byte[] dockerfile = "FROM busybox\nCMD echo piped\n".getBytes(UTF_8);
 
-        assertThat(docker.runWithStdin(dockerfile, "build", "-t", "piped:1", "-").code())
+        assertThat(docker.runWithStdin(dockerfile, "build", "-t", "piped:1", "-")
+                        .code())
                 .isZero();
         assertThat(docker.run("run", "--rm", "piped:1").out()).isEqualTo("piped\n");
     }

@@ -54,7 +54,8 @@ class EngineTest extends SharedEngineFixture {
             version --format {{.Server.APIVersion}} | 0  | 1.52  |
             version --format {{.Server.Version}}    | 0  | 29.0.0+panal.0.1.0 |
             """)
-    void dockerCommandsHaveTheExpectedOutputAndExitCode(String line, int code, String out, String err) throws Exception {
+    void dockerCommandsHaveTheExpectedOutputAndExitCode(String line, int code, String out, String err)
+            throws Exception {
         String[] words = line.replace("`` ``", "\u00a0").split(" ");
         for (int i = 0; i < words.length; i++) {
             words[i] = words[i].replace('\u00a0', ' ');

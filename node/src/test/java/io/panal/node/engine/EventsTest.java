@@ -212,8 +212,10 @@ class EventsTest extends SharedEngineFixture {
 
         List<String> volumeEvents = eventLinesOfType(since, "volume");
         assertThat(volumeEvents).contains("create " + volume, "destroy " + volume);
-        assertThat(volumeEvents.stream().filter(line -> line.startsWith("create"))).hasSize(2);
-        assertThat(volumeEvents.stream().filter(line -> line.startsWith("destroy"))).hasSize(2);
+        assertThat(volumeEvents.stream().filter(line -> line.startsWith("create")))
+                .hasSize(2);
+        assertThat(volumeEvents.stream().filter(line -> line.startsWith("destroy")))
+                .hasSize(2);
         assertThat(host.docker.run("volume", "ls", "-q").out()).doesNotContain(volume);
     }
 

@@ -67,8 +67,13 @@ class HostileImageTest extends SharedEngineFixture {
                 RUN mkdir -p %1$s && touch %1$s/of-image
                 """.formatted(directory);
 
-        assertThat(filesInNewVolume("create", buildImage(links + "VOLUME " + pathPrefix + directory))).containsExactly("of-image");
-        assertThat(filesInNewVolume("create", "-v", "named" + pathPrefix.length() + ":" + pathPrefix + directory, buildImage(links)))
+        assertThat(filesInNewVolume("create", buildImage(links + "VOLUME " + pathPrefix + directory)))
+                .containsExactly("of-image");
+        assertThat(filesInNewVolume(
+                        "create",
+                        "-v",
+                        "named" + pathPrefix.length() + ":" + pathPrefix + directory,
+                        buildImage(links)))
                 .containsExactly("of-image");
     }
 
@@ -113,7 +118,8 @@ class HostileImageTest extends SharedEngineFixture {
 
         assertThat(dockerOrFail("exec", container, "sh", "-c", "echo $(id -u) $(id -g) $(stat -c %u:%g /copied)"))
                 .isEqualTo("1000 1000 1000:1000");
-        assertThat(dockerOrFail("exec", "--user", "1000", container, "id", "-u")).isEqualTo("1000");
+        assertThat(dockerOrFail("exec", "--user", "1000", container, "id", "-u"))
+                .isEqualTo("1000");
     }
 
     /// Verifies that a symlinked `/etc/passwd` is resolved inside the image. The host and the image both have the
@@ -131,7 +137,8 @@ class HostileImageTest extends SharedEngineFixture {
 
         assertThat(entry(container, "/copied").owner().user()).isEqualTo(7);
         assertThat(dockerOrFail("exec", container, "id", "-u")).isEqualTo("7");
-        assertThat(dockerOrFail("exec", "--user", "marker", container, "id", "-u")).isEqualTo("7");
+        assertThat(dockerOrFail("exec", "--user", "marker", container, "id", "-u"))
+                .isEqualTo("7");
     }
 
     private static TarEntry entry(String container, String path) throws Exception {
@@ -171,7 +178,8 @@ class HostileImageTest extends SharedEngineFixture {
     @Test
     void aUserInMoreGroupsThanLinuxAllowsIsRefused() throws Exception {
         String container = startContainer("busybox");
-        dockerOrFail("exec", container, "sh", "-c", "echo a:x:5:5 >/etc/passwd; seq 70000 | sed 's/.*/g::&:a/' >/etc/group");
+        dockerOrFail(
+                "exec", container, "sh", "-c", "echo a:x:5:5 >/etc/passwd; seq 70000 | sed 's/.*/g::&:a/' >/etc/group");
 
         assertThat(host.docker.run("exec", "--user", "a", container, "true").toString())
                 .contains("user a is in more than 65536 groups");
@@ -248,7 +256,8 @@ class HostileImageTest extends SharedEngineFixture {
                         .code())
                 .isZero();
 
-        assertThat(entry(dockerOrFail("create", "odd-dev", "none"), "/dev").kind()).isEqualTo(TarEntry.Kind.DIRECTORY);
+        assertThat(entry(dockerOrFail("create", "odd-dev", "none"), "/dev").kind())
+                .isEqualTo(TarEntry.Kind.DIRECTORY);
     }
 
     @Test
@@ -285,7 +294,15 @@ class HostileImageTest extends SharedEngineFixture {
                 WORKDIR /two/below
                 """.formatted(missing));
 
-        assertThat(dockerOrFail("run", "--rm", "--network", "none", image, "sh", "-c", "pwd -P; ls -d /one/ ../Dockerfile")
+        assertThat(dockerOrFail(
+                                "run",
+                                "--rm",
+                                "--network",
+                                "none",
+                                image,
+                                "sh",
+                                "-c",
+                                "pwd -P; ls -d /one/ ../Dockerfile")
                         .lines())
                 .containsExactlyInAnyOrder(missing + "/two/below", "/one/", "../Dockerfile");
         assertThat(missing).doesNotExist();
@@ -314,7 +331,8 @@ class HostileImageTest extends SharedEngineFixture {
         host.awaitOutput("healthy", "inspect", "-f", "{{.State.Health.Status}}", container);
 
         assertThat(first).containsPattern("NoNewPrivs:\\s+1").containsPattern("Groups:.* 77");
-        assertThat(dockerOrFail("exec", container, "sh", "-c", look.formatted("self"))).isEqualTo(first);
+        assertThat(dockerOrFail("exec", container, "sh", "-c", look.formatted("self")))
+                .isEqualTo(first);
         assertThat(dockerOrFail("exec", "--user", "0", container, "sh", "-c", look.formatted("self")))
                 .isEqualTo(first);
         assertThat(dockerOrFail("inspect", "-f", "{{(index .State.Health.Log 0).Output}}", container))
@@ -334,7 +352,8 @@ class HostileImageTest extends SharedEngineFixture {
                 SHELL ["%s"]
                 """.formatted("a".repeat(1000), "$A".repeat(100), "s".repeat(100_000));
 
-        assertThatThrownBy(() -> buildImage(start + (line + "\n").repeat(50))).hasMessageContaining("characters together");
+        assertThatThrownBy(() -> buildImage(start + (line + "\n").repeat(50)))
+                .hasMessageContaining("characters together");
     }
 
     @Test
@@ -391,8 +410,8 @@ class HostileImageTest extends SharedEngineFixture {
     @Test
     void aSymlinkAddedToAVolumeAfterTheCreationIsCheckedToo() throws Exception {
         String id = createDeployersContainer("VOLUME /data", "/data/inner");
-        String outer =
-                dockerOrFail("inspect", "-f", "{{range .Mounts}}{{if eq .Destination \"/data\"}}{{.Source}}{{end}}{{end}}", id);
+        String outer = dockerOrFail(
+                "inspect", "-f", "{{range .Mounts}}{{if eq .Destination \"/data\"}}{{.Source}}{{end}}{{end}}", id);
         Files.createSymbolicLink(Path.of(outer, "inner"), Path.of("/dev/marker"));
 
         assertThatThrownBy(() -> host.containers.start(id)).hasMessageContaining("leads to /dev");
@@ -404,6 +423,7 @@ class HostileImageTest extends SharedEngineFixture {
 
         assertThat(host.containers.start(id)).isTrue();
         assertThat(host.containers.await(id)).isZero();
-        assertThat(dockerOrFail("logs", id).lines()).containsSubsequence("/real/dev", "/proc", "/dev", "/dev/shm", "/dev/shm");
+        assertThat(dockerOrFail("logs", id).lines())
+                .containsSubsequence("/real/dev", "/proc", "/dev", "/dev/shm", "/dev/shm");
     }
 }

@@ -161,7 +161,9 @@ class HostileWorkerTest {
     void aNodeCannotHijackAnExistingExecId() throws IOException {
         String created = response("201 Created", JSON, "{\"Id\":\"%s\"}".formatted("c".repeat(64)));
 
-        assertThat(requestViaManager("POST exec", created)).startsWith("HTTP/1.1 201 ").contains("c".repeat(64));
+        assertThat(requestViaManager("POST exec", created))
+                .startsWith("HTTP/1.1 201 ")
+                .contains("c".repeat(64));
         assertThat(requestViaManager("POST exec", created)).startsWith("HTTP/1.1 503 ");
     }
 

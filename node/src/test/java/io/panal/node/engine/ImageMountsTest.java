@@ -26,7 +26,8 @@ class ImageMountsTest extends SharedEngineFixture {
     }
 
     private static String create(String mount, String command) throws Exception {
-        return SdkCallsTest.sendVersionedRequest("1.52", "POST", "/containers/create?name=" + NAME, """
+        return SdkCallsTest.sendVersionedRequest(
+                "1.52", "POST", "/containers/create?name=" + NAME, """
                 {"Image":"busybox","Cmd":["sh","-c","%s"],"HostConfig":{"Mounts":[%s]}}""".formatted(command, mount));
     }
 

@@ -92,7 +92,8 @@ class ImagesTest extends SharedEngineFixture {
 
         assertThat(SdkCallsTest.sendRequest("POST", "/images/127.0.0.1:1/all/push?tag=old", ""))
                 .contains("does not exist locally");
-        assertThat(SdkCallsTest.sendRequest("POST", "/images/127.0.0.1:1/all/push", "")).contains("connection refused");
+        assertThat(SdkCallsTest.sendRequest("POST", "/images/127.0.0.1:1/all/push", ""))
+                .contains("connection refused");
         assertThat(docker("rmi", "127.0.0.1:1/all:new")).contains("Untagged");
     }
 
@@ -115,7 +116,8 @@ class ImagesTest extends SharedEngineFixture {
         Process tar = new ProcessBuilder("tar", "-cC", directory.toString(), "Dockerfile").start();
         String context = new String(tar.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
 
-        assertThat(SdkCallsTest.sendRequest("POST", "/build?likebuildkit=1", context)).contains("Successfully built");
+        assertThat(SdkCallsTest.sendRequest("POST", "/build?likebuildkit=1", context))
+                .contains("Successfully built");
         assertThat(SdkCallsTest.sendRequest("POST", "/build", context)).contains("COPY failed");
     }
 

@@ -57,7 +57,8 @@ class LogForwardingTest extends SharedEngineFixture {
     @Test
     void syslogReceivesTaggedLinesAndDockerLogsStillWorks() throws Exception {
         try (DatagramSocket socket = listener()) {
-            assertThat(runWithLogDriver("syslog", "udp://127.0.0.1:" + socket.getLocalPort()).code())
+            assertThat(runWithLogDriver("syslog", "udp://127.0.0.1:" + socket.getLocalPort())
+                            .code())
                     .isZero();
 
             assertThat(new String(receiveDatagram(socket), UTF_8))
@@ -70,7 +71,8 @@ class LogForwardingTest extends SharedEngineFixture {
     @Test
     void graylogReceivesTheContainersFields() throws Exception {
         try (DatagramSocket socket = listener()) {
-            assertThat(runWithLogDriver("gelf", "udp://127.0.0.1:" + socket.getLocalPort()).code())
+            assertThat(runWithLogDriver("gelf", "udp://127.0.0.1:" + socket.getLocalPort())
+                            .code())
                     .isZero();
 
             var json = JsonMapper.shared()
@@ -110,7 +112,8 @@ class LogForwardingTest extends SharedEngineFixture {
         Process listener = new ProcessBuilder("python3", "-c", listen, socket.toString()).start();
         try (var lines = listener.inputReader()) {
             assertThat(lines.readLine()).isEqualTo("ready");
-            assertThat(runWithLogDriver("syslog", "unixgram://" + socket).code()).isZero();
+            assertThat(runWithLogDriver("syslog", "unixgram://" + socket).code())
+                    .isZero();
             assertThat(lines.readLine()).endsWith(": hello");
         } finally {
             listener.destroy();

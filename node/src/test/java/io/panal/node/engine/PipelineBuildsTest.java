@@ -34,7 +34,8 @@ import tools.jackson.databind.JsonNode;
 /// compression and a bounded cache.
 @Timeout(180)
 class PipelineBuildsTest extends SharedEngineFixture {
-    private static final InetSocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final InetSocketAddress ANY_LOOPBACK_PORT =
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private static final String PLATFORM_FORMAT = "{{.Os}}/{{.Architecture}}/{{.Variant}}";
 
     private static StockDocker buildx;
@@ -102,7 +103,8 @@ class PipelineBuildsTest extends SharedEngineFixture {
             runOrFail(
                     host.docker,
                     "build --platform linux/s390x -t foreign " + createContext("FROM %s\nCOPY . /".formatted(base)));
-            assertThat(runOrFail(buildx, "image inspect foreign -f " + PLATFORM_FORMAT)).isEqualTo("linux/s390x/\n");
+            assertThat(runOrFail(buildx, "image inspect foreign -f " + PLATFORM_FORMAT))
+                    .isEqualTo("linux/s390x/\n");
         }
     }
 
@@ -110,15 +112,18 @@ class PipelineBuildsTest extends SharedEngineFixture {
     void anImageHasTheRequestedPlatformAndAFailedCommandNamesTheEmulator() throws Exception {
         Path context = createContext("FROM --platform=$BUILDPLATFORM busybox\n");
         runOrFail(buildx, "build --platform linux/arm/v6 -t small " + context);
-        assertThat(runOrFail(buildx, "image inspect small -f " + PLATFORM_FORMAT)).isEqualTo("linux/arm/v6\n");
+        assertThat(runOrFail(buildx, "image inspect small -f " + PLATFORM_FORMAT))
+                .isEqualTo("linux/arm/v6\n");
 
-        String failed = buildx.run("build", createContext("FROM small\nRUN false\n").toString())
+        String failed = buildx.run(
+                        "build", createContext("FROM small\nRUN false\n").toString())
                 .err();
 
         try (var emulators = Files.list(Path.of("/proc/sys/fs/binfmt_misc"))) {
             assertThat(failed.contains("this stage is for linux/arm/v6, and this host has no emulator"))
                     .as(failed)
-                    .isEqualTo(emulators.noneMatch(emulator -> emulator.toString().contains("qemu-")));
+                    .isEqualTo(
+                            emulators.noneMatch(emulator -> emulator.toString().contains("qemu-")));
         }
     }
 
@@ -135,7 +140,8 @@ class PipelineBuildsTest extends SharedEngineFixture {
         List<String> logins = new CopyOnWriteArrayList<>();
         Filter noting = Filter.beforeHandler(
                 "logins", call -> logins.addAll(call.getRequestHeaders().getOrDefault("Authorization", List.of())));
-        HttpServer server = HttpServer.create(ANY_LOOPBACK_PORT, 0, "/", SimpleFileServer.createFileHandler(directory), noting);
+        HttpServer server =
+                HttpServer.create(ANY_LOOPBACK_PORT, 0, "/", SimpleFileServer.createFileHandler(directory), noting);
         server.start();
         try {
             String site = "http://127.0.0.1:%d/".formatted(server.getAddress().getPort());
@@ -173,8 +179,8 @@ class PipelineBuildsTest extends SharedEngineFixture {
 
     @Test
     void optionsThatDockerIgnoresAreIgnored() throws Exception {
-        String output =
-                runOrFail(buildx, "build -o type=image,name=loaded,load=true,colour=red " + createContext("FROM busybox"));
+        String output = runOrFail(
+                buildx, "build -o type=image,name=loaded,load=true,colour=red " + createContext("FROM busybox"));
 
         assertThat(output).contains("colour=red").doesNotContain("load=true");
         assertThat(runOrFail(buildx, "images -q loaded")).isNotEmpty();
@@ -273,7 +279,8 @@ class PipelineBuildsTest extends SharedEngineFixture {
                     .formatted(createContext("FROM scratch\nCOPY Dockerfile /\n"), name);
             String indexed = " --annotation index:i=v --annotation manifest-descriptor:d= --platform linux/amd64";
 
-            assertThat(runOrFail(buildx, build + "plain --platform linux/s390x")).contains("annotation k is ignored");
+            assertThat(runOrFail(buildx, build + "plain --platform linux/s390x"))
+                    .contains("annotation k is ignored");
             runOrFail(buildx, build + "one" + indexed);
             runOrFail(buildx, build + "two" + indexed + ",linux/s390x");
 

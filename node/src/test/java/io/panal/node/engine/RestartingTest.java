@@ -95,17 +95,20 @@ class RestartingTest extends SharedEngineFixture {
         Files.createFile(Files.move(needed, host.directory.resolve("away")).resolve("end"));
         host.awaitOutput("restarting 127", "inspect", "--format", "{{.State.Status}} {{.State.ExitCode}}", "waits");
 
-        assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/start", "")).contains(" 304 ");
+        assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/start", ""))
+                .contains(" 304 ");
         assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/pause", ""))
                 .contains(" 409 ", "Container %s is restarting, wait until the container is running".formatted(id));
         for (String call : List.of("attach", "exec")) {
             assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/" + call, "{\"Cmd\":[\"true\"]}"))
                     .contains(" 409 ", "is restarting, wait");
         }
-        assertThat(SdkCallsTest.sendRequest("DELETE", "/containers/waits", "")).contains(" 409 ", "container is restarting");
+        assertThat(SdkCallsTest.sendRequest("DELETE", "/containers/waits", ""))
+                .contains(" 409 ", "container is restarting");
         assertThat(SdkCallsTest.sendRequest("POST", "/containers/prune", "")).doesNotContain(id);
         try (var stops = host.events.listen(Instant.MAX)) {
-            assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/stop", "")).contains(" 204 ");
+            assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/stop", ""))
+                    .contains(" 204 ");
             assertThat(inspect("waits", "{{.State.Status}} {{.State.ExitCode}} {{ge .RestartCount 2}}"))
                     .isEqualTo("exited 127 true");
             EngineEvent event = stops.next(60_000);
@@ -113,7 +116,8 @@ class RestartingTest extends SharedEngineFixture {
                 event = stops.next(60_000);
             }
         }
-        assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/stop", "")).contains(" 304 ");
+        assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/stop", ""))
+                .contains(" 304 ");
         host.docker.run("rm", "waits");
     }
 
@@ -164,10 +168,11 @@ class RestartingTest extends SharedEngineFixture {
     /// requests choose about 16 names twice.
     @Test
     void concurrentlyCreatedContainersGetDifferentNames() throws Exception {
-        Callable<String> create = () -> SdkCallsTest.sendRequest("POST", "/containers/create", "{\"Image\":\"busybox\"}");
+        Callable<String> create =
+                () -> SdkCallsTest.sendRequest("POST", "/containers/create", "{\"Image\":\"busybox\"}");
 
-        List<String> responses =
-                runConcurrently(150, IntStream.range(0, 150).mapToObj(_ -> create).toList());
+        List<String> responses = runConcurrently(
+                150, IntStream.range(0, 150).mapToObj(_ -> create).toList());
 
         assertThat(responses).allMatch(response -> response.startsWith("HTTP/1.1 201 "));
         assertThat(host.containers.list().stream().map(Container::plan).map(plan -> plan.name()))

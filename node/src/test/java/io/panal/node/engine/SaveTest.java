@@ -101,7 +101,8 @@ class SaveTest {
         docker("rmi", "zipped:2");
         docker("builder", "prune", "-f");
 
-        assertThat(host.docker.runWithStdin(zipped.toByteArray(), "load").out()).isEqualTo("Loaded image ID: " + id + "\n");
+        assertThat(host.docker.runWithStdin(zipped.toByteArray(), "load").out())
+                .isEqualTo("Loaded image ID: " + id + "\n");
         assertThat(docker("run", "--rm", id, "cat", "/text").out()).isEqualTo("text of zipped\n");
     }
 
@@ -219,7 +220,8 @@ class SaveTest {
     void aLoadedImageIsFoundByTheDigestOfItsIndex(String name) throws Exception {
         String pinned = UNREACHABLE_REPOSITORY + ":1@" + writeContainerdArchive(name, "");
 
-        assertThat(loadContainerdArchive().out()).startsWith(name.isEmpty() ? "Loaded image ID: " : "Loaded image: " + name);
+        assertThat(loadContainerdArchive().out())
+                .startsWith(name.isEmpty() ? "Loaded image ID: " : "Loaded image: " + name);
 
         assertThat(docker("run", "--rm", pinned, "cat", "/text").out()).isEqualTo(directory.toString());
         assertThat(docker("rmi", pinned).out()).contains("Deleted: ");
@@ -227,11 +229,14 @@ class SaveTest {
 
     @Test
     void anImageWithoutItsManifestFailsToRunByDigestWithARemedy() throws Exception {
-        String pinned = UNREACHABLE_REPOSITORY + ":1@" + writeContainerdArchive(UNREACHABLE_REPOSITORY + ":1", "rm blobs/sha256/$sum");
+        String pinned = UNREACHABLE_REPOSITORY + ":1@"
+                + writeContainerdArchive(UNREACHABLE_REPOSITORY + ":1", "rm blobs/sha256/$sum");
         assertThat(loadContainerdArchive().err()).isEmpty();
 
         assertThat(docker("run", "--rm", pinned, "cat", "/text").err()).contains("name it without the digest");
-        assertThat(docker("run", "--rm", UNREACHABLE_REPOSITORY + ":1", "cat", "/text").out()).isEqualTo(directory.toString());
+        assertThat(docker("run", "--rm", UNREACHABLE_REPOSITORY + ":1", "cat", "/text")
+                        .out())
+                .isEqualTo(directory.toString());
         docker("rmi", UNREACHABLE_REPOSITORY + ":1");
     }
 

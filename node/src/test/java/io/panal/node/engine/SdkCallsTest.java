@@ -58,7 +58,8 @@ class SdkCallsTest extends SharedEngineFixture {
                 "/containers/create?name=" + NAME,
                 "{\"Image\":\"busybox\",\"Cmd\":[\"sh\",\"-c\",\"%s\"]}".formatted(command));
         assertThat(made).contains(" 201 ");
-        assertThat(sendRequest("POST", "/containers/%s/start".formatted(NAME), "")).contains(" 204 ");
+        assertThat(sendRequest("POST", "/containers/%s/start".formatted(NAME), ""))
+                .contains(" 204 ");
     }
 
     @AfterEach
@@ -93,7 +94,9 @@ class SdkCallsTest extends SharedEngineFixture {
         String inspectResponse = sendRequest("GET", "/networks/six", "");
         host.docker.run("network", "rm", "six");
 
-        assertThat(createResponse).contains(" 201 ", "a is ignored", "b is ignored").doesNotContain("enable_ipv6");
+        assertThat(createResponse)
+                .contains(" 201 ", "a is ignored", "b is ignored")
+                .doesNotContain("enable_ipv6");
         assertThat(inspectResponse).contains("\"EnableIPv6\":true", "::/64");
     }
 
@@ -152,14 +155,17 @@ class SdkCallsTest extends SharedEngineFixture {
     void aKilledContainerHasEndedBeforeTheResponse() throws Exception {
         for (int round = 0; round < REPETITIONS; round++) {
             startContainer("sleep 99");
-            assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
+            assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), ""))
+                    .contains(" 204 ");
             assertThat(json(sendRequest("GET", "/containers/%s/json".formatted(NAME), ""))
                             .path("State")
                             .path("Status")
                             .asString())
                     .isEqualTo("exited");
-            assertThat(sendRequest("POST", "/containers/%s/start".formatted(NAME), "")).contains(" 204 ");
-            assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
+            assertThat(sendRequest("POST", "/containers/%s/start".formatted(NAME), ""))
+                    .contains(" 204 ");
+            assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), ""))
+                    .contains(" 204 ");
             assertThat(sendRequest("DELETE", "/containers/" + NAME, "")).contains(" 204 ");
         }
     }
@@ -171,10 +177,12 @@ class SdkCallsTest extends SharedEngineFixture {
         assertThat(sendRequest("POST", "/containers/create?name=" + NAME, """
                         {"Image":"busybox","Cmd":["sh","-c","test -e /again && exec sleep 99; touch /again; exit 1"],
                         "HostConfig":{"RestartPolicy":{"Name":"on-failure"}}}""")).contains(" 201 ");
-        assertThat(sendRequest("POST", "/containers/%s/start".formatted(NAME), "")).contains(" 204 ");
+        assertThat(sendRequest("POST", "/containers/%s/start".formatted(NAME), ""))
+                .contains(" 204 ");
         host.awaitOutput("sleep 99", "top", NAME);
 
-        assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
+        assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), ""))
+                .contains(" 204 ");
         assertThat(json(sendRequest("GET", "/containers/%s/json".formatted(NAME), ""))
                         .at("/State/Status")
                         .asString())

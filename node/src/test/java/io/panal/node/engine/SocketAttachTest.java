@@ -41,7 +41,9 @@ class SocketAttachTest extends SharedEngineFixture {
                     Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
                     \r
                     """);
-            assertThat(readUntil(channel, "\r\n\r\n")).startsWith("HTTP/1.1 101 ").contains("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
+            assertThat(readUntil(channel, "\r\n\r\n"))
+                    .startsWith("HTTP/1.1 101 ")
+                    .contains("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
             // A final binary frame of three bytes, with a mask of zeros.
             write(channel, "\u0082\u0083\0\0\0\0hi\n");
             assertThat(readUntil(channel, "got hi\n")).isEqualTo("\u0082\u0007got hi\n");

@@ -60,7 +60,8 @@ final class StockDocker {
     }
 
     Outcome runWithStdin(byte[] input, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of((program.isPresent() ? program.get() : findProgram()).toString()));
+        List<String> command =
+                new ArrayList<>(List.of((program.isPresent() ? program.get() : findProgram()).toString()));
         command.addAll(List.of(arguments));
         Path out = Files.createTempFile("panal-docker-", ".out");
         Path err = Files.createTempFile("panal-docker-", ".err");

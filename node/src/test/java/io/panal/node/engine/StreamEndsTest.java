@@ -51,7 +51,8 @@ class StreamEndsTest extends SharedEngineFixture {
     }
 
     private static SocketChannel exec(String container, String creation, String start) throws IOException {
-        String id = SdkCallsTest.json(SdkCallsTest.sendRequest("POST", "/containers/%s/exec".formatted(container), creation))
+        String id = SdkCallsTest.json(
+                        SdkCallsTest.sendRequest("POST", "/containers/%s/exec".formatted(container), creation))
                 .path("Id")
                 .asString();
         return upgrade("/exec/%s/start".formatted(id), start);
@@ -78,7 +79,8 @@ class StreamEndsTest extends SharedEngineFixture {
         assertThat(sendAndHalfClose("GET /containers/half/export HTTP/1.0")).contains("\n99999\n100000\n");
         assertThat(sendAndHalfClose("GET /containers/half/archive?path=/numbers HTTP/1.1"))
                 .endsWith("\r\n0\r\n\r\n");
-        assertThat(sendAndHalfClose("GET /containers/half/logs?stdout=1 HTTP/1.0")).endsWith("100000\n");
+        assertThat(sendAndHalfClose("GET /containers/half/logs?stdout=1 HTTP/1.0"))
+                .endsWith("100000\n");
         assertThat(sendAndHalfClose("POST /containers/half/stop?t=2 HTTP/1.1")).startsWith("HTTP/1.1 204 ");
     }
 
@@ -163,7 +165,8 @@ class StreamEndsTest extends SharedEngineFixture {
         host.docker.run("run", "-d", "--name", "shell", "busybox");
         String command = "{\"Cmd\":[\"sh\",\"-c\",\"wc -c >/count\"],\"AttachStdin\":true}";
 
-        for (SocketChannel client : List.of(upgrade("/containers/fed" + ATTACH_ALL_STREAMS, ""), exec("shell", command, "{}"))) {
+        for (SocketChannel client :
+                List.of(upgrade("/containers/fed" + ATTACH_ALL_STREAMS, ""), exec("shell", command, "{}"))) {
             try (client) {
                 // More than the daemon reads ahead, so that the rest waits in the socket.
                 // A blocking write would sleep until three quarters of the socket's buffer are free.

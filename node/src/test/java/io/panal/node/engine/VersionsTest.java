@@ -68,15 +68,18 @@ class VersionsTest extends SharedEngineFixture {
 
     @Test
     void theNewestVersionIsShownAndNewerOnesAreRefused() throws Exception {
-        assertThat(SdkCallsTest.sendVersionedRequest("1.52", "GET", "/_ping", "")).containsIgnoringCase("api-version: 1.52");
-        assertThat(SdkCallsTest.sendVersionedRequest("1.53", "GET", "/_ping", "")).contains("client version 1.53 is too new");
+        assertThat(SdkCallsTest.sendVersionedRequest("1.52", "GET", "/_ping", ""))
+                .containsIgnoringCase("api-version: 1.52");
+        assertThat(SdkCallsTest.sendVersionedRequest("1.53", "GET", "/_ping", ""))
+                .contains("client version 1.53 is too new");
     }
 
     @Test
     void listsShowContainerCountsHealthAndManifests() throws Exception {
         host.docker.run("create", "--name", NAME, "--annotation", "a=b", "busybox");
 
-        assertThat(SdkCallsTest.sendVersionedRequest("1.50", "GET", "/images/json", "")).contains("\"Containers\":-1");
+        assertThat(SdkCallsTest.sendVersionedRequest("1.50", "GET", "/images/json", ""))
+                .contains("\"Containers\":-1");
         assertThat(SdkCallsTest.sendVersionedRequest("1.51", "GET", "/images/json", ""))
                 .doesNotContain("\"Containers\":-1", "\"Containers\":0");
         assertThat(SdkCallsTest.sendVersionedRequest("1.52", "GET", "/containers/json?all=1", ""))

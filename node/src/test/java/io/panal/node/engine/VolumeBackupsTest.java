@@ -8,10 +8,10 @@ import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.system.HostMounts;
 import io.panal.volumes.backup.Backup;
+import io.panal.volumes.backup.BackupResult;
 import io.panal.volumes.backup.Repository;
 import io.panal.volumes.backup.RepositorySeries;
 import io.panal.volumes.backup.Restic;
-import io.panal.volumes.backup.BackupResult;
 import io.panal.volumes.backup.VolumeBackups;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,7 +55,8 @@ class VolumeBackupsTest extends SharedEngineFixture {
 
     /// Returns the Base64-encoded content of a secret that configures a restic repository.
     private static String repositorySecret(String location, String password) {
-        return Base64.getEncoder().encodeToString("""
+        return Base64.getEncoder()
+                .encodeToString("""
                 RESTIC_REPOSITORY=%s
                 RESTIC_PASSWORD=%s
                 AWS_ACCESS_KEY_ID=a
@@ -105,12 +106,15 @@ class VolumeBackupsTest extends SharedEngineFixture {
         return backUp(backups, data, repository, settings);
     }
 
-    private static BackupResult backUp(VolumeBackups volumeBackups, Path data, String repositorySecret, VolumeSettings settings) throws Exception {
-        return volumeBackups.backUp(
+    private static BackupResult backUp(
+            VolumeBackups volumeBackups, Path data, String repositorySecret, VolumeSettings settings) throws Exception {
+        return volumeBackups
+                .backUp(
                         List.of(new VolumeBackups.Part(
                                 data,
                                 settings,
-                                new VolumeOrder.Backup("run", repositorySecret, "ours", settings.keep(), 0, List.of(), false))),
+                                new VolumeOrder.Backup(
+                                        "run", repositorySecret, "ours", settings.keep(), 0, List.of(), false))),
                         () -> true)
                 .getFirst();
     }
@@ -121,7 +125,8 @@ class VolumeBackupsTest extends SharedEngineFixture {
 
     private static Path restore(VolumeBackups volumeBackups, String volume, String snapshot) throws Exception {
         Path staging = Files.createTempDirectory(host.directory, "staging");
-        volumeBackups.restores(_ -> {
+        volumeBackups
+                .restores(_ -> {
                     throw new IOException("no trial");
                 })
                 .restore(
@@ -174,7 +179,8 @@ class VolumeBackupsTest extends SharedEngineFixture {
         assertThat(isPaused("busy")).isFalse();
         host.docker.run("rm", "-f", "busy");
         Path copy = restoreLatest("busy");
-        assertThat(runShell(copy.resolve("m"), DESCRIBE_FILES_SCRIPT)).isEqualTo(runShell(data.resolve("m"), DESCRIBE_FILES_SCRIPT));
+        assertThat(runShell(copy.resolve("m"), DESCRIBE_FILES_SCRIPT))
+                .isEqualTo(runShell(data.resolve("m"), DESCRIBE_FILES_SCRIPT));
         assertThat(runShell(copy, "stat -c '%a %u:%g' .; du -m m/holes")).matches("750 70:71\n[01]\t.*\n");
         assertThat(Files.readAllLines(copy.resolve("n/a")).size()
                         - Files.readAllLines(copy.resolve("n/z")).size())
@@ -247,8 +253,8 @@ class VolumeBackupsTest extends SharedEngineFixture {
         assertThat(saved.notice()).isEmpty();
         assertThat(snapshots("empty")).extracting(Backup::id).containsExactly(saved.snapshot());
         assertThat(restoreLatest("other")).isEmptyDirectory();
-        assertThatThrownBy(() ->
-                        backUp(backups, empty, repositorySecret(host.directory + "/repository", "a wrong one"), settings()))
+        assertThatThrownBy(() -> backUp(
+                        backups, empty, repositorySecret(host.directory + "/repository", "a wrong one"), settings()))
                 .hasMessageContaining("correct RESTIC_PASSWORD")
                 .hasMessageNotContaining("a wrong one");
     }
@@ -328,8 +334,8 @@ class VolumeBackupsTest extends SharedEngineFixture {
                 """.formatted(host.directory));
         runShell(host.directory, "chmod +x reader");
 
-        assertThatThrownBy(
-                        () -> backUp(backups(resticSetup(reader.toString(), 45)), data, repository, settings("by", "live")))
+        assertThatThrownBy(() ->
+                        backUp(backups(resticSetup(reader.toString(), 45)), data, repository, settings("by", "live")))
                 .isInstanceOf(IOException.class);
 
         assertThat(host.directory.resolve("read")).hasContent("volume");
@@ -355,7 +361,8 @@ class VolumeBackupsTest extends SharedEngineFixture {
     void aForgedSnapshotReachesNeitherTheHostNorTheDaemonsFilesNorItsMemory() throws Exception {
         Path marker = Files.writeString(host.directory.resolve("forged-marker"), "host");
 
-        Path data = restoreForgedSnapshot("live", "ln -s %s _data/link; echo changed >_data/link; touch whole dump".formatted(marker));
+        Path data = restoreForgedSnapshot(
+                "live", "ln -s %s _data/link; echo changed >_data/link; touch whole dump".formatted(marker));
 
         assertThat(marker).hasContent("host");
         assertThat(runShell(data, "ls . ..")).isEqualTo(".:\nlink\n\n..:\n_data\n");
@@ -363,7 +370,8 @@ class VolumeBackupsTest extends SharedEngineFixture {
                 .hasMessageContaining("has no file dump");
         assertThatThrownBy(() -> restoreForgedSnapshot("live", "rmdir _data; ln -s %s _data".formatted(host.directory)))
                 .hasMessageContaining("has no directory _data");
-        assertThatThrownBy(() -> restoreForgedSnapshot("live", "exec yes")).hasMessageContaining("too much for the daemon's memory");
+        assertThatThrownBy(() -> restoreForgedSnapshot("live", "exec yes"))
+                .hasMessageContaining("too much for the daemon's memory");
     }
 
     @Test
@@ -407,7 +415,8 @@ class VolumeBackupsTest extends SharedEngineFixture {
                 while (!isPaused("sick")) {
                     LockSupport.parkNanos(10_000_000);
                 }
-                output.append(host.docker.run("exec", "sick", "echo", word).out().strip());
+                output.append(
+                        host.docker.run("exec", "sick", "echo", word).out().strip());
             }
             return output.toString();
         });
@@ -442,8 +451,8 @@ class VolumeBackupsTest extends SharedEngineFixture {
         try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String away = repositorySecret("s3:http://127.0.0.1:%d/bucket".formatted(silent.getLocalPort()), "p");
 
-            assertThatThrownBy(() ->
-                            backUp(backups(resticSetup(RESTIC, 1)), host.directory.resolve("none/_data"), away, settings()))
+            assertThatThrownBy(() -> backUp(
+                            backups(resticSetup(RESTIC, 1)), host.directory.resolve("none/_data"), away, settings()))
                     .hasMessageContaining("does not respond");
         }
         assertThat(ProcessHandle.current().children())

@@ -119,7 +119,8 @@ class VolumeOptionsTest extends SharedEngineFixture {
         docker("volume", "create", "--label", "spare", "-o", "type=tmpfs", "-o", "device=tmpfs", "elsewhere");
 
         assertThat(SdkCallsTest.sendVersionedRequest("1.42", "POST", only, "")).contains("\"VolumesDeleted\":[]");
-        assertThat(SdkCallsTest.sendVersionedRequest("1.41", "POST", only, "")).contains("\"VolumesDeleted\":[\"named\"]");
+        assertThat(SdkCallsTest.sendVersionedRequest("1.41", "POST", only, ""))
+                .contains("\"VolumesDeleted\":[\"named\"]");
     }
 
     @Test

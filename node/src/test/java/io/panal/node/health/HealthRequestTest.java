@@ -49,7 +49,8 @@ class HealthRequestTest {
     @ParameterizedTest(name = "of 0.2.0: {0}")
     @ValueSource(booleans = {false, true})
     void aLeaderOfEitherReleaseRespondsToEachQuery(boolean isPrevious) throws Exception {
-        HealthRequest.LeaderTransport leader = request -> Optional.of(isPrevious ? respondAsPreviousRelease(request) : respondAsCurrentRelease(request));
+        HealthRequest.LeaderTransport leader = request ->
+                Optional.of(isPrevious ? respondAsPreviousRelease(request) : respondAsCurrentRelease(request));
         assertThat(new ListProblems().sendTo(leader).map(Reply::problems)).contains(PROBLEMS);
         assertThat(new ShowScaling(new Id<>("web")).sendTo(leader).map(Reply::scaling))
                 .contains("scaling of web");
@@ -64,7 +65,9 @@ class HealthRequestTest {
             assertThat(Codec.BINARY.read(respondAsCurrentRelease(text.getBytes(UTF_8)), PreviousReply.class))
                     .isEqualTo(Codec.BINARY.read(respondAsPreviousRelease(text.getBytes(UTF_8)), PreviousReply.class));
         }
-        assertThat(respondAsCurrentRelease("/web".getBytes(UTF_8))).asString(UTF_8).isEqualTo("scaling of web");
+        assertThat(respondAsCurrentRelease("/web".getBytes(UTF_8)))
+                .asString(UTF_8)
+                .isEqualTo("scaling of web");
     }
 
     @Test

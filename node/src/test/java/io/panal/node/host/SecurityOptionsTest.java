@@ -69,7 +69,8 @@ class SecurityOptionsTest {
     void systemPathsAreMaskedUnlessBothListsAreEmpty() throws Exception {
         var none = SecurityOptions.of(List.of());
 
-        assertThat(IsolationOptions.of(parseHostConfig("{'MaskedPaths':null}"), none).paths())
+        assertThat(IsolationOptions.of(parseHostConfig("{'MaskedPaths':null}"), none)
+                        .paths())
                 .isEmpty();
         assertThat(IsolationOptions.of(parseHostConfig("{'MaskedPaths':[],'ReadonlyPaths':[]}"), none)
                         .paths())

@@ -9,8 +9,8 @@ import io.panal.containers.store.StoredImage;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.model.Id;
 import io.panal.core.sharing.LeaderImageMessage;
-import io.panal.images.client.RetryDelays;
 import io.panal.images.client.RegistryCredentials;
+import io.panal.images.client.RetryDelays;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.Manifest;
 import io.panal.images.reference.Reference;
@@ -72,7 +72,8 @@ class SharedImagesTest {
         return fetched;
     }
 
-    private static void assertImageComplete(SharingCluster.Member member, StoredImage image, String name) throws IOException {
+    private static void assertImageComplete(SharingCluster.Member member, StoredImage image, String name)
+            throws IOException {
         StoredImage there = member.store.describe(image.digest());
         assertThat(there.names()).containsExactly(name);
         assertThat(there.layers()).zipSatisfy(image.layers(), (copy, original) -> {
@@ -99,7 +100,8 @@ class SharedImagesTest {
         for (SharingCluster.Member member : others) {
             assertImageComplete(member, image, UNREACHABLE_IMAGE + "@" + image.digest());
         }
-        assertThat(builder.images.ensure(new TaskImage(pinned, "", ""))).isEqualTo(UNREACHABLE_IMAGE + "@" + image.digest());
+        assertThat(builder.images.ensure(new TaskImage(pinned, "", "")))
+                .isEqualTo(UNREACHABLE_IMAGE + "@" + image.digest());
     }
 
     @Test
@@ -249,7 +251,8 @@ class SharedImagesTest {
 
     /// An image origin that delays the layer `late` until the callback `meanwhile` returns. The callback may
     /// corrupt the layer's bytes.
-    private record DelayedLayerOrigin(Origin real, ImageLayer late, ThrowingConsumer<byte[]> meanwhile) implements Origin {
+    private record DelayedLayerOrigin(Origin real, ImageLayer late, ThrowingConsumer<byte[]> meanwhile)
+            implements Origin {
         @Override
         public InputStream blob(Descriptor blob, long offset) throws IOException {
             try (InputStream in = real.blob(blob, offset)) {
@@ -311,7 +314,8 @@ class SharedImagesTest {
     void aPullFromTheRegistryIsSharedToo() throws Exception {
         try (RegistryServer registry = startRegistry()) {
             String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
-            List<SharingCluster.Member> members = List.of(cluster.join("one"), cluster.join("two"), cluster.join("three"));
+            List<SharingCluster.Member> members =
+                    List.of(cluster.join("one"), cluster.join("two"), cluster.join("three"));
             SharingCluster.Member builder = cluster.join("builder");
             StoredImage image = buildAndPush(builder, name);
             List<ImageLayer> layers = builder.store.layers(image);

@@ -29,9 +29,9 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
+import io.panal.core.sharing.ImageDistribution;
 import io.panal.core.sharing.LeaderImageMessage;
 import io.panal.core.sharing.NodeImageMessage;
-import io.panal.core.sharing.ImageDistribution;
 import io.panal.core.sharing.SharingEffect;
 import io.panal.core.sharing.SharingEvent;
 import io.panal.core.store.Batch;
@@ -101,8 +101,7 @@ final class SharingCluster implements AutoCloseable {
                 new NodeName(id, role, "town"),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
-        return new Identity(
-                Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
+        return new Identity(Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
     }
 
     /// Assigns a task with the image to every node of the test cluster.

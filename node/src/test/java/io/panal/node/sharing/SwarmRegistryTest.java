@@ -10,8 +10,8 @@ import io.panal.core.agent.TaskImage;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.ImageBudget;
-import io.panal.core.sharing.LeaderImageMessage;
 import io.panal.core.sharing.ImageDistribution;
+import io.panal.core.sharing.LeaderImageMessage;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.manifest.Descriptor;
@@ -68,7 +68,8 @@ class SwarmRegistryTest {
         return member.store.describe(pushed.digest().toString());
     }
 
-    private static HttpResponse<String> sendRegistryRequest(SharingCluster.Member member, String method, String path) throws Exception {
+    private static HttpResponse<String> sendRegistryRequest(SharingCluster.Member member, String method, String path)
+            throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
             URI place = URI.create("http://127.0.0.1:%d/v2/%s".formatted(member.registry.port(), path));
             return client.send(
@@ -95,11 +96,19 @@ class SwarmRegistryTest {
         for (SharingCluster.Member member : new SharingCluster.Member[] {keeper, pulling}) {
             assertThat(member.images.ensure(new TaskImage(imageName(member) + ":latest", "", "")))
                     .isEqualTo(imageName(member) + ":latest");
-            assertThat(member.store.find(imageName(member) + ":latest").orElseThrow().digest())
+            assertThat(member.store
+                            .find(imageName(member) + ":latest")
+                            .orElseThrow()
+                            .digest())
                     .isEqualTo(image.digest());
-            assertThat(sendRegistryRequest(member, "POST", "app/blobs/uploads/").statusCode()).isEqualTo(403);
-            assertThat(sendRegistryRequest(member, "PUT", "app/manifests/latest").statusCode()).isEqualTo(403);
-            assertThat(sendRegistryRequest(member, "DELETE", "app/manifests/latest").body()).contains("`docker push` on a manager");
+            assertThat(sendRegistryRequest(member, "POST", "app/blobs/uploads/").statusCode())
+                    .isEqualTo(403);
+            assertThat(sendRegistryRequest(member, "PUT", "app/manifests/latest")
+                            .statusCode())
+                    .isEqualTo(403);
+            assertThat(sendRegistryRequest(member, "DELETE", "app/manifests/latest")
+                            .body())
+                    .contains("`docker push` on a manager");
         }
         assertThatThrownBy(() -> push(pulling)).hasMessageContaining("workers can only read");
         cluster.demote("pushing");
@@ -117,7 +126,9 @@ class SwarmRegistryTest {
         ImageLayer layer = keeper.store.layers(image).getFirst();
 
         keeper.removeAllImages();
-        assertThat(sendRegistryRequest(keeper, "GET", "app/blobs/" + layer.digest()).body()).isNotEmpty();
+        assertThat(sendRegistryRequest(keeper, "GET", "app/blobs/" + layer.digest())
+                        .body())
+                .isNotEmpty();
         assertThat(keeper.store.size(layer.digest())).contains(layer.sizeBytes());
 
         assertThat(keeper.registry.clear()).isFalse();
@@ -245,7 +256,8 @@ class SwarmRegistryTest {
         assertThat(layers)
                 .map(layer -> keeper.store.size(layer).isPresent())
                 .containsExactly(false, false, false, true, true, true);
-        assertThat(sendRegistryRequest(worker, "GET", "app/manifests/" + digests.get(3)).statusCode())
+        assertThat(sendRegistryRequest(worker, "GET", "app/manifests/" + digests.get(3))
+                        .statusCode())
                 .isEqualTo(200);
         assertThat(events.count()).isEqualTo(2 + 3);
 

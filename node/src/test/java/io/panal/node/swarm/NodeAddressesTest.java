@@ -28,7 +28,8 @@ class NodeAddressesTest {
         assertThat(NodeAddresses.resolveListen("[::]:2377")).hasToString("[::]:2377");
         assertThat(NodeAddresses.resolveAdvertise("fd00:0:0::2", NodeAddresses.resolveListen(""), ""))
                 .hasToString("[fd00::2]:2377");
-        assertThat(NodeAddresses.resolveAdvertise("", NodeAddresses.resolveListen(""), "::1")).hasToString("[::1]:2377");
+        assertThat(NodeAddresses.resolveAdvertise("", NodeAddresses.resolveListen(""), "::1"))
+                .hasToString("[::1]:2377");
     }
 
     @Test

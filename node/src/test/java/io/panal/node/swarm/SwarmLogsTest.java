@@ -73,7 +73,8 @@ class SwarmLogsTest {
         sender.flushLines();
 
         var out = new ByteArrayOutputStream();
-        var lines = new LogFrames(out, true).logReceiver(new LogOptions(LogQuery.all(), false, true), Map.of("task", "true"));
+        var lines = new LogFrames(out, true)
+                .logReceiver(new LogOptions(LogQuery.all(), false, true), Map.of("task", "true"));
         for (byte[] message : link.messages()) {
             SwarmLogs.decodeMessage(ByteBuffer.wrap(message), lines);
         }

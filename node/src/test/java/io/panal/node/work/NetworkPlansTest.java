@@ -60,8 +60,8 @@ class NetworkPlansTest {
 
     @Test
     void neighbouringNodesStartLoadBalancingAtDifferentTasks() {
-        TreeSet<String> firsts =
-                new TreeSet<>(List.of(firstBackendOn("192.168.66.100"), firstBackendOn("192.168.66.101"), firstBackendOn("192.168.66.102")));
+        TreeSet<String> firsts = new TreeSet<>(List.of(
+                firstBackendOn("192.168.66.100"), firstBackendOn("192.168.66.101"), firstBackendOn("192.168.66.102")));
 
         assertThat(firsts).hasSize(3);
     }
@@ -162,7 +162,8 @@ class NetworkPlansTest {
     @Test
     void anotherNodesContainerWithoutANameIsLeftOut() {
         var named = List.of(
-                new NetworkOrders.NamedAddress("10.0.1.7", List.of()), new NetworkOrders.NamedAddress("10.0.1.8", List.of("a")));
+                new NetworkOrders.NamedAddress("10.0.1.7", List.of()),
+                new NetworkOrders.NamedAddress("10.0.1.8", List.of("a")));
         var overlay = new NetworkOrders.Overlay(
                 new Id<>("app"),
                 "app",

@@ -104,8 +104,9 @@ class TaskFilesTest {
                                 "out", Kind.LINK, 0777, user, marker.toString().getBytes(StandardCharsets.UTF_8))))
                 .serialize();
 
-        var mount = (MountPlan.Bind) writeFiles("{\"Configs\": [{\"ConfigID\": \"x1\", \"ConfigName\": \"c\"}]}", packed)
-                .getFirst();
+        var mount =
+                (MountPlan.Bind) writeFiles("{\"Configs\": [{\"ConfigID\": \"x1\", \"ConfigName\": \"c\"}]}", packed)
+                        .getFirst();
 
         Path top = Path.of(mount.source());
         assertThat(describe(new MountPlan.Bind(top + "/d/key", "key", true, "")))

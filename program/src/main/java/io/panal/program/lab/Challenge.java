@@ -93,7 +93,8 @@ final class Challenge {
         killWorkerAndVerify(address);
         verifyHttpsRoute(address);
         console.println("");
-        console.println("The challenge is done (%s). Open http://%s:%d/".formatted(console.formatTotalTime(), address, PORT));
+        console.println(
+                "The challenge is done (%s). Open http://%s:%d/".formatted(console.formatTotalTime(), address, PORT));
         console.println("For https://%s, add \"%s %1$s\" to /etc/hosts, and import `panal route ca` into your browser."
                 .formatted(ROUTE_HOSTNAME, address));
         console.println("docker stack rm challenge removes the stack, panal lab rm the whole lab.");
@@ -189,7 +190,8 @@ final class Challenge {
                     "%s failed:\n%s".formatted(line, result.output().strip()));
         }
         List<String> lines = result.output().strip().lines().toList();
-        lines.subList(Math.max(0, lines.size() - OUTPUT_TAIL_LINES), lines.size()).forEach(console::printIndented);
+        lines.subList(Math.max(0, lines.size() - OUTPUT_TAIL_LINES), lines.size())
+                .forEach(console::printIndented);
     }
 
     private String outputOf(String line) throws CommandFailure {
@@ -203,7 +205,11 @@ final class Challenge {
         while (!matches.test(result.output())) {
             if (deadline.isOver()) {
                 throw CommandFailure.because("not within %d s: %s\n%s said:\n%s"
-                        .formatted(TIMEOUT.toSeconds(), description, line, result.output().strip()));
+                        .formatted(
+                                TIMEOUT.toSeconds(),
+                                description,
+                                line,
+                                result.output().strip()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             result = runShell(line);

@@ -26,9 +26,8 @@ final class HostCheck {
         boolean hasCgroups = Files.exists(CGROUP.resolve("cgroup.controllers"))
                 || Stream.of("freezer", "memory", "pids").anyMatch(name -> Files.isDirectory(CGROUP.resolve(name)));
         if (!hasCgroups) {
-            missing.add(
-                    "cgroups at %s: mount them (mount -t cgroup2 cgroup2 %s, or apt-get install cgroupfs-mount)"
-                            .formatted(CGROUP, CGROUP));
+            missing.add("cgroups at %s: mount them (mount -t cgroup2 cgroup2 %s, or apt-get install cgroupfs-mount)"
+                    .formatted(CGROUP, CGROUP));
         }
         for (String controller : CONTROLLERS) {
             if (hasCgroups && !CgroupPaths.hasController(controller)) {

@@ -40,7 +40,8 @@ final class Lab {
         try {
             runAllSteps();
         } catch (CommandFailure failed) {
-            throw CommandFailure.withExitCode(failed.exitCode(), failed.text() + "\nWhen you have solved this, " + RESUME_HINT);
+            throw CommandFailure.withExitCode(
+                    failed.exitCode(), failed.text() + "\nWhen you have solved this, " + RESUME_HINT);
         } finally {
             isFinished = true;
         }
@@ -103,16 +104,20 @@ final class Lab {
             new LabReadiness(() -> querySwarmState(name)).await(name);
         }
         console.printCommand("panal machine ls");
-        console.printIndented(LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls")), "listing the machines"));
+        console.printIndented(
+                LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls")), "listing the machines"));
         console.endStep("%d created, %d started, %d already running"
                 .formatted(
-                        missing.size(), stopped.size(), LabSettings.machines().size() - missing.size() - stopped.size()));
+                        missing.size(),
+                        stopped.size(),
+                        LabSettings.machines().size() - missing.size() - stopped.size()));
     }
 
     private String provideImage() throws CommandFailure, IOException {
         console.beginStep("2. Get the image nginx");
         boolean _ = new RegistryProcess(site).start();
-        console.printIndented("the lab's registry listens on %s, also as a mirror of the public one".formatted(site.registry()));
+        console.printIndented(
+                "the lab's registry listens on %s, also as a mirror of the public one".formatted(site.registry()));
         String image = new NginxImage(site).fetch(console::printIndented);
         console.endStep("it is available");
         return image;
@@ -155,11 +160,13 @@ final class Lab {
                             dockerOn(other.get(), "swarm", "join-token", "-q", "manager"), "asking " + other.get())
                     .strip();
             String place = addresses.getOrDefault(other.get(), "") + ":2377";
-            String _ = LabCommands.requireSuccess(dockerOnFirstManager("swarm", "join", "--token", token, place), "joining again");
+            String _ = LabCommands.requireSuccess(
+                    dockerOnFirstManager("swarm", "join", "--token", token, place), "joining again");
             console.endStep("the other managers have a swarm: joined it");
             return;
         }
-        console.printIndented(LabCommands.requireSuccess(dockerOnFirstManager("swarm", "init", "--advertise-addr", firstAddress()), "docker swarm init")
+        console.printIndented(LabCommands.requireSuccess(
+                        dockerOnFirstManager("swarm", "init", "--advertise-addr", firstAddress()), "docker swarm init")
                 .lines()
                 .findFirst()
                 .orElse(""));
@@ -169,7 +176,8 @@ final class Lab {
     private void joinAll(List<String> machines, String role) throws CommandFailure {
         console.beginStep("%s. Join the %ss".formatted(role.equals("manager") ? "4" : "5", role));
         console.printCommand("docker swarm join-token %s".formatted(role));
-        String token = LabCommands.requireSuccess(dockerOnFirstManager("swarm", "join-token", "-q", role), "docker swarm join-token")
+        String token = LabCommands.requireSuccess(
+                        dockerOnFirstManager("swarm", "join-token", "-q", role), "docker swarm join-token")
                 .strip();
         List<String> outside =
                 machines.stream().filter(name -> !isInSwarm(name)).toList();
@@ -184,7 +192,8 @@ final class Lab {
         } else {
             runInParallel(outside, name -> LabCommands.requireSuccess(join(name, token), "joining " + name));
         }
-        console.endStep("%d joined, %d already in the swarm".formatted(outside.size(), machines.size() - outside.size()));
+        console.endStep(
+                "%d joined, %d already in the swarm".formatted(outside.size(), machines.size() - outside.size()));
     }
 
     private LabCommands.CommandResult join(String name, String token) {
@@ -225,7 +234,8 @@ final class Lab {
             return;
         }
         String _ = LabCommands.requireSuccess(
-                dockerOnFirstManager("service", "create", "--detach", "--name", SERVICE, "--publish", PORT + ":80", image),
+                dockerOnFirstManager(
+                        "service", "create", "--detach", "--name", SERVICE, "--publish", PORT + ":80", image),
                 "docker service create");
         new TaskWait(this::dockerOnFirstManager).await(SERVICE, 1);
         console.endStep("its first task is running");
@@ -244,7 +254,8 @@ final class Lab {
         console.beginStep("9. List nodes and tasks");
         for (List<String> words : List.of(List.of("node", "ls"), List.of("service", "ps", SERVICE))) {
             console.printCommand("docker " + String.join(" ", words));
-            console.printIndented(LabCommands.requireSuccess(dockerOnFirstManager(words.toArray(String[]::new)), "docker " + String.join(" ", words)));
+            console.printIndented(LabCommands.requireSuccess(
+                    dockerOnFirstManager(words.toArray(String[]::new)), "docker " + String.join(" ", words)));
         }
     }
 
@@ -264,7 +275,9 @@ final class Lab {
     }
 
     int printStatus() throws CommandFailure {
-        site.session().out().print(LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls")), "listing the machines"));
+        site.session()
+                .out()
+                .print(LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls")), "listing the machines"));
         boolean any = false;
         String reason = "";
         for (String manager : LabSettings.MANAGERS) {
@@ -294,7 +307,8 @@ final class Lab {
 
     int remove() throws CommandFailure, IOException {
         console.beginStep("Removing the lab");
-        List<String> existing = LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls", "-q")), "listing the machines")
+        List<String> existing = LabCommands.requireSuccess(
+                        LabCommands.machine(site, List.of("ls", "-q")), "listing the machines")
                 .lines()
                 .map(String::strip)
                 .filter(LabSettings.machines()::contains)

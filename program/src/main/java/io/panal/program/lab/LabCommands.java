@@ -69,8 +69,8 @@ final class LabCommands {
         all.putAll(environment);
         var bytes = new ByteArrayOutputStream();
         var print = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        int status =
-                new Cli(EXTRA_COMMANDS).run(words, all, new Session.Streams(InputStream.nullInputStream(), print, print, false));
+        int status = new Cli(EXTRA_COMMANDS)
+                .run(words, all, new Session.Streams(InputStream.nullInputStream(), print, print, false));
         return new CommandResult(status, bytes.toString(StandardCharsets.UTF_8));
     }
 }

@@ -39,7 +39,8 @@ record LabPower(LabSettings site) {
             String _ = LabCommands.requireSuccess(LabCommands.machine(site, words), "starting the machines");
         }
         String first = LabSettings.MANAGERS.getFirst();
-        String address = LabCommands.requireSuccess(LabCommands.machine(site, List.of("ip", first)), "asking for " + first)
+        String address = LabCommands.requireSuccess(
+                        LabCommands.machine(site, List.of("ip", first)), "asking for " + first)
                 .strip();
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         LabCommands.CommandResult nodes = LabCommands.docker(site, first, address, "node", "ls");

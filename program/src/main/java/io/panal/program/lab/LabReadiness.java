@@ -26,7 +26,10 @@ record LabReadiness(Supplier<LabCommands.CommandResult> swarmStateQuery) {
             throw CommandFailure.because(
                     "the daemon in %s does not respond after %d s:\n%s\nIts log: panal machine ssh %s tail /var/log/panal.log"
                             .formatted(
-                                    machine, TIMEOUT.toSeconds(), result.output().strip(), machine));
+                                    machine,
+                                    TIMEOUT.toSeconds(),
+                                    result.output().strip(),
+                                    machine));
         }
     }
 

@@ -52,7 +52,8 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
     /// Returns the settings with the network of the existing machines, so that users need not repeat `--cidr`.
     private LabSettings withExistingCidr() {
         for (String name : machines()) {
-            LabCommands.CommandResult result = LabCommands.machine(this, List.of("inspect", "-f", "{{.Driver.HostOnlyCIDR}}", name));
+            LabCommands.CommandResult result =
+                    LabCommands.machine(this, List.of("inspect", "-f", "{{.Driver.HostOnlyCIDR}}", name));
             String known = result.output().strip();
             if (result.isSuccess() && !known.equals(cidr)) {
                 List<String> updatedOptions = new ArrayList<>(options);

@@ -24,7 +24,11 @@ record PageRequests(LabSettings site, Map<String, String> addresses, Console con
                 throw CommandFailure.because(
                         "%s does not serve the page (%s): %s\nTo find out why:  panal machine ssh %s docker service ps %s"
                                 .formatted(
-                                        machine, url, failed.getMessage(), LabSettings.MANAGERS.getFirst(), Lab.SERVICE));
+                                        machine,
+                                        url,
+                                        failed.getMessage(),
+                                        LabSettings.MANAGERS.getFirst(),
+                                        Lab.SERVICE));
             }
         }
         console.endStep("every address serves the same page");

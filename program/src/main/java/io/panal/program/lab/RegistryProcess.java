@@ -3,8 +3,8 @@ package io.panal.program.lab;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.ProgressTimeout;
 import io.panal.images.client.RegistryClient;
-import io.panal.images.mirror.PublicImages;
 import io.panal.images.mirror.MirrorDiskLimits;
+import io.panal.images.mirror.PublicImages;
 import io.panal.images.registry.RegistryServer;
 import io.panal.kernel.crypto.OpenSsl;
 import io.panal.kernel.system.CommandLines;
@@ -48,7 +48,11 @@ record RegistryProcess(LabSettings site) {
                 RegistryServer _ = RegistryServer.start(
                         address,
                         directory,
-                        new PublicImages(client, LabSettings.CACHE, MirrorDiskLimits.defaultsFor(directory), InstantSource.system()))) {
+                        new PublicImages(
+                                client,
+                                LabSettings.CACHE,
+                                MirrorDiskLimits.defaultsFor(directory),
+                                InstantSource.system()))) {
             new CountDownLatch(1).await();
             return 0;
         } catch (InterruptedException _) {

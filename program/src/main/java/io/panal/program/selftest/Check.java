@@ -76,7 +76,8 @@ enum Check {
             case SWARM ->
                 "make sure that the clock is right, and that the disk takes writes; `panal doctor` checks both";
             case OVERLAY -> MISSING_MODULES_REMEDY.formatted("vxlan bridge veth nft_nat nft_numgen");
-            case PORT -> MISSING_MODULES_REMEDY.formatted("vxlan nf_conntrack nft_ct nft_nat nft_masq nft_fib_inet nft_numgen");
+            case PORT ->
+                MISSING_MODULES_REMEDY.formatted("vxlan nf_conntrack nft_ct nft_nat nft_masq nft_fib_inet nft_numgen");
             case STANDBY -> "put the data root on ext4, XFS or btrfs, and free some space there";
             case RESTIC -> "install restic 0.14 or later: apt-get install --reinstall restic";
             case HAPROXY -> "install HAProxy 2.6 or later, with Lua and OpenSSL: apt-get install --reinstall haproxy";

@@ -41,7 +41,9 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
     void checkExec() throws IOException {
         expectFile(IDLE_CONTAINER, "/data/seed");
         CheckProgress.expect(
-                "the command's exit code", 7L, node.execute(IDLE_CONTAINER, "exit 7").exitCode());
+                "the command's exit code",
+                7L,
+                node.execute(IDLE_CONTAINER, "exit 7").exitCode());
     }
 
     void checkBuild() throws IOException {

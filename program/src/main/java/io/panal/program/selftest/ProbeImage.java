@@ -56,7 +56,8 @@ final class ProbeImage {
         var ldd = new ProcessBuilder("ldd", program.toString()).redirectErrorStream(true);
         ldd.environment().keySet().retainAll(Set.of("PATH"));
         try (BufferedReader output = ldd.start().inputReader(UTF_8)) {
-            return LDD_LIBRARY_PATH.matcher(output.readAllAsString())
+            return LDD_LIBRARY_PATH
+                    .matcher(output.readAllAsString())
                     .results()
                     .map(match -> Path.of(match.group(1)))
                     .flatMap(library -> Stream.of(

@@ -63,7 +63,12 @@ final class SelfTestReport {
         }
         String status = result.status() == CheckResult.Status.FAILED ? "FAILED" : label(result.status());
         String time = result.status() == CheckResult.Status.SKIPPED ? "" : toSeconds(result.duration()) + "s";
-        out.printf(ROW_FORMAT, result.check().label(), status, time, result.detail().replaceAll("\\s+", " "));
+        out.printf(
+                ROW_FORMAT,
+                result.check().label(),
+                status,
+                time,
+                result.detail().replaceAll("\\s+", " "));
         if (!result.remedy().isEmpty()) {
             out.printf(ROW_FORMAT, "", "", "", "remedy: " + result.remedy());
         }

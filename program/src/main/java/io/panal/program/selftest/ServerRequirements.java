@@ -56,7 +56,8 @@ final class ServerRequirements {
         }
         long free = real.toFile().getUsableSpace() >> 20;
         if (free < DISK_MEBIBYTES) {
-            throw unusableDirectoryError(real, "it has %d MiB of free space, and needs %d".formatted(free, DISK_MEBIBYTES));
+            throw unusableDirectoryError(
+                    real, "it has %d MiB of free space, and needs %d".formatted(free, DISK_MEBIBYTES));
         }
         return real;
     }

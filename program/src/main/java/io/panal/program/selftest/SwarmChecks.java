@@ -7,9 +7,9 @@ import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.containers.fence.LeaseExpiry;
 import io.panal.core.access.Operation;
+import io.panal.kernel.crypto.ColdStartHandshake;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
-import io.panal.kernel.crypto.ColdStartHandshake;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
@@ -118,7 +118,10 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
 
     void checkRoute() throws IOException {
         TestNode manager = cluster.manager();
-        startService("site", placeOn(cluster.worker()) + " --label io.panal.https=%s:80".formatted(HOST_NAME), SERVE_ARGUMENTS);
+        startService(
+                "site",
+                placeOn(cluster.worker()) + " --label io.panal.https=%s:80".formatted(HOST_NAME),
+                SERVE_ARGUMENTS);
         progress.await("a page over HTTPS", () -> {
             try (Socket plain = cluster.connect(manager.address(), 443)) {
                 var trust = TlsContexts.trusting(Pem.certificates(manager.panal("route ca")));

@@ -5,8 +5,8 @@ import io.panal.client.session.CommandFailure;
 import io.panal.http.Tls;
 import io.panal.machines.store.MachineStorage;
 import io.panal.machines.tls.MachineCa;
-import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.JsonRecords;
+import io.panal.web.http.RequestAuthenticator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,7 +31,8 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
     ///     `tlskey`
     /// @param defaultAddress the default of `listen`
     /// @param directory the directory for the tokens and a generated certificate
-    static PageAddress of(Arguments arguments, String defaultAddress, Path directory) throws CommandFailure, IOException {
+    static PageAddress of(Arguments arguments, String defaultAddress, Path directory)
+            throws CommandFailure, IOException {
         if (arguments.has("tlscert") != arguments.has("tlskey")) {
             throw CommandFailure.because("--tlscert and --tlskey must be given together");
         }
@@ -56,7 +57,8 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
             return withoutTls(address);
         }
         Tls tls = userTls.isPresent() ? userTls.orElseThrow() : createSelfSignedTls(directory.resolve("tls"), address);
-        return new PageAddress(address, new RequestAuthenticator(loadOrCreateTokens(directory), true), Optional.of(tls));
+        return new PageAddress(
+                address, new RequestAuthenticator(loadOrCreateTokens(directory), true), Optional.of(tls));
     }
 
     /// Returns plain HTTP settings with new tokens, for browsers that connect through loopback. The guard rejects
@@ -64,7 +66,10 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
     private static PageAddress withoutTls(InetSocketAddress address) {
         // Tokens are not reused: any user can bind this port after the server exits, and then receives the token
         // from open pages.
-        return new PageAddress(address, new RequestAuthenticator(new RequestAuthenticator.Tokens(newToken(), newToken()), false), Optional.empty());
+        return new PageAddress(
+                address,
+                new RequestAuthenticator(new RequestAuthenticator.Tokens(newToken(), newToken()), false),
+                Optional.empty());
     }
 
     /// Returns the URL that opens the page with a token.
@@ -118,7 +123,9 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
         Path file = directory.resolve("tokens.json");
         if (!Files.exists(file)) {
             MachineStorage.writeAtomically(
-                    file, JsonRecords.JSON.writeValueAsString(new RequestAuthenticator.Tokens(newToken(), newToken())) + "\n");
+                    file,
+                    JsonRecords.JSON.writeValueAsString(new RequestAuthenticator.Tokens(newToken(), newToken()))
+                            + "\n");
         }
         return JsonRecords.JSON.readValue(Files.readAllBytes(file), RequestAuthenticator.Tokens.class);
     }

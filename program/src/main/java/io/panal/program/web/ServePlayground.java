@@ -3,11 +3,11 @@ package io.panal.program.web;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.Session;
 import io.panal.client.session.CommandFailure;
-import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.PageFiles;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.lesson.Courses;
-import io.panal.web.play.RegistryMirror;
 import io.panal.web.play.Playground;
+import io.panal.web.play.RegistryMirror;
 import io.panal.web.server.PlayServer;
 import io.panal.web.server.PortRange;
 import java.io.IOException;
@@ -49,7 +49,13 @@ final class ServePlayground {
         var shutdown = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(shutdown::countDown, "interrupted"));
         try (PlayServer server = PlayServer.start(
-                        playground, courses, pageAddress.guard(), pages, pageAddress.address(), pageAddress.tls(), ports());
+                        playground,
+                        courses,
+                        pageAddress.guard(),
+                        pages,
+                        pageAddress.address(),
+                        pageAddress.tls(),
+                        ports());
                 var mirror = new RegistryMirror(directory.resolve("images"), IMAGE_CACHE)) {
             playground.attachMirror(mirror);
             printLinks(pageAddress, server.port());
@@ -95,7 +101,8 @@ final class ServePlayground {
         RequestAuthenticator.Tokens tokens = pageAddress.guard().tokens();
         session.out().println("The playground is open: " + pageAddress.link(port, tokens.teacher()));
         if (pageAddress.guard().isTls()) {
-            session.out().println("That link is only for you. For students: " + pageAddress.link(port, tokens.student()));
+            session.out()
+                    .println("That link is only for you. For students: " + pageAddress.link(port, tokens.student()));
             session.out()
                     .println("Students are root in their machines, which share this host's kernel:"
                             + " give the links only to people whom you would let use this host.");

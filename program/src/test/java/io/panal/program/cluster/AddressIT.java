@@ -45,7 +45,8 @@ class AddressIT {
 
     @BeforeEach
     void awaitTwoCandidates() {
-        Eventually.untilAsserted(() -> assertThat(listAddresses()).contains(address + " " + awaitHolder() + " three,two ok"));
+        Eventually.untilAsserted(
+                () -> assertThat(listAddresses()).contains(address + " " + awaitHolder() + " three,two ok"));
     }
 
     @AfterAll
@@ -94,8 +95,8 @@ class AddressIT {
     }
 
     private void awaitProblem(String... parts) {
-        Eventually.untilAsserted(
-                () -> assertThat(panal("doctor").output().replaceAll("\\s+", " ")).contains(parts));
+        Eventually.untilAsserted(() ->
+                assertThat(panal("doctor").output().replaceAll("\\s+", " ")).contains(parts));
     }
 
     private void awaitNothingLeft(String machine, String ip) {
@@ -140,7 +141,8 @@ class AddressIT {
             awaitServedBy(otherCandidate(first));
             awaitNothingLeft(first, address);
             awaitProblem("a single candidate", "--availability active");
-            assertThat(panal("node what-if " + otherCandidate(first)).out()).contains(address + ": no other node can hold it");
+            assertThat(panal("node what-if " + otherCandidate(first)).out())
+                    .contains(address + ": no other node can hold it");
             panal("node update --availability active " + first).requireSuccess();
             awaitTwoCandidates();
             assertThat(awaitHolder()).isEqualTo(otherCandidate(first));
@@ -187,12 +189,13 @@ class AddressIT {
                             "sh",
                             "-c",
                             "ip -o link | grep ^$0:",
-                            place.runInside(cut, "cat /sys/class/net/eth0/iflink").requireSuccess())
+                            place.runInside(cut, "cat /sys/class/net/eth0/iflink")
+                                    .requireSuccess())
                     .requireSuccess();
             String port = link.split("[ @]", 3)[1];
             Commands.run("ip", "link", "set", port, "nomaster").requireSuccess();
-            Eventually.untilAsserted(
-                    () -> assertThat(listAddresses()).contains("%s %2$s %2$s a single".formatted(address, otherCandidate(cut))));
+            Eventually.untilAsserted(() -> assertThat(listAddresses())
+                    .contains("%s %2$s %2$s a single".formatted(address, otherCandidate(cut))));
             Eventually.awaitEqual(
                     "the priority of a holder with company",
                     "252",
@@ -251,8 +254,9 @@ class AddressIT {
 
             String allowlist = "ip saddr != %s tcp dport 443 drop".formatted(place.host());
             replaceFirewall(second, "input", allowlist);
-            Eventually.untilAsserted(
-                    () -> assertThat(listAddresses()).contains(blockedPortMessage(first)).doesNotContain(blockedPortMessage(second)));
+            Eventually.untilAsserted(() -> assertThat(listAddresses())
+                    .contains(blockedPortMessage(first))
+                    .doesNotContain(blockedPortMessage(second)));
             replaceFirewall(first, "input", allowlist);
             awaitTwoCandidates();
             awaitServedBy(second);
@@ -281,7 +285,8 @@ class AddressIT {
             panal("address rm " + ip).requireSuccess();
             place.runInside("one", "ip -n rival address add %s%s dev rival".formatted(ip, prefixAndFlags))
                     .requireSuccess();
-            assertThat(panal("address add " + ip + CANDIDATE_CONSTRAINT).output()).contains("in use by the host with the MAC " + mac);
+            assertThat(panal("address add " + ip + CANDIDATE_CONSTRAINT).output())
+                    .contains("in use by the host with the MAC " + mac);
         } finally {
             place.runInside("one", "ip -n rival link delete rival; ip netns delete rival");
         }
@@ -308,14 +313,17 @@ class AddressIT {
         place.runInside("two", """
                 printf '%%s\\n' 'vrrp_instance mine {' 'interface eth0' 'virtual_router_id 212' 'virtual_ipaddress {' %s } } \
                 >/etc/keepalived/keepalived.conf; keepalived""".formatted(foreign)).requireSuccess();
-        Eventually.untilAsserted(() -> panal("address add FD68:0::10" + CANDIDATE_CONSTRAINT).requireSuccess());
+        Eventually.untilAsserted(
+                () -> panal("address add FD68:0::10" + CANDIDATE_CONSTRAINT).requireSuccess());
         Eventually.untilAsserted(() -> assertThat(listAddresses()).containsPattern(moving + " \\w+ three,two ok"));
         String first = holders(moving).getFirst();
         String request = "curl -fskm2 --resolve 'web.test:443:[%1$s]' https://web.test && curl -fsgm2 '[%1$s]:8080'"
                 .formatted(moving);
         place.runInside("one", request).requireSuccess();
-        assertThat(place.runInside(first, "ip route get fd68::11").requireSuccess()).doesNotContain("src " + moving);
-        assertThat(place.runInside(first, "cat /run/panal/addresses/fd*/vrrp.conf").requireSuccess())
+        assertThat(place.runInside(first, "ip route get fd68::11").requireSuccess())
+                .doesNotContain("src " + moving);
+        assertThat(place.runInside(first, "cat /run/panal/addresses/fd*/vrrp.conf")
+                        .requireSuccess())
                 .contains("router_id 213");
 
         place.runInside(first, "pkill -KILL -f '[a]ddresses/%s/'".formatted(moving))
@@ -358,11 +366,14 @@ class AddressIT {
                     """.formatted(
                             place.host(), provider.getAddress().getPort()));
             panal("secret create cloud " + file).requireSuccess();
-            assertThat(panal("address add --hook-on-workers " + routed).output()).contains("needs --hook");
-            panal("address add -d --hook cloud " + routed + CANDIDATE_CONSTRAINT).requireSuccess();
-            assertThat(panal("address ls --format {{.Constraints}}").requireSuccess()).contains("node.role==manager");
-            Eventually.untilAsserted(() ->
-                    assertThat(listAddresses()).contains("the hook is not accepted: its server responds with status 403"));
+            assertThat(panal("address add --hook-on-workers " + routed).output())
+                    .contains("needs --hook");
+            panal("address add -d --hook cloud " + routed + CANDIDATE_CONSTRAINT)
+                    .requireSuccess();
+            assertThat(panal("address ls --format {{.Constraints}}").requireSuccess())
+                    .contains("node.role==manager");
+            Eventually.untilAsserted(() -> assertThat(listAddresses())
+                    .contains("the hook is not accepted: its server responds with status 403"));
             status.set(201);
             Eventually.untilAsserted(() -> assertThat(listAddresses()).containsPattern(routed + " \\w+ three,two ok"));
             String first = holders(routed).getFirst();
@@ -370,8 +381,8 @@ class AddressIT {
                     .requireSuccess();
 
             String request = "PUT /" + routed + " s3cret {\"to\":\n\"%s\"}";
-            Eventually.untilAsserted(() ->
-                    assertThat(accepted).containsExactly(request.formatted(first), request.formatted(otherCandidate(first))));
+            Eventually.untilAsserted(() -> assertThat(accepted)
+                    .containsExactly(request.formatted(first), request.formatted(otherCandidate(first))));
             assertThat(panal("secret rm cloud").output()).contains("in use");
         } finally {
             panal("address rm " + routed).requireSuccess();
@@ -388,7 +399,8 @@ class AddressIT {
         awaitServedBy(otherCandidate(removed));
 
         panal("node demote " + otherCandidate(removed)).requireSuccess();
-        Eventually.untilAsserted(() -> place.docker(otherCandidate(removed), "swarm", "leave").requireSuccess());
+        Eventually.untilAsserted(
+                () -> place.docker(otherCandidate(removed), "swarm", "leave").requireSuccess());
         awaitNothingLeft(otherCandidate(removed), address);
         awaitProblem("no holder", "add a node in its subnet that meets node.hostname!=one");
 

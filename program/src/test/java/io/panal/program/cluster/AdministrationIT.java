@@ -165,7 +165,8 @@ class AdministrationIT {
         }
         assertThat(place.docker("one", "swarm", "join-token", "-q", "worker").requireSuccess())
                 .isNotEqualTo(token);
-        assertThat(place.docker("one", "service", "ps", "-q", "sleeps").requireSuccess()).isEqualTo(containers);
+        assertThat(place.docker("one", "service", "ps", "-q", "sleeps").requireSuccess())
+                .isEqualTo(containers);
         // As the manual removes a server: without a pause, and without force.
         place.docker("one", "node", "demote", "three").requireSuccess();
         place.docker("three", "swarm", "leave").requireSuccess();

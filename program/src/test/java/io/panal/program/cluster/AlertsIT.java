@@ -64,10 +64,14 @@ class AlertsIT {
 
     private void killNodeAndAssertAlerts(MachineFixture place) {
         panal(place, "alert test chat").requireSuccess();
-        assertThat(bodiesContaining("/chat", "this is a test")).singleElement().asString().startsWith("{\"text\":");
+        assertThat(bodiesContaining("/chat", "this is a test"))
+                .singleElement()
+                .asString()
+                .startsWith("{\"text\":");
 
         place.machine("kill", "lost").requireSuccess();
-        Eventually.untilAsserted(() -> assertThat(bodiesContaining("/am", "node lost is down")).isNotEmpty());
+        Eventually.untilAsserted(
+                () -> assertThat(bodiesContaining("/am", "node lost is down")).isNotEmpty());
         Eventually.untilAsserted(() -> assertThat(panal(place, "doctor").out())
                 .contains("service db: a task is not placed", "volume rows is on lost")
                 .doesNotContain("volume forget"));
@@ -84,7 +88,8 @@ class AlertsIT {
 
         place.docker("two", "node", "demote", "one").requireSuccess();
         int pings = bodies("/ping").size();
-        Eventually.awaitMatch("three pings of the next leader", () -> bodies("/ping").size(), count -> count > pings + 2);
+        Eventually.awaitMatch(
+                "three pings of the next leader", () -> bodies("/ping").size(), count -> count > pings + 2);
         place.machine("start", "lost").requireSuccess();
 
         Eventually.untilAsserted(() -> assertThat(bodiesContaining("/am", "node lost is down"))
@@ -93,8 +98,8 @@ class AlertsIT {
                 .asString()
                 .contains("\"status\":\"resolved\""));
         for (String path : List.of("/json", "/chat")) {
-            Eventually.untilAsserted(
-                    () -> assertThat(bodiesContaining(path, "RESOLVED: node lost is down")).hasSize(1));
+            Eventually.untilAsserted(() -> assertThat(bodiesContaining(path, "RESOLVED: node lost is down"))
+                    .hasSize(1));
             assertThat(bodiesContaining(path, "CRITICAL: node lost is down"))
                     .singleElement()
                     .asString()

@@ -101,8 +101,9 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
     /// Waits until `panal doctor` reports healthy services, nodes and volumes. Other findings are ignored, because
     /// the machines share this host's clock and programs.
     void awaitNoProblem() {
-        Eventually.untilAsserted(() -> assertThat(place.runInside("one", "panal doctor").output())
-                .contains("ok     services", "ok     nodes", "ok     volumes"));
+        Eventually.untilAsserted(
+                () -> assertThat(place.runInside("one", "panal doctor").output())
+                        .contains("ok     services", "ok     nodes", "ok     volumes"));
     }
 
     @Override

@@ -36,8 +36,8 @@ class AttachableIT {
     void tearDown() {
         MACHINES.forEach(machine -> place.docker(machine, "rm", "-f", containerName(machine)));
         cluster.removeService(NAME);
-        Eventually.untilAsserted(
-                () -> assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
+        Eventually.untilAsserted(() ->
+                assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
     }
 
     private static String containerName(String machine) {
@@ -80,7 +80,8 @@ class AttachableIT {
         run("manager-2", "--network", NAME, "--network-alias", "first").requireSuccess();
         run("worker-1", "--network", NAME).requireSuccess();
         run("worker-2").requireSuccess();
-        place.docker("worker-2", "network", "connect", NAME, containerName("worker-2")).requireSuccess();
+        place.docker("worker-2", "network", "connect", NAME, containerName("worker-2"))
+                .requireSuccess();
 
         for (String from : MACHINES) {
             for (String to : MACHINES) {
@@ -115,7 +116,8 @@ class AttachableIT {
         assertThat(place.docker("worker-1", "network", "connect", "--ip6", "fd00::5", NAME, containerName("worker-1"))
                         .err())
                 .contains("cannot choose an IPv6 address in network " + NAME);
-        place.docker("worker-1", "network", "connect", NAME, containerName("worker-1")).requireSuccess();
+        place.docker("worker-1", "network", "connect", NAME, containerName("worker-1"))
+                .requireSuccess();
         for (String address : List.of("10.78.0.6", "10.78.0.5")) {
             place.docker("worker-1", "network", "disconnect", NAME, containerName("worker-1"))
                     .requireSuccess();
@@ -129,8 +131,9 @@ class AttachableIT {
                                     containerName("worker-1"))
                             .requireSuccess())
                     .isEqualTo(address);
-            Eventually.untilAsserted(() ->
-                    assertThat(ping("manager-2", containerName("worker-1")).requireSuccess()).contains(address));
+            Eventually.untilAsserted(() -> assertThat(
+                            ping("manager-2", containerName("worker-1")).requireSuccess())
+                    .contains(address));
         }
     }
 
@@ -138,7 +141,8 @@ class AttachableIT {
     void aKilledDaemonKeepsContainersConnectedAndReleasesAddressesOfExitedContainers() {
         run("manager-2", "--network", NAME).requireSuccess();
         run("worker-1", "--network", NAME).requireSuccess();
-        Eventually.untilAsserted(() -> ping("manager-2", containerName("worker-1")).requireSuccess());
+        Eventually.untilAsserted(
+                () -> ping("manager-2", containerName("worker-1")).requireSuccess());
 
         place.runInside("worker-1", FaultIT.signalDaemonScript("KILL")).requireSuccess();
         ping("manager-2", containerName("worker-1")).requireSuccess();
@@ -151,7 +155,8 @@ class AttachableIT {
         place.runInside("worker-1", FaultIT.signalDaemonScript("KILL") + "; kill -9 " + process)
                 .requireSuccess();
         Eventually.untilAsserted(
-                () -> assertThat(ping("manager-2", containerName("worker-1")).output()).contains("bad address"));
+                () -> assertThat(ping("manager-2", containerName("worker-1")).output())
+                        .contains("bad address"));
         place.docker("manager-2", "rm", "-f", containerName("manager-2")).requireSuccess();
         Eventually.untilAsserted(() -> assertThat(cluster.docker("network", "inspect", "-f", "{{len .Peers}}", NAME)
                         .out()
@@ -165,7 +170,8 @@ class AttachableIT {
         run("manager-2", "--network", NAME).requireSuccess();
         // Two attempts last only for a restart of five seconds, and a busy host may need more.
         run("worker-1", "--network", NAME, "--dns-option", "attempts:5").requireSuccess();
-        Eventually.untilAsserted(() -> ping("worker-1", containerName("manager-2")).requireSuccess());
+        Eventually.untilAsserted(
+                () -> ping("worker-1", containerName("manager-2")).requireSuccess());
         String lookups = "until [ -e /stop ]; do ping -c 1 -W 5 %s 2>&1 | head -n 1; usleep 100000; done >/lookups"
                 .formatted(containerName("manager-2"));
         place.docker("worker-1", "exec", "-d", containerName("worker-1"), "sh", "-c", lookups + "; echo end >>/lookups")
@@ -178,9 +184,10 @@ class AttachableIT {
                 "another daemon",
                 () -> place.runInside("worker-1", "pgrep -o -x java").out().strip(),
                 now -> !now.isEmpty() && !now.equals(daemon));
-        Eventually.untilAsserted(() -> execInContainer("worker-1", "touch", "/stop").requireSuccess());
         Eventually.untilAsserted(
-                () -> assertThat(execInContainer("worker-1", "cat", "/lookups").out()).contains("end"));
+                () -> execInContainer("worker-1", "touch", "/stop").requireSuccess());
+        Eventually.untilAsserted(() ->
+                assertThat(execInContainer("worker-1", "cat", "/lookups").out()).contains("end"));
         assertThat(execInContainer("worker-1", "cat", "/lookups").requireSuccess())
                 .contains("PING")
                 .doesNotContain("bad address");

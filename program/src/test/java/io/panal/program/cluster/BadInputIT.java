@@ -54,7 +54,8 @@ class BadInputIT {
             GET    | /v1.44/nothing         | ``                                          | 404 | page not found
             GET    | /v1.99/services        | ``                                          | 400 | client version 1.99 is too new
             """)
-    void anInvalidRequestIsRejectedWithAMessage(String method, String path, String body, int status, @Nullable String text) {
+    void anInvalidRequestIsRejectedWithAMessage(
+            String method, String path, String body, int status, @Nullable String text) {
         Wire.Response response = wire().request(method, path, body);
         assertThat(response.status()).as(response.text()).isEqualTo(status);
         assertThat(response.text())

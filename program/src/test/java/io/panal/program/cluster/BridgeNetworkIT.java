@@ -262,7 +262,9 @@ class BridgeNetworkIT {
         run("stranger");
         Eventually.awaitEqual("the page behind the port", "web", this::fetch);
         String device = "panal-"
-                + docker("network", "inspect", "-f", "{{.Id}}", "app").requireSuccess().substring(0, 9);
+                + docker("network", "inspect", "-f", "{{.Id}}", "app")
+                        .requireSuccess()
+                        .substring(0, 9);
         for (String bridge : List.of(device, "panal0")) {
             place.runInside(HOST, "ip link del " + bridge).requireSuccess();
             Eventually.untilAsserted(() -> assertThat(

@@ -83,7 +83,8 @@ class CarryIT {
     private void createDockerVolumes(String machine, String names) {
         runOn(
                 machine,
-                "for v in %s; do docker volume create $v; hostname >%s$v/_data/rows; done".formatted(names, DOCKER_VOLUMES));
+                "for v in %s; do docker volume create $v; hostname >%s$v/_data/rows; done"
+                        .formatted(names, DOCKER_VOLUMES));
     }
 
     /// Waits until the leader rejects a service because the volume is still in Docker on the specified servers.
@@ -128,7 +129,8 @@ class CarryIT {
         createDockerVolumes("two", "shop_db");
         runOn("two", "docker run -d --name db --network none -v shop_db:/data " + image + " sleep 100000");
         String identity = "stat -c '%%i %%u %%a' %sshop_db/_data/{.,rows}";
-        String before = runOn("two", "chown -R 70 " + DOCKER_VOLUMES + "shop_db/_data; " + identity.formatted(DOCKER_VOLUMES));
+        String before =
+                runOn("two", "chown -R 70 " + DOCKER_VOLUMES + "shop_db/_data; " + identity.formatted(DOCKER_VOLUMES));
         awaitRefusal("shop_db", "one and two");
 
         assertRefused(deploy.get(), "`panal volume carry --node NODE shop_db`");
@@ -137,7 +139,8 @@ class CarryIT {
         assertRefused(panal("volume carry shop_db"), "on one and two", "--node");
         assertRefused(panal("volume carry --node two shop_db"), "Docker's container db runs");
         runOn("two", "docker kill db; docker wait db");
-        assertThat(panal("volume carry --node two shop_db").requireSuccess()).isEqualTo("Volume shop_db is now in Panal on two.");
+        assertThat(panal("volume carry --node two shop_db").requireSuccess())
+                .isEqualTo("Volume shop_db is now in Panal on two.");
         deploy.get().requireSuccess();
         awaitRows("shop_db", "two panal");
         assertThat(runOn("two", identity.formatted(PANAL_VOLUMES))).isEqualTo(before);
@@ -154,7 +157,8 @@ class CarryIT {
         assertRefused(place.docker("two", "run", "-v", "shop_db:/data", image, "true"), "panal volume carry shop_db");
         Eventually.awaitEqual("the standby's files", "", () -> runOn("one", "ls " + PANAL_VOLUMES + ".incoming"));
         runOn("one", "test ! -e " + PANAL_VOLUMES + "shop_db");
-        assertThat(panal("volume carry --back --node two shop_db").requireSuccess()).contains("already");
+        assertThat(panal("volume carry --back --node two shop_db").requireSuccess())
+                .contains("already");
         runOn("two", "docker start db; docker exec db sh -c 'echo docker >>/data/rows'; docker rm -f db");
 
         panal("volume carry --node two shop_db").requireSuccess();
@@ -278,7 +282,8 @@ class CarryIT {
             for (String side : List.of(PANAL_VOLUMES, DOCKER_VOLUMES)) {
                 String line = "volume carry --node two " + (side.equals(DOCKER_VOLUMES) ? "--back " : "") + names;
                 Future<ProcessResult> rival = threads.submit(() -> panal(line));
-                String output = panal(line).requireSuccess() + "\n" + rival.get().requireSuccess();
+                String output =
+                        panal(line).requireSuccess() + "\n" + rival.get().requireSuccess();
                 assertThat(output.lines().filter(outputLine -> outputLine.contains("is now")))
                         .isNotEmpty()
                         .doesNotHaveDuplicates();

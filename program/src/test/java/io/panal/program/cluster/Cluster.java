@@ -116,7 +116,10 @@ final class Cluster implements AutoCloseable {
 
     /// Returns the name of a manager other than `excluded`.
     static String otherManager(String excluded) {
-        return MANAGERS.stream().filter(name -> !name.equals(excluded)).findFirst().orElseThrow();
+        return MANAGERS.stream()
+                .filter(name -> !name.equals(excluded))
+                .findFirst()
+                .orElseThrow();
     }
 
     /// Waits until every manager reports all nodes as ready and all managers as reachable.

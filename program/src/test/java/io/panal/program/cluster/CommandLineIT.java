@@ -66,7 +66,8 @@ class CommandLineIT {
                         + " --stop-grace-period 1s --health-cmd true --health-interval 5s --publish %d:80 %s sh -c";
         cluster.docker(words(create.formatted(SERVICE, cluster.allocatePort(), image), script))
                 .requireSuccess();
-        cluster.docker(words("service create -d --mode global --name %s %s sh -c".formatted(GLOBAL_SERVICE, image), script))
+        cluster.docker(words(
+                        "service create -d --mode global --name %s %s sh -c".formatted(GLOBAL_SERVICE, image), script))
                 .requireSuccess();
         cluster.awaitRunning(SERVICE, 2);
         cluster.awaitRunning(GLOBAL_SERVICE, Cluster.MACHINES.size());
@@ -249,7 +250,8 @@ class CommandLineIT {
     void shellCompletionOffersTheSwarmsObjects(String begun, String completed) {
         String[] words = Stream.concat(Stream.of("__complete"), Stream.of(begun.split(" ")))
                 .toArray(String[]::new);
-        assertThat(place.panal(MANAGER, words).requireSuccess().lines()).containsExactlyInAnyOrder(completed.split(" "));
+        assertThat(place.panal(MANAGER, words).requireSuccess().lines())
+                .containsExactlyInAnyOrder(completed.split(" "));
     }
 
     @Test

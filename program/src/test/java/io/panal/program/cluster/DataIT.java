@@ -98,20 +98,24 @@ class DataIT {
                         "1000")
                 .requireSuccess();
         cluster.awaitRunning(name, 1);
-        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").requireSuccess()).isEqualTo("mark");
+        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").requireSuccess())
+                .isEqualTo("mark");
 
         String folder = place.docker("worker-2", "volume", "inspect", "-f", "{{.Mountpoint}}", name)
                 .requireSuccess()
                 .replace("/_data", "");
         place.runInside("worker-2", "mv %1$s %1$s-lost".formatted(folder)).requireSuccess();
         cluster.docker("service", "update", "-d", "--force", name).requireSuccess();
-        Eventually.untilAsserted(() -> assertThat(taskStateAndError()).contains("volume %s is missing on worker-2".formatted(name)));
+        Eventually.untilAsserted(
+                () -> assertThat(taskStateAndError()).contains("volume %s is missing on worker-2".formatted(name)));
         place.runInside("worker-2", "mv -T %1$s-lost %1$s".formatted(folder)).requireSuccess();
         cluster.awaitRunning(name, 1);
-        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").requireSuccess()).isEqualTo("mark");
+        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").requireSuccess())
+                .isEqualTo("mark");
 
         cluster.removeService(name);
-        Eventually.untilAsserted(() -> place.docker("worker-2", "volume", "rm", name).requireSuccess());
+        Eventually.untilAsserted(
+                () -> place.docker("worker-2", "volume", "rm", name).requireSuccess());
         Eventually.untilAsserted(
                 () -> assertThat(place.panal("manager-1", "volume", "ls", "-q").requireSuccess())
                         .doesNotContain(name));
@@ -122,11 +126,13 @@ class DataIT {
     @Test
     void aVolumeWithAnUnusableDriverOrOptionsIsNotCreated() {
         create("--mount", "type=volume,source=" + name + ",target=/kept,volume-opt=type=nosuch,volume-opt=device=/srv");
-        Eventually.untilAsserted(() -> assertThat(taskStateAndError()).contains("failed to mount local volume", "no such device"));
+        Eventually.untilAsserted(
+                () -> assertThat(taskStateAndError()).contains("failed to mount local volume", "no such device"));
         cluster.removeService(name);
 
         create("--mount", "type=volume,source=" + name + ",target=/kept,volume-driver=nosuch");
-        Eventually.untilAsserted(() -> assertThat(taskStateAndError()).startsWith("Pending").contains("missing plugin on "));
+        Eventually.untilAsserted(
+                () -> assertThat(taskStateAndError()).startsWith("Pending").contains("missing plugin on "));
         for (String mountOption : List.of("volume-driver=nosuch", "volume-opt=type=nfs")) {
             assertThat(place.docker(
                                     "worker-1",
@@ -139,6 +145,7 @@ class DataIT {
                             .err())
                     .containsAnyOf("plugin \"nosuch\" not found", "missing required option: \"device\"");
         }
-        assertThat(place.docker("worker-1", "volume", "ls", "-q").requireSuccess()).doesNotContain(name + "-here");
+        assertThat(place.docker("worker-1", "volume", "ls", "-q").requireSuccess())
+                .doesNotContain(name + "-here");
     }
 }

@@ -128,10 +128,13 @@ class DecisionsIT {
                 .requireSuccess();
         Map<String, String> otto = Map.of("DOCKER_CONFIG", home.toString(), "DOCKER_CONTEXT", "otto");
 
-        Eventually.untilAsserted(() -> assertThat(MachineFixture.runCliInProcess(otto, List.of("events")).requireSuccess())
+        Eventually.untilAsserted(() -> assertThat(
+                        MachineFixture.runCliInProcess(otto, List.of("events")).requireSuccess())
                 .contains("service/bank_idle", "node/one")
                 .doesNotContain("shop"));
-        assertThat(MachineFixture.runCliInProcess(otto, List.of("events", "shop")).err()).contains("no services and no events");
+        assertThat(MachineFixture.runCliInProcess(otto, List.of("events", "shop"))
+                        .err())
+                .contains("no services and no events");
     }
 
     @Test

@@ -47,16 +47,19 @@ record DockerSwarm(MachineFixture place, ImageRegistry registry, String password
                             .formatted(place.host(), TRAEFIK, password))
                     .requireSuccess();
             installPanal();
-            Eventually.untilAsserted(() -> assertThat(runOnManager("docker service ls --format '{{.Name}} {{.Replicas}}'")
-                            .requireSuccess()
-                            .lines())
-                    .allMatch(line -> line.matches(".* (1/1|3/3)")));
+            Eventually.untilAsserted(
+                    () -> assertThat(runOnManager("docker service ls --format '{{.Name}} {{.Replicas}}'")
+                                    .requireSuccess()
+                                    .lines())
+                            .allMatch(line -> line.matches(".* (1/1|3/3)")));
         }
         String node = runOnManager("docker service ps -f desired-state=running --format {{.Node}} blog_web")
                 .requireSuccess();
-        Eventually.untilAsserted(() -> place.runInside(node, "docker exec $(docker ps -qf name=blog_web) php /migrate.php")
-                .requireSuccess());
-        Eventually.untilAsserted(() -> assertThat(get("blog.test/").requireSuccess()).contains("Hello world!"));
+        Eventually.untilAsserted(
+                () -> place.runInside(node, "docker exec $(docker ps -qf name=blog_web) php /migrate.php")
+                        .requireSuccess());
+        Eventually.untilAsserted(
+                () -> assertThat(get("blog.test/").requireSuccess()).contains("Hello world!"));
         Eventually.untilAsserted(() -> get("notes.test/?first").requireSuccess());
     }
 

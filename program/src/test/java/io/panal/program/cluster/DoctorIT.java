@@ -41,7 +41,8 @@ class DoctorIT {
     }
 
     private void awaitNoDifferences(String machine) {
-        Eventually.untilAsserted(() -> assertThat(doctor(machine).requireSuccess().strip()).isEqualTo(HEALTHY_OUTPUT));
+        Eventually.untilAsserted(
+                () -> assertThat(doctor(machine).requireSuccess().strip()).isEqualTo(HEALTHY_OUTPUT));
     }
 
     private String loggedRepairCount() {
@@ -58,7 +59,8 @@ class DoctorIT {
             sysctl -qw net.ipv4.ip_forward=0   | setting net.ipv4.ip_forward | 0       | 1
             for o in /run/panal/network/overlays/*-*; do nsenter --net=$o ip link del vx0; done | interface vx0 | missing | panal
             """)
-    void networkDamageOnOneNodeIsReportedOnAnotherAndRepaired(String command, String what, String found, String expected) {
+    void networkDamageOnOneNodeIsReportedOnAnotherAndRepaired(
+            String command, String what, String found, String expected) {
         String manager = Cluster.otherManager(cluster.leader());
         awaitNoDifferences(manager);
         String before = loggedRepairCount();
@@ -88,7 +90,9 @@ class DoctorIT {
             assertThat(ran.isSuccess()).isFalse();
             assertThat(ran.err()).contains("node " + STOPPED + " did not respond: it is down");
         });
-        assertThat(doctor(leader, "--node", BROKEN, "--node", "self").requireSuccess().strip())
+        assertThat(doctor(leader, "--node", BROKEN, "--node", "self")
+                        .requireSuccess()
+                        .strip())
                 .isEqualTo("The networks of 2 nodes have no differences.");
     }
 

@@ -26,8 +26,8 @@ class EncryptedNetworkIT {
     void tearDown() {
         cluster.removeService(CALLER);
         cluster.removeService(NAME);
-        Eventually.untilAsserted(
-                () -> assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
+        Eventually.untilAsserted(() ->
+                assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
     }
 
     @Test
@@ -43,8 +43,12 @@ class EncryptedNetworkIT {
         Eventually.untilAsserted(() -> place.panal("worker-1", "version").requireSuccess());
         awaitMoreEchoes();
 
-        assertThat(cluster.docker("service", "ps", "-q", CALLER).requireSuccess().lines()).hasSize(1);
-        assertThat(cluster.docker("service", "ps", "-q", NAME).requireSuccess().lines()).hasSize(1);
+        assertThat(cluster.docker("service", "ps", "-q", CALLER)
+                        .requireSuccess()
+                        .lines())
+                .hasSize(1);
+        assertThat(cluster.docker("service", "ps", "-q", NAME).requireSuccess().lines())
+                .hasSize(1);
         assertThat(cluster.docker("network", "inspect", NAME).requireSuccess()).contains("\"encrypted\": \"\"");
         cluster.awaitHealthy();
     }

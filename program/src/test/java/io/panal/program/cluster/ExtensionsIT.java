@@ -98,8 +98,8 @@ class ExtensionsIT {
                         "--label",
                         "io.panal.hooks={\"pre_start\":[{\"command\":[\"sh\",\"-c\",\"echo no table; exit 3\"]}]}")
                 .requireSuccess();
-        Eventually.untilAsserted(
-                () -> assertThat(taskErrors(NAME)).contains("echo no table; exit 3").contains("exit code 3: no table"));
+        Eventually.untilAsserted(() ->
+                assertThat(taskErrors(NAME)).contains("echo no table; exit 3").contains("exit code 3: no table"));
     }
 
     @Test

@@ -94,7 +94,8 @@ class FaultIT {
                 })
                 .toList();
         try (ExecutorService four = Executors.newFixedThreadPool(4)) {
-            List<Future<ProcessResult>> running = requests.stream().map(four::submit).toList();
+            List<Future<ProcessResult>> running =
+                    requests.stream().map(four::submit).toList();
             begun.await();
             place.runInside(leader, signalDaemonScript("KILL")).requireSuccess();
             for (Future<ProcessResult> request : running) {
@@ -145,8 +146,9 @@ class FaultIT {
         }
 
         cluster.awaitHealthy();
-        Eventually.untilAsserted(() ->
-                assertThat(place.panal("manager-1", "network", "doctor").requireSuccess()).contains("no differences"));
+        Eventually.untilAsserted(
+                () -> assertThat(place.panal("manager-1", "network", "doctor").requireSuccess())
+                        .contains("no differences"));
         Eventually.untilAsserted(() -> Commands.run(
                         "curl", "-sf", "--max-time", "5", "http://%s:%d/".formatted(cluster.address(cutOff), PORT))
                 .requireSuccess());
@@ -189,17 +191,20 @@ class FaultIT {
             place.runInside(
                             damaged,
                             "for f in /var/lib/panal/swarm/raft/log/*/current/log_*; do"
-                                    + " printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done; " + signalDaemonScript("KILL"))
+                                    + " printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done; "
+                                    + signalDaemonScript("KILL"))
                     .requireSuccess();
 
             Eventually.untilAsserted(() -> {
                 assertThat(place.runInside(damaged, member).requireSuccess()).isNotEqualTo(before);
-                assertThat(place.panal(damaged, "service", "ls").requireSuccess()).contains(NAME);
+                assertThat(place.panal(damaged, "service", "ls").requireSuccess())
+                        .contains(NAME);
             });
         });
         place.docker(damaged, "service", "update", "-d", "--label-add", "after=damage", NAME)
                 .requireSuccess();
-        place.runInside(damaged, "grep -rq XXXX /var/lib/panal/swarm/raft-damaged").requireSuccess();
+        place.runInside(damaged, "grep -rq XXXX /var/lib/panal/swarm/raft-damaged")
+                .requireSuccess();
         assertThat(containers(damaged)).isEqualTo(running);
     }
 
@@ -280,7 +285,9 @@ class FaultIT {
             Eventually.awaitEqual("the container after " + killed + " was killed", process, this::containerPid);
             cluster.awaitHealthy();
             cluster.awaitRunning(NAME, 1);
-            assertThat(cluster.docker("service", "ps", "-q", NAME).requireSuccess().lines())
+            assertThat(cluster.docker("service", "ps", "-q", NAME)
+                            .requireSuccess()
+                            .lines())
                     .hasSize(1);
         }
         cluster.docker("service", "rm", NAME).requireSuccess();

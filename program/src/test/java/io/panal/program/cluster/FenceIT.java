@@ -55,7 +55,8 @@ class FenceIT {
         assertThat(place.panal("one", "stack", "deploy", "--detach", "-c", writeComposeFile(), "shop")
                         .output())
                 .contains("a second task starts while the first still writes");
-        Eventually.untilAsserted(() -> query(databaseNode("one"), "create table if not exists orders (id bigint primary key)"));
+        Eventually.untilAsserted(
+                () -> query(databaseNode("one"), "create table if not exists orders (id bigint primary key)"));
         ThreeManagers.MACHINES.forEach(
                 machine -> clients.add(Thread.ofPlatform().daemon().start(() -> insertRows(machine))));
     }
@@ -98,8 +99,8 @@ class FenceIT {
             runOn(machine, "kill -%s %s".formatted(machine.equals(home) ? "KILL" : "TERM", previous));
             Eventually.untilAsserted(() -> runOn(machine, "! kill -0 %s && docker node ls".formatted(previous)));
             String lease = runOn(home, "cat /run/panal/fences/*.lease");
-            Eventually.untilAsserted(
-                    () -> assertThat(runOn(home, "cat /run/panal/fences/*.lease")).isNotEqualTo(lease));
+            Eventually.untilAsserted(() ->
+                    assertThat(runOn(home, "cat /run/panal/fences/*.lease")).isNotEqualTo(lease));
         }
         assertThat(query(home, "select pg_postmaster_start_time()")).isEqualTo(started);
     }
@@ -177,7 +178,8 @@ class FenceIT {
         int before = committed.size();
         Eventually.awaitMatch("new rows", committed::size, now -> now > before + 10);
         Set<String> missing = new TreeSet<>(committed);
-        Eventually.untilAsserted(() -> query(databaseNode(manager), "select id from orders").forEach(missing::remove));
+        Eventually.untilAsserted(
+                () -> query(databaseNode(manager), "select id from orders").forEach(missing::remove));
         assertThat(missing).as("committed rows that are missing").isEmpty();
     }
 

@@ -134,7 +134,9 @@ final class FullStack {
             case NETWORKS ->
                 () -> fillDownFrom(
                         1,
-                        _ -> post("/networks/create", newStackObject("net" + ++objects).put("Driver", "overlay")));
+                        _ -> post(
+                                "/networks/create",
+                                newStackObject("net" + ++objects).put("Driver", "overlay")));
             case FILES ->
                 () -> fillDownFrom(1, _ -> {
                     Reply reply = createFile("config", "file" + ++objects, "x");
@@ -279,8 +281,8 @@ final class FullStack {
     /// Creates a secret or config, as a template if the text has a placeholder. If `suffix` equals `kind`, the
     /// object gets all labels that deployers may set on that kind.
     Reply createFile(String kind, String suffix, String text) {
-        ObjectNode file =
-                newStackObject(suffix).put("Data", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+        ObjectNode file = newStackObject(suffix)
+                .put("Data", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
         if (text.contains("{{")) {
             file.putObject("Templating").put("Name", "golang");
         }

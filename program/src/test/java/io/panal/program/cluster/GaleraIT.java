@@ -126,11 +126,15 @@ class GaleraIT {
             var byPosition = new TreeMap<Long, String>();
             for (String machine : ApplicationSwarm.MACHINES) {
                 String line = Eventually.awaitMatch(
-                                "a position", () -> swarm.place().runInside(machine, blocks[1]), ProcessResult::isSuccess)
+                                "a position",
+                                () -> swarm.place().runInside(machine, blocks[1]),
+                                ProcessResult::isSuccess)
                         .requireSuccess();
                 byPosition.put(Long.valueOf(line.substring(line.lastIndexOf(':') + 1)), machine);
             }
-            swarm.place().runInside(byPosition.lastEntry().getValue(), blocks[3]).requireSuccess();
+            swarm.place()
+                    .runInside(byPosition.lastEntry().getValue(), blocks[3])
+                    .requireSuccess();
         });
         awaitMembers(3);
     }

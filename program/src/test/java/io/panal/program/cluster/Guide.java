@@ -51,7 +51,8 @@ final class Guide {
     private static final String BEGIN = "=== output";
     private static final String END = "=== end";
     private static final Pattern ACTUAL_OUTPUT = Pattern.compile("(?s)" + BEGIN + "\n(.*?)" + END);
-    private static final Pattern DOCUMENTED_OUTPUT = Pattern.compile("(```sh\n(?:(?!```).*\n)+```\n\n```text\n)((?:(?!```).*\n)*)");
+    private static final Pattern DOCUMENTED_OUTPUT =
+            Pattern.compile("(```sh\n(?:(?!```).*\n)+```\n\n```text\n)((?:(?!```).*\n)*)");
     private static final Pattern TABLE_HEAD = Pattern.compile("[A-Z][A-Z ]+ {3}[A-Z ]+");
     private static final Pattern HIDDEN_EXPECTATION = Pattern.compile("<!-- test: line (\\d+) (shows .*) -->");
     private static final int SHOWN_LINES_MAX = 28;
@@ -76,7 +77,10 @@ final class Guide {
             if (expectation.matches()) {
                 int fence = i + lines.subList(i, lines.size()).indexOf("```sh");
                 int target = fence + Integer.parseInt(expectation.group(1));
-                assertThat(lines.subList(i, target + 1)).as("the block after %s:%d", page, i + 1).contains("```sh").doesNotContain("```");
+                assertThat(lines.subList(i, target + 1))
+                        .as("the block after %s:%d", page, i + 1)
+                        .contains("```sh")
+                        .doesNotContain("```");
                 lines.set(target, lines.get(target).replaceFirst(" # .*", "") + " # " + expectation.group(2));
                 lines.set(i, "");
             }
@@ -90,7 +94,7 @@ final class Guide {
     /// @param adapter the function that adapts each command to the test environment
     static String script(List<String> document, Path home, UnaryOperator<String> adapter) {
         assertThat(document).as("read the page with Guide.read").noneMatch(HIDDEN_EXPECTATION.asMatchPredicate());
-List<String> script = new ArrayList<>(PRELUDE.lines().toList());
+        List<String> script = new ArrayList<>(PRELUDE.lines().toList());
         script.add("cd '%s'".formatted(home));
         for (int start = 0; start < document.size(); start++) {
             String fence = document.get(start);
@@ -113,7 +117,8 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
     ///
     /// @param printed the output of the page's scripts, in order
     static void compare(Path page, String printed) throws IOException {
-        Iterator<List<String>> outputs = ACTUAL_OUTPUT.matcher(printed)
+        Iterator<List<String>> outputs = ACTUAL_OUTPUT
+                .matcher(printed)
                 .results()
                 .map(output -> abbreviate(output.group(1)))
                 .iterator();

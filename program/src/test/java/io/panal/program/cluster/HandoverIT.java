@@ -36,8 +36,8 @@ class HandoverIT {
         setAvailability("active");
         cluster.removeService(CALLER);
         cluster.removeService(NAME);
-        Eventually.untilAsserted(
-                () -> assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
+        Eventually.untilAsserted(() ->
+                assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
     }
 
     @Test
@@ -54,10 +54,10 @@ class HandoverIT {
             cluster.docker("service", "update", "-d", "--rollback", NAME).requireSuccess();
             awaitUpdate("rollback_completed");
             setAvailability("drain");
-            Eventually.untilAsserted(
-                    () -> assertThat(cluster.panal("node", "ps", "--filter", "desired-state=running", "-q", DRAINED_NODE)
+            Eventually.untilAsserted(() -> assertThat(
+                            cluster.panal("node", "ps", "--filter", "desired-state=running", "-q", DRAINED_NODE)
                                     .requireSuccess())
-                            .isEmpty());
+                    .isEmpty());
             Eventually.awaitEqual("tasks elsewhere", "4", this::runningTaskCount);
             setAvailability("active");
             cluster.docker("service", "scale", "-d", NAME + "=2").requireSuccess();

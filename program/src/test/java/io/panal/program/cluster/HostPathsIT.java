@@ -90,7 +90,9 @@ class HostPathsIT extends OnApplicationSwarm {
                     .contains("the file system of /mnt/fuse does not respond"));
             swarm.restartEachDaemon();
             assertThat(runOn("one", "cat /var/log/panal.log")).doesNotContain("step=Adopt");
-            runOn("one", "for n in 1 2 3; do timeout 30 docker system df && timeout 30 docker volume ls || exit 1; done");
+            runOn(
+                    "one",
+                    "for n in 1 2 3; do timeout 30 docker system df && timeout 30 docker volume ls || exit 1; done");
             assertThat(swarm.place()
                             .runInside("one", "timeout 60 docker run --rm -v s_fuse:/data busybox true")
                             .output())
@@ -173,7 +175,8 @@ class HostPathsIT extends OnApplicationSwarm {
         deploy(file.formatted("new"));
         awaitOutput("service inspect s_db", "update completed");
         String task = swarm.panal("service ps -q -f desired-state=running s_db");
-        assertThat(runOn(home, "docker ps -aq -f volume=s_old -f status=exited")).isNotEmpty();
+        assertThat(runOn(home, "docker ps -aq -f volume=s_old -f status=exited"))
+                .isNotEmpty();
 
         swarm.panal("volume rm s_old");
 

@@ -154,8 +154,10 @@ class HttpsIT {
                     .contains("\"x-forwarded-for\":\"%s\"".formatted(place.host()), "\"x-forwarded-proto\":\"https\"")
                     .doesNotContain("203.0.113.9")
                     .endsWith("HTTP/2");
-            assertThat(curl(machine, rootCaFile, "https://other.test/").isSuccess()).isFalse();
-            assertThat(curl(machine, rootCaFile, "http://other.test/").requireSuccess()).isEqualTo("No route has this name.");
+            assertThat(curl(machine, rootCaFile, "https://other.test/").isSuccess())
+                    .isFalse();
+            assertThat(curl(machine, rootCaFile, "http://other.test/").requireSuccess())
+                    .isEqualTo("No route has this name.");
             assertThat(place.runInside(machine, "ps -o user= -p $(%s -n)".formatted(HAPROXY))
                             .requireSuccess())
                     .isEqualTo("haproxy");
@@ -231,14 +233,16 @@ class HttpsIT {
                             .requireSuccess())
                     .endsWith("502 HTTP/2");
         }
-        assertThat(curl("a", rootCaFile, "https://pay.test/drops").requireSuccess()).isEqualTo("3");
+        assertThat(curl("a", rootCaFile, "https://pay.test/drops").requireSuccess())
+                .isEqualTo("3");
 
         MACHINES.forEach(machine -> place.docker(machine, "ps", "-q", "-f", "name=pay")
                 .requireSuccess()
                 .lines()
                 .forEach(id -> place.docker(machine, "kill", id).requireSuccess()));
         for (String machine : MACHINES) {
-            assertThat(curl(machine, rootCaFile, "https://pay.test/").requireSuccess()).contains("no task");
+            assertThat(curl(machine, rootCaFile, "https://pay.test/").requireSuccess())
+                    .contains("no task");
         }
         docker("service rm pay").requireSuccess();
     }
@@ -294,7 +298,8 @@ class HttpsIT {
         awaitResponse("web.test", "/api/x", "\"name\":\"api\",\"url\":\"/api/x\"");
         awaitResponse("web.test", "/apiary", "\"name\":\"web\"");
         awaitResponse("x.any.test", "/", "\"name\":\"api\"");
-        assertThat(curl("a", rootCaFile, "https://web.test/api/../x", "--path-as-is").requireSuccess())
+        assertThat(curl("a", rootCaFile, "https://web.test/api/../x", "--path-as-is")
+                        .requireSuccess())
                 .contains("two dots");
         assertThat(create("second", "--label=io.panal.https=WEB.test/api/:80").err())
                 .contains("route web.test/api is already in use by service 'api'");
@@ -316,7 +321,8 @@ class HttpsIT {
         awaitListed("typo.test +typo +80 +1 .* task typo.1 listens on 8080, not on the label's port 80\n");
         Eventually.untilAsserted(() ->
                 assertThat(panal("doctor").out()).contains("WRONG  routes: typo.test: task typo.1 listens on 8080"));
-        assertThat(panal("route settings --traefik-labels").requireSuccess()).contains("leads to typo (but task typo.1 listens");
+        assertThat(panal("route settings --traefik-labels").requireSuccess())
+                .contains("leads to typo (but task typo.1 listens");
         panal("route settings --traefik-labels=false").requireSuccess();
 
         docker("service update -d --no-resolve-image --label-add=io.panal.https=typo.test:8080 typo")
@@ -425,8 +431,9 @@ class HttpsIT {
             X509Certificate previous = TlsClient.certificate(place.address("a"), "web.test", rootCaFile);
             panal("route renew https://web.test/").requireSuccess();
             for (String machine : MACHINES) {
-                Eventually.untilAsserted(() -> assertThat(TlsClient.certificate(place.address(machine), "web.test", rootCaFile))
-                        .isNotEqualTo(previous));
+                Eventually.untilAsserted(
+                        () -> assertThat(TlsClient.certificate(place.address(machine), "web.test", rootCaFile))
+                                .isNotEqualTo(previous));
             }
             restartDaemon("b", "KILL");
             restartDaemon("c", "TERM");
@@ -574,9 +581,10 @@ class HttpsIT {
         create("login", "--replicas=1").requireSuccess();
         awaitResponse("staff.test", "/", "needs a password");
         awaitResponse("ana:secret@staff.test", "/", "sign in");
-        Eventually.untilAsserted(() -> assertThat(curl("c", rootCaFile, "https://ana:secret@staff.test/", "-b", "user=ana")
-                        .out())
-                .contains("\"x-user\":\"ana\""));
+        Eventually.untilAsserted(
+                () -> assertThat(curl("c", rootCaFile, "https://ana:secret@staff.test/", "-b", "user=ana")
+                                .out())
+                        .contains("\"x-user\":\"ana\""));
         docker("service update -d --no-resolve-image --label-add=io.panal.https.auth=login staff")
                 .requireSuccess();
         awaitListed("staff.test .* task login.1 listens on 8080, not on the label's port 80\n");
@@ -615,13 +623,16 @@ class HttpsIT {
         create("any", labels.replace("Host(`%s`)", "PathPrefix(`/anywhere`)")).requireSuccess();
         awaitResponse("blog.test", "/anywhere", "\"name\":\"any\"");
         awaitResponse("default.panal.internal", "/anywhere", "\"name\":\"any\"");
-        assertThat(curl("a", rootCaFile, "http://unknown.test/anywhere").requireSuccess()).contains("\"name\":\"any\"");
+        assertThat(curl("a", rootCaFile, "http://unknown.test/anywhere").requireSuccess())
+                .contains("\"name\":\"any\"");
         docker("service rm blog admin inner any").requireSuccess();
     }
 
     @Test
     void traefiksFilesGuardRoutesAfterTraefikIsGone() throws IOException {
-        String user = Commands.run("htpasswd", "-nbB", "ana", "secret").requireSuccess().strip();
+        String user = Commands.run("htpasswd", "-nbB", "ana", "secret")
+                .requireSuccess()
+                .strip();
         Path rules = Files.writeString(place.storage().resolve("rules.toml"), """
                 http.middlewares.password.basicAuth.users = ["%s"]
                 http.middlewares.sso.forwardAuth.address = "http://judge:8080/auth"
@@ -646,20 +657,24 @@ class HttpsIT {
                         .requireSuccess())
                 .contains("wiki.test leads to wiki");
         panal("route settings --traefik-labels=false").requireSuccess();
-        assertThat(panal("route settings --traefik-service=edge").requireSuccess()).containsPattern("labels: +no");
+        assertThat(panal("route settings --traefik-service=edge").requireSuccess())
+                .containsPattern("labels: +no");
         docker("service rm edge").requireSuccess();
         panal("route settings --traefik-labels").requireSuccess();
 
         awaitResponse("wiki.test", "/", "needs a password");
-        Eventually.untilAsserted(() -> assertThat(curl("b", rootCaFile, "https://wiki.test/", "-u", "ana:secret", "-b", "user=ana")
-                        .output())
-                .contains("\"name\":\"wiki\""));
-        assertThat(curl("b", rootCaFile, "https://wiki.test/", "-u", "ana:secret").requireSuccess())
+        Eventually.untilAsserted(
+                () -> assertThat(curl("b", rootCaFile, "https://wiki.test/", "-u", "ana:secret", "-b", "user=ana")
+                                .output())
+                        .contains("\"name\":\"wiki\""));
+        assertThat(curl("b", rootCaFile, "https://wiki.test/", "-u", "ana:secret")
+                        .requireSuccess())
                 .contains("sign in");
         assertThat(docker("info --format json").requireSuccess())
                 .contains("traefik-files")
                 .doesNotContain(user, "traefik-labels");
-        String secret = docker("secret ls -q -f name=panal-traefik").requireSuccess().strip();
+        String secret =
+                docker("secret ls -q -f name=panal-traefik").requireSuccess().strip();
         assertThat(secret).hasLineCount(1);
         assertThat(docker("secret rm " + secret).err()).contains("in use by `panal route settings`");
         assertThat(panal("route settings --traefik-file=" + rules).err()).contains("static file too");
@@ -703,7 +718,8 @@ class HttpsIT {
             panal("route settings --accept-terms --directory %s --directory-ca %s"
                             .formatted(pebble.url(), pebble.certificate()))
                     .requireSuccess();
-            Eventually.awaitMatch("a validation", () -> pebble.countLogLines("Attempting to validate"), count -> count > 0);
+            Eventually.awaitMatch(
+                    "a validation", () -> pebble.countLogLines("Attempting to validate"), count -> count > 0);
             place.runInside(leader, "pkill -KILL -x java").requireSuccess();
             place.runInside(validated, "nft delete table ip slow").requireSuccess();
 
@@ -745,13 +761,15 @@ class HttpsIT {
                 () -> docker("service ls -f name=lazy --format {{.Replicas}}").requireSuccess();
         panal(deploy).requireSuccess();
         awaitResponse("lazy.test", "/", "url");
-        Eventually.awaitEqual("its tasks", "", () -> docker("service ps -q lazy_web").requireSuccess());
+        Eventually.awaitEqual(
+                "its tasks", "", () -> docker("service ps -q lazy_web").requireSuccess());
         awaitListed("lazy.test .* asleep");
         assertThat(panal("stack diff --resolve-image=never -c %s lazy".formatted(file))
                         .requireSuccess())
                 .doesNotContain("replicas");
 
-        assertThat(curl("c", rootCaFile, "https://lazy.test/echo", "-d", "awake").requireSuccess())
+        assertThat(curl("c", rootCaFile, "https://lazy.test/echo", "-d", "awake")
+                        .requireSuccess())
                 .isEqualTo("awake");
 
         Process clients = new ProcessBuilder(

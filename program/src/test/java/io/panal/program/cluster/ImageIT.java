@@ -102,7 +102,9 @@ class ImageIT {
         try {
             for (String service : services) {
                 cluster.awaitRunning(service, 5);
-                assertThat(cluster.docker("service", "ps", "-q", service).requireSuccess().lines())
+                assertThat(cluster.docker("service", "ps", "-q", service)
+                                .requireSuccess()
+                                .lines())
                         .as("no task of %s was rejected and replaced", service)
                         .hasSize(5);
             }
@@ -194,6 +196,7 @@ class ImageIT {
                 "the task's error",
                 () -> cluster.panal("service", "ps", "--no-trunc", "--format", "{{.CurrentState}} {{.Error}}", NAME)
                         .requireSuccess(),
-                output -> output.contains("Rejected") && (output.contains("unknown") || output.contains("No such image")));
+                output -> output.contains("Rejected")
+                        && (output.contains("unknown") || output.contains("No such image")));
     }
 }

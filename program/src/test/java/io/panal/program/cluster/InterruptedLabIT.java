@@ -42,7 +42,9 @@ class InterruptedLabIT extends OnOneLab {
 
         ProcessResult ran = lab("--cidr", place.cidr());
 
-        assertThat(ran.requireSuccess()).contains("every address serves the same page").contains("The lab is ready");
+        assertThat(ran.requireSuccess())
+                .contains("every address serves the same page")
+                .contains("The lab is ready");
         assertThat(ran.out()).contains("5. Join the workers").contains("6 already running");
         assertThat(lab("status").requireSuccess()).contains("docker-swarm-worker-3", " Leader ", "10/10");
     }
@@ -64,7 +66,8 @@ class InterruptedLabIT extends OnOneLab {
         place.docker(FIRST, "stack", "deploy", "-c", file.toString(), "challenge")
                 .requireSuccess();
         awaitReplicas(FIRST, "challenge_frontend", "2/2");
-        try (var dashboard = PageServer.start(outputs.resolve("dashboard.log"), place.tlsEnvironment(FIRST), "dashboard")) {
+        try (var dashboard =
+                PageServer.start(outputs.resolve("dashboard.log"), place.tlsEnvironment(FIRST), "dashboard")) {
             dashboard.run("lab.mjs").requireSuccess();
         }
         awaitReplicas(FIRST, "challenge_frontend", "3/3");
@@ -98,7 +101,9 @@ class InterruptedLabIT extends OnOneLab {
         builder.environment().putAll(environment());
         Process lab = builder.start();
         Eventually.awaitMatch(
-                "the line " + linePrefix, () -> read(out), output -> output.lines().anyMatch(line -> line.startsWith(linePrefix)));
+                "the line " + linePrefix,
+                () -> read(out),
+                output -> output.lines().anyMatch(line -> line.startsWith(linePrefix)));
         // This process leads the group that setsid created.
         Commands.run("kill", "-INT", "--", "-" + lab.pid()).requireSuccess();
 

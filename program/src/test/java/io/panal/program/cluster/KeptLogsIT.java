@@ -41,7 +41,8 @@ class KeptLogsIT extends OnApplicationSwarm {
         await("docker service ps -q web", "");
 
         assertThat(outputOf("docker -c shop service logs web" + checksumPipe)).isEqualTo(expectedChecksum);
-        assertThat(outputOf("docker service logs --raw --tail 1001 web").lines()).hasSize(1001);
+        assertThat(outputOf("docker service logs --raw --tail 1001 web").lines())
+                .hasSize(1001);
         assertThat(outputOf("docker -c shop service logs " + task).lines()).hasSize(1000);
         assertThat(outputOf("docker -c bank service logs " + task)).contains("no such task");
 
@@ -54,7 +55,8 @@ class KeptLogsIT extends OnApplicationSwarm {
         await("docker -c bank service logs --raw web", "new");
         assertThat(outputOf("DOCKER_CONTEXT=shop panal service logs --removed web" + checksumPipe))
                 .isEqualTo(expectedChecksum);
-        assertThat(outputOf("DOCKER_CONTEXT=bank panal service logs --removed web")).contains("no node that responds keeps");
+        assertThat(outputOf("DOCKER_CONTEXT=bank panal service logs --removed web"))
+                .contains("no node that responds keeps");
 
         runOn("three", KILL_DAEMON);
         assertThat(runOn("one", "docker service logs --raw web").strip()).isEqualTo("new");

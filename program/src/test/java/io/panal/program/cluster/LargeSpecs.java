@@ -90,8 +90,8 @@ final class LargeSpecs {
             }
         } else if (type instanceof ParameterizedType generic) {
             Type element = generic.getActualTypeArguments()[0];
-            String text =
-                    ELEMENT_TEMPLATES.getOrDefault(path.replaceAll(".*/", ""), element.equals(String.class) ? "'a#'" : "{}");
+            String text = ELEMENT_TEMPLATES.getOrDefault(
+                    path.replaceAll(".*/", ""), element.equals(String.class) ? "'a#'" : "{}");
             if (generic.getRawType().equals(Optional.class)) {
                 addFields(element, path, shapes);
             } else if (generic.getRawType().equals(Map.class)) {

@@ -3,18 +3,18 @@ package io.panal.program.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.machines.model.MachineLimits;
+import io.panal.web.lesson.CourseRunner;
+import io.panal.web.lesson.CourseRunner.Verdict;
 import io.panal.web.lesson.Courses;
 import io.panal.web.lesson.LessonCourse;
 import io.panal.web.lesson.LessonCourse.Scripts;
 import io.panal.web.lesson.LessonCourse.Step;
 import io.panal.web.lesson.MachineShell;
 import io.panal.web.lesson.Script.Part;
-import io.panal.web.lesson.CourseRunner;
-import io.panal.web.lesson.CourseRunner.Verdict;
-import io.panal.web.play.SessionLimits;
-import io.panal.web.play.RegistryMirror;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
+import io.panal.web.play.RegistryMirror;
+import io.panal.web.play.SessionLimits;
 import io.panal.web.server.LessonMachines;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,8 +98,8 @@ class LessonIT {
                         part instanceof Part.Commands commands ? commands.text().lines() : Stream.empty())
                 .map(LessonIT::normalizeCommand)
                 .toList();
-        Matcher offered = OFFERED_COMMANDS.matcher(
-                step.text().inLanguage("en") + step.hint().map(hint -> hint.inLanguage("en")).orElse(""));
+        Matcher offered = OFFERED_COMMANDS.matcher(step.text().inLanguage("en")
+                + step.hint().map(hint -> hint.inLanguage("en")).orElse(""));
         while (offered.find()) {
             String commands = offered.group(1)
                     .lines()

@@ -47,7 +47,8 @@ final class MachineFixture implements AutoCloseable {
         try {
             Path storage = Scratch.createDirectory("");
             MachineLogs.watch(storage);
-            return new MachineFixture(Distribution.launcher(), storage, Scratch.allocateNetwork(), Commands.require("docker"));
+            return new MachineFixture(
+                    Distribution.launcher(), storage, Scratch.allocateNetwork(), Commands.require("docker"));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -134,7 +135,8 @@ final class MachineFixture implements AutoCloseable {
 
     ProcessResult runInside(String machine, String script, Duration timeout) {
         try {
-            List<String> line = new ArrayList<>(Machines.at(site()).execPrefix(MachineName.of(machine), false, List.of()));
+            List<String> line =
+                    new ArrayList<>(Machines.at(site()).execPrefix(MachineName.of(machine), false, List.of()));
             line.addAll(List.of("/bin/bash", "-c", script));
             return Commands.run(Map.of(), line, timeout);
         } catch (IOException failed) {

@@ -61,7 +61,9 @@ class MachineIT {
         place.machine("start", "solo").requireSuccess();
 
         assertThat(place.machine("status", "solo").requireSuccess()).isEqualTo("Running");
-        assertThat(place.machine("ip", "solo").requireSuccess()).isEqualTo(address).isEqualTo(place.network() + "100");
+        assertThat(place.machine("ip", "solo").requireSuccess())
+                .isEqualTo(address)
+                .isEqualTo(place.network() + "100");
         assertThat(place.runInside("solo", "cat /root/file").requireSuccess()).isEqualTo("kept");
         assertThat(marker).as("a machine's link leads to no file of the host").hasContent("of the host");
         place.runInside("solo", "panal version").requireSuccess();
@@ -75,7 +77,8 @@ class MachineIT {
         assertThat(ran.requireSuccess()).isEqualTo("solo");
         assertThat(place.runInside("solo", "docker info --format '{{.Name}}'").requireSuccess())
                 .isEqualTo("solo");
-        assertThat(place.runInside("solo", "hostname; id -u").requireSuccess().lines()).containsExactly("solo", "0");
+        assertThat(place.runInside("solo", "hostname; id -u").requireSuccess().lines())
+                .containsExactly("solo", "0");
     }
 
     @Test
@@ -142,8 +145,9 @@ class MachineIT {
     @Test
     void aMachineStillReachesTheHostAfterAnotherVethIsDeleted() {
         String connect = "timeout 5 bash -c '</dev/tcp/%s1/1'".formatted(place.network());
-        String bridge =
-                Commands.run("ip", "route", "get", place.address("solo")).requireSuccess().split(" ")[2];
+        String bridge = Commands.run("ip", "route", "get", place.address("solo"))
+                .requireSuccess()
+                .split(" ")[2];
         String cable = bridge.replace("panal", "other");
         // By default, a bridge adopts the lowest MAC address among the attached ports.
         Commands.run("ip", "link", "add", cable, "address", "00:00:00:00:00:02", "master", bridge, "type", "veth")
@@ -187,12 +191,14 @@ class MachineIT {
         assertThat(place.machine("ls").requireSuccess()).contains("the disk of /var/lib/panal is full");
 
         place.runInside("small", "kill -9 $(pgrep -f [i]o.panal.program.Main)").requireSuccess();
-        Eventually.untilAsserted(() -> assertThat(place.panal("small", "node", "ls").err())
-                .contains("the disk of /var/lib/panal/swarm/raft is full"));
+        Eventually.untilAsserted(
+                () -> assertThat(place.panal("small", "node", "ls").err())
+                        .contains("the disk of /var/lib/panal/swarm/raft is full"));
         place.docker("small", "ps").requireSuccess();
 
         place.runInside("small", "rm /var/lib/panal/fill").requireSuccess();
-        Eventually.untilAsserted(() -> assertThat(createNetwork("later").isSuccess()).isTrue());
+        Eventually.untilAsserted(
+                () -> assertThat(createNetwork("later").isSuccess()).isTrue());
         assertThat(place.docker("small", "network", "ls").requireSuccess()).contains("kept", "later");
     }
 

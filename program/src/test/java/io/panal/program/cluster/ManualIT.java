@@ -68,9 +68,10 @@ class ManualIT {
             place.panal(other, "swarm", "join", "--token", token, place.address(FIRST) + ":2377")
                     .requireSuccess();
         }
-        Eventually.untilAsserted(() -> assertThat(runOnManager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
-                        .lines())
-                .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
+        Eventually.untilAsserted(
+                () -> assertThat(runOnManager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
+                                .lines())
+                        .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
         repository = Files.readString(Path.of(s3.inputReader().readLine())).replaceFirst("RESTIC_PASSWORD=.*\n?", "");
     }
 
@@ -141,7 +142,8 @@ class ManualIT {
                 () -> awaitFreshStandby("till_db"),
                 () -> place.machine("kill", "server-3").requireSuccess(),
                 () -> place.machine("start", "server-3").requireSuccess());
-        Eventually.untilAsserted(() -> assertThat(runOnManager("volume", "ls", "-q")).isEmpty());
+        Eventually.untilAsserted(
+                () -> assertThat(runOnManager("volume", "ls", "-q")).isEmpty());
     }
 
     private void awaitFreshStandby(String volume) {
@@ -161,9 +163,10 @@ class ManualIT {
         place.machine("start", "server-3").requireSuccess();
         String withoutStandby = "sed '/standby:/d; /takeover:/d' /root/compose.yaml | panal stack deploy -c - shop";
         place.runInside(FIRST, withoutStandby, Duration.ofMinutes(5)).requireSuccess();
-        Eventually.untilAsserted(() -> assertThat(runOnManager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
-                        .lines())
-                .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
+        Eventually.untilAsserted(
+                () -> assertThat(runOnManager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
+                                .lines())
+                        .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
         moveToLastServer("shop_db");
         place.machine("kill", "server-3").requireSuccess();
 
@@ -198,7 +201,8 @@ class ManualIT {
                     part.lines().toList(),
                     Path.of("/root"),
                     line -> adaptToTestEnvironment(line).replace("--token TOKEN", "--token " + token));
-            String server = firstMatch(SERVER, part).map(found -> found.group(1)).orElse(FIRST);
+            String server =
+                    firstMatch(SERVER, part).map(found -> found.group(1)).orElse(FIRST);
             printed += place.runInside(server, Guide.LONGER_WAITS + script, Duration.ofMinutes(10))
                             .requireSuccess() + "\n";
             if (next.hasNext()) {
@@ -209,7 +213,9 @@ class ManualIT {
             String real = place.address(SERVERS.get(i));
             String documentedAddress = "10.0.0." + (i + 1);
             // A column of a table keeps its width.
-            printed = printed.replace(real + "   ", documentedAddress + " ".repeat(real.length() - documentedAddress.length() + 3))
+            printed = printed.replace(
+                            real + "   ",
+                            documentedAddress + " ".repeat(real.length() - documentedAddress.length() + 3))
                     .replace(real, documentedAddress);
         }
         Guide.compare(page, printed);

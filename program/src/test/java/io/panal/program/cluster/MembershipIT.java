@@ -71,7 +71,8 @@ class MembershipIT {
 
         assertThat(docker("one", "node demote two").err()).contains("loss of quorum");
         awaitNode("three", "ready unreachable");
-        awaitOutput("one", "doctor", "WRONG  quorum: only 2 of 3", "manager three runs, but does not vote: the disk of");
+        awaitOutput(
+                "one", "doctor", "WRONG  quorum: only 2 of 3", "manager three runs, but does not vote: the disk of");
         assertThat(place.runInside("two", "curl -s --unix-socket /run/docker.sock http://x/metrics")
                         .requireSuccess())
                 .contains("panal_swarm_managers{state=\"unreachable\"} 1");
@@ -152,7 +153,8 @@ class MembershipIT {
                         "-c",
                         "test -e /rows/index.html || hostname >/rows/index.html; exec httpd -f -h /rows")
                 .requireSuccess();
-        rows = Eventually.awaitMatch("the rows", () -> place.runInside("one", MESH).out(), text -> !text.isEmpty());
+        rows = Eventually.awaitMatch(
+                "the rows", () -> place.runInside("one", MESH).out(), text -> !text.isEmpty());
         String container = place.docker("two", "ps", "-q").requireSuccess();
 
         cloneTwo();
@@ -162,7 +164,8 @@ class MembershipIT {
         assertThat(docker("three", "ps -aq").requireSuccess()).isEmpty();
         docker("three", "swarm leave --force").requireSuccess();
         join("three", "worker");
-        assertThat(panalOutput("one", "node ls --format {{.Hostname}},{{.Status}}").lines())
+        assertThat(panalOutput("one", "node ls --format {{.Hostname}},{{.Status}}")
+                        .lines())
                 .containsExactly("one,Ready", "three,Ready", "two,Ready");
         assertThat(place.docker("two", "ps", "-q").requireSuccess()).isEqualTo(container);
         place.machine("kill", "three").requireSuccess();
@@ -197,7 +200,8 @@ class MembershipIT {
                 () -> place.runInside("one", "panal route ca >/root/ca.pem").requireSuccess());
         awaitRows(ROUTE);
         controlDaemon("one", "start +100d");
-        Eventually.untilAsserted(() -> assertThat(place.runInside("one", ROUTE).err()).contains("not yet valid"));
+        Eventually.untilAsserted(
+                () -> assertThat(place.runInside("one", ROUTE).err()).contains("not yet valid"));
 
         controlDaemon("one", "start");
 
@@ -238,8 +242,9 @@ class MembershipIT {
 
         assertThat(docker("one", "info").requireSuccess())
                 .contains("Autolock Managers: true", "Expiry Duration: 2 days", "Task History Retention Limit: 9");
-        Eventually.untilAsserted(() -> place.runInside("one", "grep -q SEALED %s/certificates/swarm-node.key".formatted(SWARM))
-                .requireSuccess());
+        Eventually.untilAsserted(
+                () -> place.runInside("one", "grep -q SEALED %s/certificates/swarm-node.key".formatted(SWARM))
+                        .requireSuccess());
     }
 
     private ProcessResult docker(String machine, String words) {
@@ -270,12 +275,17 @@ class MembershipIT {
     }
 
     private void awaitRows(String request) {
-        Eventually.awaitEqual("the rows", rows, () -> place.runInside("one", request).out());
+        Eventually.awaitEqual(
+                "the rows", rows, () -> place.runInside("one", request).out());
     }
 
     /// Joins the machine to the swarm with the command that `docker swarm join-token` prints.
     private void join(String machine, String role) {
-        docker(machine, docker("one", "swarm join-token " + role).requireSuccess().replaceFirst("(?s).*docker ", ""))
+        docker(
+                        machine,
+                        docker("one", "swarm join-token " + role)
+                                .requireSuccess()
+                                .replaceFirst("(?s).*docker ", ""))
                 .requireSuccess();
     }
 

@@ -50,15 +50,17 @@ class MemoryAccountIT {
 
     private void assertOneRoundOfAllIsRefused(String image) {
         createService("big_all", image, VOLUMES, "1h");
-        Eventually.untilAsserted(() -> assertThat(place.panal("one", "doctor").output().replaceAll("\\s+", " "))
-                .contains("no room for a standby round of volumes big_*", "PANAL_DAEMON_HEAP"));
+        Eventually.untilAsserted(
+                () -> assertThat(place.panal("one", "doctor").output().replaceAll("\\s+", " "))
+                        .contains("no room for a standby round of volumes big_*", "PANAL_DAEMON_HEAP"));
         place.awaitStandby("one", "shop_db");
         place.panal("one", "service", "rm", "big_all").requireSuccess();
     }
 
     private void assertSeparateRoundsAreQueued(String image) {
         VOLUMES.forEach(volume -> createService(volume, image, List.of(volume), "1h"));
-        Eventually.awaitMatch("waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count >= 4);
+        Eventually.awaitMatch(
+                "waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count >= 4);
         place.awaitStandby("one", "shop_db");
         Eventually.awaitMatch("whole copies", this::countCopies, count -> count >= 1);
         assertThat(place.readMetric("one", "memory_account_queued")).isPositive();
@@ -66,7 +68,8 @@ class MemoryAccountIT {
         for (String volume : VOLUMES) {
             place.panal("one", "service", "rm", volume).requireSuccess();
         }
-        Eventually.awaitMatch("waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count == 0);
+        Eventually.awaitMatch(
+                "waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count == 0);
         for (String machine : MACHINES) {
             Eventually.awaitMatch(
                     "the account", () -> place.readMetric(machine, "memory_account_used_bytes"), used -> used < 5e5);

@@ -33,8 +33,8 @@ class MeshIT {
         publish("1", cluster.image("nginx"));
         for (String machine : Cluster.MACHINES) {
             Eventually.untilAsserted(() -> assertThat(fetch(machine)).contains("Welcome to nginx"));
-            ProcessResult local =
-                    place.runInside(machine, "curl -s --max-time 5 http://127.0.0.1:%d/local-%s".formatted(port, machine));
+            ProcessResult local = place.runInside(
+                    machine, "curl -s --max-time 5 http://127.0.0.1:%d/local-%s".formatted(port, machine));
             assertThat(local.requireSuccess()).contains("404 Not Found");
         }
         Commands.run(
@@ -66,8 +66,8 @@ class MeshIT {
         String client = Cluster.MACHINES.getLast();
         for (int machineNumber = 1; machineNumber < Cluster.MACHINES.size(); machineNumber++) {
             String url = "http://[fd00:6::%d]:%d/six-%d".formatted(machineNumber, port, machineNumber);
-            Eventually.untilAsserted(() -> assertThat(
-                            place.runInside(client, "curl -s --max-time 5 " + url).out())
+            Eventually.untilAsserted(() -> assertThat(place.runInside(client, "curl -s --max-time 5 " + url)
+                            .out())
                     .contains("404 Not Found"));
         }
         String seen = "fd00:6::%d ".formatted(Cluster.MACHINES.size());
@@ -122,10 +122,11 @@ class MeshIT {
             for (int i = 0; i < 3; i++) {
                 String page = "port %d%n".formatted(80 + i);
                 int published = ports[i];
-                Eventually.untilAsserted(() -> assertThat(fetch(machine, published)).isEqualTo(page));
+                Eventually.untilAsserted(
+                        () -> assertThat(fetch(machine, published)).isEqualTo(page));
             }
-            Eventually.untilAsserted(
-                    () -> assertThat(fetch(machine, Integer.parseInt(allocatedPort))).isEqualTo("port 80\n"));
+            Eventually.untilAsserted(() ->
+                    assertThat(fetch(machine, Integer.parseInt(allocatedPort))).isEqualTo("port 80\n"));
         }
     }
 

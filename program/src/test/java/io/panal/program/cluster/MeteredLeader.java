@@ -98,8 +98,8 @@ final class MeteredLeader {
                 Node.create(NODES.getFirst(), Node.Role.MANAGER, "192.0.2.1").withManagerAddress("192.0.2.1:2377")));
         NODES.stream()
                 .skip(1)
-                .forEach(
-                        node -> submit(new Command.AdmitNode(node, Node.Role.MANAGER, addressOf(node), Optional.empty())));
+                .forEach(node ->
+                        submit(new Command.AdmitNode(node, Node.Role.MANAGER, addressOf(node), Optional.empty())));
         NODES.forEach(node -> connect(node, HEAP_BYTES));
     }
 
@@ -150,7 +150,8 @@ final class MeteredLeader {
                 List.of());
         var report = new Membership.Report(node.value(), Optional.empty(), Optional.empty(), "", "")
                 .withHeapBytes(heapBytes);
-        processEvent(new ManagerEvent.SessionOpened(node, node.value(), description, addressOf(node), Optional.of(report)));
+        processEvent(
+                new ManagerEvent.SessionOpened(node, node.value(), description, addressOf(node), Optional.of(report)));
     }
 
     void addWorker(String name, long heapBytes) {
@@ -200,8 +201,8 @@ final class MeteredLeader {
             case ApiResult.HttpResult immediate -> immediate;
             case ApiResult.StreamedList listed -> listed.collect();
             case ApiResult.Submit submit ->
-                submit.toHttpResult(
-                        submit(user.map(caller -> attributeToUser(submit.command(), caller)).orElse(submit.command())));
+                submit.toHttpResult(submit(user.map(caller -> attributeToUser(submit.command(), caller))
+                        .orElse(submit.command())));
             case ApiResult.Costly _, ApiResult.ForHost _ -> ApiResult.HttpResult.error(404, "not the leader's work");
         };
         return new FullStack.Reply(response.status(), response.body().orElse(JsonNodeFactory.instance.objectNode()));

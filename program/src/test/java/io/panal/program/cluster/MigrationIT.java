@@ -118,7 +118,8 @@ class MigrationIT {
     /// Returns the data that a migration must preserve: WordPress's rows, the files of a named and an anonymous
     /// volume, and the checksums of all secrets.
     private String readApplicationData(String engine) {
-        return sql(engine, "select * from wp_posts; select * from wp_users; select * from wp_terms") + requestNotesApp("");
+        return sql(engine, "select * from wp_posts; select * from wp_users; select * from wp_terms")
+                + requestNotesApp("");
     }
 
     private String requestNotesApp(String row) {
@@ -137,8 +138,10 @@ class MigrationIT {
     }
 
     private void assertServedBy(String engine) {
-        Eventually.untilAsserted(() -> assertThat(swarm.get("blog.test/").requireSuccess()).contains("Hello world!"));
-        Eventually.untilAsserted(() -> assertThat(swarm.get("notes.test/").requireSuccess()).contains("from-the-file"));
+        Eventually.untilAsserted(
+                () -> assertThat(swarm.get("blog.test/").requireSuccess()).contains("Hello world!"));
+        Eventually.untilAsserted(
+                () -> assertThat(swarm.get("notes.test/").requireSuccess()).contains("from-the-file"));
         assertThat(readApplicationData(engine)).isEqualTo(expectedData);
         String other = engine.equals("panal") ? "docker" : "docker -H unix:///run/panal/docker.sock";
         DockerSwarm.MACHINES.forEach(machine -> assertThat(
@@ -235,7 +238,8 @@ class MigrationIT {
         run("panal stack export blog >moved.yml && panal stack diff -c moved.yml blog")
                 .requireSuccess();
         assertThat(runGuideStep(3)).doesNotContain("gets no route");
-        assertThat(runExpectingFailure("panal stack deploy -c notes.yml notes")).contains("names no node of this swarm");
+        assertThat(runExpectingFailure("panal stack deploy -c notes.yml notes"))
+                .contains("names no node of this swarm");
         for (String machine : DockerSwarm.MACHINES) {
             assertThat(swarm.place().runInside(machine, """
                             export DOCKER_HOST=unix:///run/panal/docker.sock
@@ -275,11 +279,13 @@ class MigrationIT {
                 .contains("1m0s rollback")
                 .doesNotContain("panal");
         measureDowntime("a stop and start in Docker", () -> {
-            swarm.runOnManager("docker service scale -d blog_web=0 blog_db=0 notes_web=0").requireSuccess();
+            swarm.runOnManager("docker service scale -d blog_web=0 blog_db=0 notes_web=0")
+                    .requireSuccess();
             for (String worker : List.of("two", "three")) {
                 swarm.place().runInside(worker, "docker ps -qf name=_web -f name=_db | xargs -r docker wait");
             }
-            swarm.runOnManager("docker service scale -d blog_web=1 blog_db=1 notes_web=1").requireSuccess();
+            swarm.runOnManager("docker service scale -d blog_web=1 blog_db=1 notes_web=1")
+                    .requireSuccess();
             assertServedBy("docker");
         });
     }
@@ -319,8 +325,8 @@ class MigrationIT {
                 docker service create -d --name lone --init --constraint node.hostname==one --mount dst=/data -p 80 \
                     --container-label io.panal.https=wrong.place %s sh -c 'echo started >>/data/log; exec sleep 1000'
                 """.formatted(swarm.registry().image("busybox"))).requireSuccess();
-        Supplier<String> log = () ->
-                swarm.runOnManager("docker exec $(docker ps -qf name=lone) cat /data/log").out();
+        Supplier<String> log = () -> swarm.runOnManager("docker exec $(docker ps -qf name=lone) cat /data/log")
+                .out();
         Eventually.awaitEqual("the log", "started\n", log);
 
         assertThat(runExpectingFailure("panal stack move lone")).contains("The stacks run in Docker again");

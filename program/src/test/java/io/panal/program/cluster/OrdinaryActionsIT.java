@@ -85,9 +85,13 @@ class OrdinaryActionsIT {
                 yield runRandomClient("service", "scale", "-d", name + "=1");
             }
             case 2 ->
-                deploy(service, List.of(mount.getFirst().replace("2", "") + pickRandom(List.of("", "2")), mount.getLast()));
+                deploy(
+                        service,
+                        List.of(mount.getFirst().replace("2", "") + pickRandom(List.of("", "2")), mount.getLast()));
             case 3 ->
-                deploy(service, mount.getLast().equals(DATA) ? List.of("shop_db", DATA_PARENT) : List.of("shop_flat", DATA));
+                deploy(
+                        service,
+                        mount.getLast().equals(DATA) ? List.of("shop_db", DATA_PARENT) : List.of("shop_flat", DATA));
             case 4 -> {
                 ProcessResult back = runRandomClient("service", "rollback", "-d", name);
                 // The last change may have been the one from 0 replicas to 1.
@@ -100,8 +104,11 @@ class OrdinaryActionsIT {
                 String node = awaitRunningTask().text("NodeID");
                 ProcessResult drain = runRandomClient("node", "update", "--availability", "drain", node);
                 Eventually.awaitMatch(
-                        "the move", this::awaitRunningTask, task -> !task.text("NodeID").equals(node));
-                runRandomClient("node", "update", "--availability", "active", node).requireSuccess();
+                        "the move",
+                        this::awaitRunningTask,
+                        task -> !task.text("NodeID").equals(node));
+                runRandomClient("node", "update", "--availability", "active", node)
+                        .requireSuccess();
                 yield drain;
             }
             case 6 -> place.panal("one", "volume", "move", mount.getFirst(), pickRandom(ThreeManagers.MACHINES));
@@ -204,7 +211,8 @@ class OrdinaryActionsIT {
 
     private JsonObject inspectJson(String... words) {
         try {
-            return JsonObject.list(Json.read(place.docker("one", words).requireSuccess().getBytes(StandardCharsets.UTF_8)))
+            return JsonObject.list(Json.read(
+                            place.docker("one", words).requireSuccess().getBytes(StandardCharsets.UTF_8)))
                     .getFirst();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

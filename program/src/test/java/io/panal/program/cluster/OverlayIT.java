@@ -100,7 +100,9 @@ class OverlayIT {
                         "{{range .IPAM.Config}}{{.Subnet}},{{.IPRange}},{{.Gateway}},{{.AuxAddress}} {{end}}", "asked"))
                 .as("in the order that the docker client sends them, which is any")
                 .contains("10.61.0.0/24,10.61.0.64/26,10.61.0.9,map[router:10.61.0.64]", "fd00:61::/64");
-        assertThat(inspectNetwork("{{json .Options}}", "asked")).contains("\"6100\"").contains("\"1400\"");
+        assertThat(inspectNetwork("{{json .Options}}", "asked"))
+                .contains("\"6100\"")
+                .contains("\"1400\"");
         assertThat(docker(
                                 "network",
                                 "ls",
@@ -122,7 +124,9 @@ class OverlayIT {
                 .matches("10\\.61\\.0\\.65( 10\\.61\\.0\\.6[67]){2}");
         assertThat(inspectNetwork("{{len .Peers}}", "asked")).isEqualTo("2");
         assertThat(docker("network", "rm", "asked").output()).contains("is in use by service");
-        assertThat(execInTask("ends", "cat", "/sys/class/net/eth0/mtu").requireSuccess().strip())
+        assertThat(execInTask("ends", "cat", "/sys/class/net/eth0/mtu")
+                        .requireSuccess()
+                        .strip())
                 .as("what the tunnel leaves of it")
                 .isEqualTo("1350");
     }
@@ -131,13 +135,15 @@ class OverlayIT {
     void tasksTakeAddressesOfTheSubnetThatWasNamedFirst() {
         createNetwork("several", "--subnet=10.62.0.0/24", "--subnet=10.63.0.0/24");
         // The docker client sends them in random order.
-        String first = inspectNetwork("{{(index .IPAM.Config 0).Subnet}}", "several").strip();
+        String first =
+                inspectNetwork("{{(index .IPAM.Config 0).Subnet}}", "several").strip();
         assertThat(inspectNetwork("{{range .IPAM.Config}}{{.Subnet}},{{.Gateway}} {{end}}", "several"))
                 .contains("10.62.0.0/24,10.62.0.1", "10.63.0.0/24,10.63.0.1");
 
         createService("taker", "several", 1, SERVE);
         cluster.awaitRunning("taker", 1);
-        assertThat(inspectNetwork("{{range .Services}}{{.VIP}}{{range .Tasks}} {{.EndpointIP}}{{end}}{{end}}", "several"))
+        assertThat(inspectNetwork(
+                        "{{range .Services}}{{.VIP}}{{range .Tasks}} {{.EndpointIP}}{{end}}{{end}}", "several"))
                 .isEqualTo("%1$s.2 %1$s.3".formatted(first.replace(".0/24", "")));
     }
 
@@ -150,16 +156,18 @@ class OverlayIT {
         cluster.awaitRunning("asker", 1);
 
         String ask = "printf 'GET / HTTP/1.0\r\n\r\n' | nc -w 5 fd00:63::a3f:2 80";
-        Eventually.untilAsserted(() -> assertThat(execInTask("asker", "sh", "-c", ask).output())
-                .as("the virtual address of IPv6")
-                .contains("200 OK"));
+        Eventually.untilAsserted(
+                () -> assertThat(execInTask("asker", "sh", "-c", ask).output())
+                        .as("the virtual address of IPv6")
+                        .contains("200 OK"));
         assertThat(execInTask("asker", "nslookup", "pages").output()).contains("fd00:63::a3f:2", "10.63.0.2");
         Eventually.untilAsserted(
                 () -> assertThat(execInTask("asker", "nslookup", "tasks.pages").output())
                         .contains("fd00:63::a3f:3", "fd00:63::a3f:4", "fd00:63::a3f:5"));
         for (String task : List.of("2", "3", "4", "5")) {
-            Eventually.untilAsserted(() -> execInTask("asker", "ping", "-6", "-c", "1", "-W", "3", "fd00:63::a3f:" + task)
-                    .requireSuccess());
+            Eventually.untilAsserted(
+                    () -> execInTask("asker", "ping", "-6", "-c", "1", "-W", "3", "fd00:63::a3f:" + task)
+                            .requireSuccess());
         }
     }
 
@@ -237,7 +245,8 @@ class OverlayIT {
         cluster.awaitRunning("pages", 2);
         cluster.awaitRunning("asker", 1);
 
-        List<String> tasks = inspectNetwork("{{range .Services}}{{range .Tasks}}{{.EndpointIP}} {{end}}{{end}}", "inner")
+        List<String> tasks = inspectNetwork(
+                        "{{range .Services}}{{range .Tasks}}{{.EndpointIP}} {{end}}{{end}}", "inner")
                 .lines()
                 .flatMap(line -> Stream.of(line.strip().split(" ")))
                 .toList();
@@ -250,7 +259,14 @@ class OverlayIT {
         Eventually.untilAsserted(() -> assertThat(
                         execInTask("asker", "wget", "-qO-", "http://pages/").isSuccess())
                 .isTrue());
-        assertThat(execInTask("asker", "ping", "-c", "1", "-W", "1", cluster.place().host())
+        assertThat(execInTask(
+                                "asker",
+                                "ping",
+                                "-c",
+                                "1",
+                                "-W",
+                                "1",
+                                cluster.place().host())
                         .isSuccess())
                 .isFalse();
         assertThat(execInTask("pages", "cat", "/etc/resolv.conf", "/etc/hosts").requireSuccess())

@@ -145,7 +145,8 @@ class PartialFaultsIT {
         runOn(standby, "touch /srv/gate/closed");
         place.machine("kill", owner).requireSuccess();
         Eventually.awaitEqual("the owner", standby, () -> inspect("Hostname"));
-        Eventually.untilAsserted(() -> assertThat(panal("service", "ps", VOLUME)).contains("non-zero exit (1)"));
+        Eventually.untilAsserted(
+                () -> assertThat(panal("service", "ps", VOLUME)).contains("non-zero exit (1)"));
 
         place.machine("start", owner).requireSuccess();
 
@@ -225,8 +226,8 @@ class PartialFaultsIT {
     }
 
     private void assertDoctorSays(String text) {
-        Eventually.untilAsserted(
-                () -> assertThat(place.runInside(standby, "panal doctor").output()).contains(text));
+        Eventually.untilAsserted(() ->
+                assertThat(place.runInside(standby, "panal doctor").output()).contains(text));
     }
 
     private void assertNoRowIsLost() {

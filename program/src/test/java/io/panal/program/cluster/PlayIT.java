@@ -72,7 +72,8 @@ class PlayIT {
         Path file = Files.writeString(directory.resolve("greeting"), "¡hola!\n");
         play("cp", file.toString(), sessionNumber + ":worker1:/srv/new/").requireSuccess();
         Path back = directory.resolve("back");
-        play("cp", sessionNumber + ":worker1:/srv/new/greeting", back.toString()).requireSuccess();
+        play("cp", sessionNumber + ":worker1:/srv/new/greeting", back.toString())
+                .requireSuccess();
         assertThat(back).hasSameBinaryContentAs(file);
         assertThat(play("exec", "none", "worker1", "true").err()).contains("there is no session \"none\"");
     }
@@ -97,7 +98,8 @@ class PlayIT {
                     new ArrayList<>(files.flatMap(server::runTests).toList());
             tests.addAll(lessons.get());
             if (named.isEmpty()) {
-                tests.add(DynamicTest.dynamicTest("every control is pressed", server.run("unpressed.mjs")::requireSuccess));
+                tests.add(DynamicTest.dynamicTest(
+                        "every control is pressed", server.run("unpressed.mjs")::requireSuccess));
             }
             return tests;
         }

@@ -98,11 +98,14 @@ class ProblemsIT {
                         "runtime: node small: containerd does not respond",
                         () -> run("small", "pkill -STOP -x containerd"),
                         this::repairContainerd),
-                new FaultCase("leader: node one: a turn of the leader takes more than", () -> run("one", SUSPEND_MANAGER_THREAD), _ -> {
-                    run(
-                            "one",
-                            "grep -q 'work is late worker=manager' /var/log/panal.log; found=$?; pkill python3; exit $found");
-                }),
+                new FaultCase(
+                        "leader: node one: a turn of the leader takes more than",
+                        () -> run("one", SUSPEND_MANAGER_THREAD),
+                        _ -> {
+                            run(
+                                    "one",
+                                    "grep -q 'work is late worker=manager' /var/log/panal.log; found=$?; pkill python3; exit $found");
+                        }),
                 new FaultCase(
                         "memory: node small: out of memory: the kernel has killed",
                         () -> createOnSmallWorker(
@@ -120,25 +123,26 @@ class ProblemsIT {
                 new FaultCase(
                         "runtime: node small: the shim of container dead.1",
                         () -> run("small", "kill -9 " + suspendShim("dead")),
-                        _ -> Eventually.untilAsserted(
-                                () -> assertThat(panalOutput("one", "service ps dead")).contains("Failed", "Running"))),
+                        _ -> Eventually.untilAsserted(() -> assertThat(panalOutput("one", "service ps dead"))
+                                .contains("Failed", "Running"))),
                 new FaultCase(
                         "disk: node three: the disk of /var/lib/panal is full",
                         () -> place.runInside("three", "cat /dev/zero >/var/lib/panal/ballast"),
                         this::repairFullDisk),
                 new FaultCase("disk: node three: the disk of /var/lib/panal is frozen", this::freezeDisk, command -> {
-                    ProcessResult local = MachineFixture.runCliInProcess(place.clientEnvironment("three"), List.of("doctor"));
+                    ProcessResult local =
+                            MachineFixture.runCliInProcess(place.clientEnvironment("three"), List.of("doctor"));
                     assertThat(local.output()).contains("is frozen").doesNotContain("does not have a leader");
                     run("three", command);
                 }),
                 new FaultCase(
-                        "processes: node small: tasks wait for CPU time",
-                        this::starveTasks,
-                        this::repairCpuStarvation),
+                        "processes: node small: tasks wait for CPU time", this::starveTasks, this::repairCpuStarvation),
                 new FaultCase(
                         "networks: node small: tasks cannot resolve outside names: no response comes from the DNS server 127.0.0.9",
                         this::silenceDnsServer,
-                        file -> run("small", NXDOMAIN_SERVER.formatted("127.0.0.10") + "echo nameserver 127.0.0.10 >" + file)),
+                        file -> run(
+                                "small",
+                                NXDOMAIN_SERVER.formatted("127.0.0.10") + "echo nameserver 127.0.0.10 >" + file)),
                 new FaultCase("peers: node small: it is behind NAT", this::joinBehindNat, this::repairNat));
     }
 
@@ -150,17 +154,21 @@ class ProblemsIT {
 
         row.fault().run();
         Stopwatch sinceFault = Stopwatch.start();
-        String doctorOutput = Eventually.awaitMatch(row.expectedProblem(), () -> doctor("two"), text -> text.contains(row.expectedProblem()));
+        String doctorOutput = Eventually.awaitMatch(
+                row.expectedProblem(), () -> doctor("two"), text -> text.contains(row.expectedProblem()));
         Duration detectionTime = sinceFault.elapsed();
         String node = row.expectedProblem().split(":", 3)[1];
         // A busy host may delay any daemon's turn, and is then named as the cause.
-        assertThat(doctorOutput.lines()
+        assertThat(doctorOutput
+                        .lines()
                         .filter(line -> !line.matches(".*which it shares with others.*\\(critical.*"))
                         .filter(line -> line.matches("WRONG +\\w+: node .*") && !line.contains("takes more than")))
                 .allMatch(line -> line.contains(node));
         assertThat(doctorOutput).doesNotContain("--force");
 
-        row.remedy().accept(doctorOutput.substring(doctorOutput.indexOf(row.expectedProblem())).split("`", 3)[1]);
+        row.remedy()
+                .accept(doctorOutput.substring(doctorOutput.indexOf(row.expectedProblem()))
+                        .split("`", 3)[1]);
         Stopwatch sinceRepair = Stopwatch.start();
         awaitHealth();
         System.out.printf(
@@ -185,7 +193,8 @@ class ProblemsIT {
         assertThat(panalOutput("one", "service ps spread --format {{.Node}}").lines())
                 .hasSize(4)
                 .doesNotContain("small", "");
-        assertThat(panalOutput("one", "service why spread")).contains("Problem: node small: containerd does not respond");
+        assertThat(panalOutput("one", "service why spread"))
+                .contains("Problem: node small: containerd does not respond");
         run("small", command);
     }
 
@@ -202,11 +211,12 @@ class ProblemsIT {
 
     private void repairMemoryShortage(String command) {
         create("greedy", "--limit-memory=8m --restart-condition=none", "exec dd if=/dev/zero of=/dev/null bs=99M");
-        Eventually.untilAsserted(() -> assertThat(panalOutput("one", "service ps greedy")).contains("out of memory"));
+        Eventually.untilAsserted(
+                () -> assertThat(panalOutput("one", "service ps greedy")).contains("out of memory"));
         panalOutput("one", "service rm greedy");
         run("one", command + " -d");
-        Eventually.untilAsserted(() ->
-                assertThat(panalOutput("one", "service ps --no-trunc hog")).contains("killed after its grace period (1s)"));
+        Eventually.untilAsserted(() -> assertThat(panalOutput("one", "service ps --no-trunc hog"))
+                .contains("killed after its grace period (1s)"));
     }
 
     private void useUpProcesses() {
@@ -232,7 +242,8 @@ class ProblemsIT {
     @Test
     void aServiceIsRemovedAlsoIfRuncCannotStart() {
         createOnSmallWorker("last", "for n in $(seq 300); do sleep 9999 & done; echo full; " + SLEEP);
-        Eventually.untilAsserted(() -> assertThat(panalOutput("one", "service logs last")).contains("full"));
+        Eventually.untilAsserted(
+                () -> assertThat(panalOutput("one", "service logs last")).contains("full"));
         try {
             limitProcesses("$(cat ${f%max}current)");
 
@@ -295,9 +306,11 @@ class ProblemsIT {
     private void silenceDnsServer() {
         run(
                 "small",
-                NXDOMAIN_SERVER.formatted("127.0.0.9") + "echo $! >/run/names.pid; echo nameserver 127.0.0.9 >/etc/resolv.conf");
+                NXDOMAIN_SERVER.formatted("127.0.0.9")
+                        + "echo $! >/run/names.pid; echo nameserver 127.0.0.9 >/etc/resolv.conf");
         createOnSmallWorker("asks", "until nslookup example.org 2>&1 | grep NXDOMAIN; do sleep 1; done; " + SLEEP);
-        Eventually.untilAsserted(() -> assertThat(panalOutput("one", "service logs asks")).contains("NXDOMAIN"));
+        Eventually.untilAsserted(
+                () -> assertThat(panalOutput("one", "service logs asks")).contains("NXDOMAIN"));
         run("small", "kill -STOP $(cat /run/names.pid)");
     }
 
@@ -350,7 +363,9 @@ class ProblemsIT {
         Eventually.awaitEqual(
                 "the mesh",
                 "here",
-                () -> place.runInside("one", "curl -s -m 2 127.0.0.1:8080").out().strip());
+                () -> place.runInside("one", "curl -s -m 2 127.0.0.1:8080")
+                        .out()
+                        .strip());
     }
 
     @Test

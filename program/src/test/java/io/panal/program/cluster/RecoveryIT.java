@@ -208,14 +208,17 @@ class RecoveryIT {
         String data = place.docker(WORKER, "volume", "inspect", "-f", "{{.Mountpoint}}", "shop_db")
                 .requireSuccess();
         runOnManager("service", "scale", "shop_db=0");
-        Eventually.awaitEqual("the task", "", () -> place.docker(WORKER, "ps", "-q").requireSuccess());
-        place.runInside(WORKER, "mv %1$s %1$s.disk && mkdir %1$s".formatted(data)).requireSuccess();
+        Eventually.awaitEqual(
+                "the task", "", () -> place.docker(WORKER, "ps", "-q").requireSuccess());
+        place.runInside(WORKER, "mv %1$s %1$s.disk && mkdir %1$s".formatted(data))
+                .requireSuccess();
         runOnManager("service", "scale", "-d", "shop_db=1");
 
         Eventually.untilAsserted(
                 () -> assertThat(place.panal(MANAGER, "doctor").output()).contains("has become empty"));
 
-        place.runInside(WORKER, "rmdir %1$s && mv %1$s.disk %1$s".formatted(data)).requireSuccess();
+        place.runInside(WORKER, "rmdir %1$s && mv %1$s.disk %1$s".formatted(data))
+                .requireSuccess();
         assertThat(sql("select * from orders")).isEqualTo("honey\nwax");
     }
 

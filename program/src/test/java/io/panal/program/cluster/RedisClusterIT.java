@@ -41,7 +41,8 @@ class RedisClusterIT {
 
     private String inClient(String script) {
         return swarm.place()
-                .runInside("one", "timeout 30 nsenter -t $(pgrep -fx 'sleep 99999') -m -n bash -c '%s'".formatted(script))
+                .runInside(
+                        "one", "timeout 30 nsenter -t $(pgrep -fx 'sleep 99999') -m -n bash -c '%s'".formatted(script))
                 .output()
                 .strip();
     }

@@ -129,7 +129,8 @@ class RedisIT {
             swarm.place().machine("kill", node).requireSuccess();
             awaitMembers(2);
         });
-        assertThat(swarm.place().runInside("one", "cat /run/queries").requireSuccess()).doesNotContain("redis-", "sentinel-");
+        assertThat(swarm.place().runInside("one", "cat /run/queries").requireSuccess())
+                .doesNotContain("redis-", "sentinel-");
         swarm.place().machine("start", node).requireSuccess();
         awaitMembers(3);
     }

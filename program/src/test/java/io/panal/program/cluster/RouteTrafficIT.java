@@ -87,7 +87,8 @@ class RouteTrafficIT extends OnApplicationSwarm {
             assertThat(swarm.panal("route ls"))
                     .containsPattern("good.test .* [1-9][0-9]+ +[0-9]+ +[0-9]+ms +ok")
                     .containsPattern("hang.test .* timed out");
-            assertThat(queryDaemon("/metrics")).containsPattern("panal_route_errors_total.route=\"broken.test\".* [1-9]");
+            assertThat(queryDaemon("/metrics"))
+                    .containsPattern("panal_route_errors_total.route=\"broken.test\".* [1-9]");
             List<String> remedies = Pattern.compile("docker service update --force s_(broken|hang)")
                     .matcher(queryDaemon("/panal/problems"))
                     .results()
@@ -95,7 +96,9 @@ class RouteTrafficIT extends OnApplicationSwarm {
                     .toList();
             remedies.forEach(remedy -> runOn("one", remedy));
             Eventually.awaitEqual(
-                    "the updates", "completed rollback_completed", () -> updateState("s_good") + " " + updateState("s_bad"));
+                    "the updates",
+                    "completed rollback_completed",
+                    () -> updateState("s_good") + " " + updateState("s_bad"));
             awaitPages();
             Eventually.untilAsserted(() -> assertThat(queryDaemon("/healthz")).doesNotContain("routes:"));
         } finally {

@@ -27,7 +27,8 @@ class ServiceIT {
 
     @Test
     void creationShowsProgressUntilTheTasksAreStable() {
-        ProcessResult ran = cluster.docker("service", "create", "--name", NAME, "--replicas", "2", cluster.image("nginx"));
+        ProcessResult ran =
+                cluster.docker("service", "create", "--name", NAME, "--replicas", "2", cluster.image("nginx"));
         assertThat(ran.requireSuccess())
                 .containsPattern("^[0-9a-z]{25}\n")
                 .contains("overall progress: 2 out of 2 tasks")
@@ -67,8 +68,11 @@ class ServiceIT {
     @Test
     void anUpdateReplacesTheTasksAndARollbackRestoresThePreviousSpec() {
         create("--replicas", "2", "--env", "STAGE=one");
-        ProcessResult ran = cluster.docker("service", "update", "--update-parallelism", "2", "--env-add", "STAGE=two", NAME);
-        assertThat(ran.requireSuccess()).contains("overall progress: 2 out of 2 tasks").endsWith(" converged");
+        ProcessResult ran =
+                cluster.docker("service", "update", "--update-parallelism", "2", "--env-add", "STAGE=two", NAME);
+        assertThat(ran.requireSuccess())
+                .contains("overall progress: 2 out of 2 tasks")
+                .endsWith(" converged");
         assertThat(environmentOfATask()).contains("STAGE=two");
         Eventually.awaitEqual("the update", "completed", () -> inspect("{{.UpdateStatus.State}}"));
 
@@ -118,7 +122,9 @@ class ServiceIT {
                 assertThat(logs.out()).contains("@" + machine + " ");
             }
         });
-        assertThat(cluster.docker("service", "logs", "--details", NAME).requireSuccess().lines())
+        assertThat(cluster.docker("service", "logs", "--details", NAME)
+                        .requireSuccess()
+                        .lines())
                 .hasSize(5)
                 .allMatch(line -> line.contains("| asdf=test1 out of "));
     }

@@ -62,7 +62,8 @@ class ServiceProblemsIT {
         place.create("one", "two");
         registry = ImageRegistry.start(place, "busybox");
         run("mkdir /var/state; docker swarm init");
-        place.runInside("two", run("docker swarm join-token worker | grep docker")).requireSuccess();
+        place.runInside("two", run("docker swarm join-token worker | grep docker"))
+                .requireSuccess();
         for (BrokenService row : ROWS) {
             create(row.service(), "one --mount=type=bind,src=/var/state,dst=/state " + row.options(), row.script());
         }
@@ -93,7 +94,8 @@ class ServiceProblemsIT {
             run("docker service update -d --force " + row);
         }
 
-        Eventually.untilAsserted(() -> assertThat(doctor()).contains("ok     leader").doesNotContain(start));
+        Eventually.untilAsserted(
+                () -> assertThat(doctor()).contains("ok     leader").doesNotContain(start));
     }
 
     @Test
@@ -128,7 +130,8 @@ class ServiceProblemsIT {
     }
 
     private String doctor() {
-        return MachineFixture.runCliInProcess(place.tlsEnvironment("one"), List.of("doctor")).output();
+        return MachineFixture.runCliInProcess(place.tlsEnvironment("one"), List.of("doctor"))
+                .output();
     }
 
     private String run(String script) {

@@ -96,7 +96,8 @@ class ShopIT {
     void thePrimaryHandsItsRoleOverInAnUpdate() {
         int before = timeline();
 
-        List<String> failures = client.failuresDuring("an update", () -> swarm.panal("service update -q --force postgres_db"));
+        List<String> failures =
+                client.failuresDuring("an update", () -> swarm.panal("service update -q --force postgres_db"));
 
         int handovers = timeline() - before;
         assertThat(handovers).as("changes of the primary").isBetween(1, 3);
@@ -106,7 +107,8 @@ class ShopIT {
         assertThat(swarm.place().panal("one", "service", "logs", "postgres_db").output())
                 .contains("demoting myself");
         awaitMembers();
-        assertThat(inMember("one", "patronictl -c /patroni.yaml list").requireSuccess()).contains("Leader");
+        assertThat(inMember("one", "patronictl -c /patroni.yaml list").requireSuccess())
+                .contains("Leader");
     }
 
     @Test
@@ -134,7 +136,8 @@ class ShopIT {
 
         client.failuresDuring("a power cut", () -> {
             swarm.place().machine("kill", node).requireSuccess();
-            Eventually.untilAsserted(() -> assertThat(swarm.nodesOf("postgres_etcd")).hasSize(2));
+            Eventually.untilAsserted(
+                    () -> assertThat(swarm.nodesOf("postgres_etcd")).hasSize(2));
             swarm.panal("service update -d --force --update-monitor 1s postgres_etcd");
         });
         assertThat(swarm.nodesOf("postgres_etcd")).hasSize(2);

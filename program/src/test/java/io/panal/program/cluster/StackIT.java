@@ -92,10 +92,12 @@ class StackIT {
 
     @Test
     void aStackIsDeployedChangedAndRolledBack() throws IOException {
-        assertThat(stack("deploy", writeComposeFile("a", "first")).requireSuccess()).endsWith("Stack shop runs: 2 services, 3 tasks.");
+        assertThat(stack("deploy", writeComposeFile("a", "first")).requireSuccess())
+                .endsWith("Stack shop runs: 2 services, 3 tasks.");
 
         String before = versions();
-        assertThat(stack("deploy", writeComposeFile("a", "first")).requireSuccess()).endsWith("Stack shop runs: 2 services, 3 tasks.");
+        assertThat(stack("deploy", writeComposeFile("a", "first")).requireSuccess())
+                .endsWith("Stack shop runs: 2 services, 3 tasks.");
         assertThat(versions()).isEqualTo(before);
 
         String changed = writeComposeFile("b", "second");
@@ -226,7 +228,8 @@ class StackIT {
         ProcessResult inside = place.runInside("manager-2", deploy);
         assertThat(inside.requireSuccess()).endsWith("Stack shop runs: 1 service, 2 tasks.");
         assertThat(inside.err()).contains("shop_web runs only on node manager-2", "starts empty");
-        assertThat(place.runInside("manager-2", "cat /root/shop/data/rows").requireSuccess()).isEqualTo("row\nrow");
+        assertThat(place.runInside("manager-2", "cat /root/shop/data/rows").requireSuccess())
+                .isEqualTo("row\nrow");
 
         ProcessResult elsewhere = place.runInside("manager-3", deploy);
         assertThat(elsewhere.status()).isEqualTo(1);

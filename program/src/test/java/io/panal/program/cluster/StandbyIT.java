@@ -56,8 +56,8 @@ class StandbyIT {
     }
 
     private void deploy(String failoverMode) throws IOException {
-        Path file =
-                Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), failoverMode));
+        Path file = Files.writeString(
+                place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), failoverMode));
         place.panal(manager(), "stack", "deploy", "--detach=false", "-c", file.toString(), "shop")
                 .requireSuccess();
     }
@@ -110,7 +110,8 @@ class StandbyIT {
         place.docker(awaitVolumeNode("Hostname"), "exec", "-d", container(), "pgbench", "-n", "-c2", "-R100", "-T3600")
                 .requireSuccess();
         List<String> before = query("select count(*) from pgbench_history");
-        Eventually.awaitMatch("new rows", () -> query("select count(*) from pgbench_history"), now -> !now.equals(before));
+        Eventually.awaitMatch(
+                "new rows", () -> query("select count(*) from pgbench_history"), now -> !now.equals(before));
     }
 
     /// Writes a marker to both volumes, and waits until the standby contains the marker.
@@ -170,7 +171,8 @@ class StandbyIT {
         query("insert into marks values ('last')");
         place.machine("kill", lost).requireSuccess();
         place.machine("start", standby).requireSuccess();
-        Eventually.awaitMatch("the node is down", () -> swarm.status(standby, lost), status -> status.startsWith("Down"));
+        Eventually.awaitMatch(
+                "the node is down", () -> swarm.status(standby, lost), status -> status.startsWith("Down"));
         Eventually.awaitMatch(
                 "the standby's node", () -> swarm.status(standby, standby), status -> status.startsWith("Ready"));
 
@@ -219,7 +221,8 @@ class StandbyIT {
     @Order(4)
     void theStandbyFollowsAMoveAndEndsWithItsLabel() throws IOException {
         String source = awaitVolumeNode("Hostname");
-        place.panal(source, "volume", "move", VOLUME, awaitVolumeNode("Standby.Hostname")).requireSuccess();
+        place.panal(source, "volume", "move", VOLUME, awaitVolumeNode("Standby.Hostname"))
+                .requireSuccess();
         replicateMarker("moved");
         assertThat(awaitVolumeNode("Standby.Hostname")).isEqualTo(source);
 

@@ -154,7 +154,8 @@ class StreamsIT {
             Files.copy(script, work.resolve("streams.sh"));
         }
         // Machines serve TCP only with TLS.
-        standaloneDaemon = new DaemonProcess(work, Map.of(), List.of(), List.of("--host", "tcp://127.0.0.1:2375", "--tls=false"));
+        standaloneDaemon =
+                new DaemonProcess(work, Map.of(), List.of(), List.of("--host", "tcp://127.0.0.1:2375", "--tls=false"));
         place.create("manager-1", "manager-2", "worker-1");
         clients.put(Route.UNIX, place.clientEnvironment("manager-1"));
         clients.put(Route.TLS, place.tlsEnvironment("manager-1"));
@@ -167,7 +168,8 @@ class StreamsIT {
                 .map(route -> startTransfer(route, "quick", new Row("service", "printing_service")))
                 .toList()
                 .forEach(transfer -> transfer.ran().join().requireSuccess());
-        List.of("manager-1", "manager-2", "worker-1").forEach(machine -> idleResources.put(machine, openResources(machine)));
+        List.of("manager-1", "manager-2", "worker-1")
+                .forEach(machine -> idleResources.put(machine, openResources(machine)));
     }
 
     private void join() {
@@ -222,7 +224,8 @@ class StreamsIT {
         }
 
         // This also finds what the clients of the table have left.
-        idleResources.forEach((machine, before) -> Eventually.awaitEqual("what " + machine + " holds", before, () -> openResources(machine)));
+        idleResources.forEach((machine, before) ->
+                Eventually.awaitEqual("what " + machine + " holds", before, () -> openResources(machine)));
     }
 
     /// Summarizes a machine's stream resources, to detect leaks: the daemon's open pipes and logs, the connected

@@ -66,7 +66,8 @@ class StuckTurnIT {
         VirtualMachine debugger = suspendLeaderOnNextRequest();
         try {
             assertThat(createConfig("one", "late")).contains("the leader is stuck on this request");
-            assertThat(place.runInside("one", "panal doctor").output()).contains("a turn of the leader takes more than");
+            assertThat(place.runInside("one", "panal doctor").output())
+                    .contains("a turn of the leader takes more than");
             assertProcessesSurvive(Duration.ofSeconds(Long.getLong("panal.stall", 75)));
         } finally {
             debugger.dispose();
@@ -89,7 +90,8 @@ class StuckTurnIT {
             Eventually.untilAsserted(() -> assertThat(listManagers()).containsAnyOf("two Leader", "three Leader"));
             createConfig("one", "next");
             assertProcessesSurvive(Duration.ofSeconds(35));
-            assertThat(place.runInside("two", "panal doctor").output()).contains("a turn of the leader takes more than");
+            assertThat(place.runInside("two", "panal doctor").output())
+                    .contains("a turn of the leader takes more than");
         } finally {
             debugger.dispose();
         }
@@ -119,7 +121,8 @@ class StuckTurnIT {
     private void assertAllTasksAndNodesSurvived() throws InterruptedException {
         assertProcessesSurvive(Duration.ofSeconds(20));
         // A node that was down for a moment would have a second task.
-        assertThat(runOn("one", "docker service ps db --format {{.DesiredState}}").lines())
+        assertThat(runOn("one", "docker service ps db --format {{.DesiredState}}")
+                        .lines())
                 .containsExactly("Running", "Running", "Running");
         assertThat(runOn("one", "docker node ls --format {{.Status}}").lines()).containsOnly("Ready");
     }

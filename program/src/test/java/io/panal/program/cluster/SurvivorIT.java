@@ -52,7 +52,8 @@ class SurvivorIT {
                         .requireSuccess())
                 .startsWith("Swarm initialized: current node (");
 
-        assertThat(place.docker("three", "node", "ls", "-q").requireSuccess().lines()).hasSize(3);
+        assertThat(place.docker("three", "node", "ls", "-q").requireSuccess().lines())
+                .hasSize(3);
         assertThat(swarm.status("three", "three")).isEqualTo("ReadyLeader");
         assertThat(place.docker("three", "secret", "ls", "--format", "{{.Name}}")
                         .requireSuccess())
@@ -103,8 +104,9 @@ class SurvivorIT {
         place.docker("two", "swarm", "update", "--autolock").requireSuccess();
         String key = place.docker("two", "swarm", "unlock-key", "-q").requireSuccess();
         // The worker may still run tasks of the swarm that it led.
-        Eventually.untilAsserted(() -> assertThat(
-                        place.docker("three", "ps", "--format", TASK_ID).requireSuccess().lines())
+        Eventually.untilAsserted(() -> assertThat(place.docker("three", "ps", "--format", TASK_ID)
+                        .requireSuccess()
+                        .lines())
                 .containsExactlyInAnyOrderElementsOf(
                         place.panal("two", "node", "ps", "-q", "--no-trunc", "-f", "desired-state=running", "three")
                                 .requireSuccess()

@@ -100,14 +100,16 @@ class SwarmIT {
                 .doesNotContain("panal_", "inet panal", "panalv", "fwmark")
                 .doesNotContainPattern("\\d-\\w{8}");
         Eventually.awaitEqual("the stranger", "Down", () -> status("stranger"));
-        assertThat(place.panal("manager-2", "node", "rm", "stranger").requireSuccess()).isEqualTo("stranger");
+        assertThat(place.panal("manager-2", "node", "rm", "stranger").requireSuccess())
+                .isEqualTo("stranger");
         assertThat(status("stranger")).isEmpty();
     }
 
     /// Asserts that a global service created before the join starts on the new node, stops there on a drain, and
     /// returns on reactivation.
     private void assertGlobalServiceCoversNewNode() {
-        Eventually.untilAsserted(() -> assertThat(cluster.machinesOf(GLOBAL_SERVICE)).containsAll(Cluster.MACHINES));
+        Eventually.untilAsserted(
+                () -> assertThat(cluster.machinesOf(GLOBAL_SERVICE)).containsAll(Cluster.MACHINES));
         Eventually.untilAsserted(
                 () -> assertThat(cluster.machinesOf(GLOBAL_SERVICE)).hasSize(6).contains("stranger"));
         cluster.docker("node", "update", "--availability", "drain", "stranger").requireSuccess();

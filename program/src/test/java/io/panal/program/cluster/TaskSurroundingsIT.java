@@ -33,7 +33,8 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
         for (String how : List.of("stop", "kill", "kill")) {
             swarm.place().machine(how, "one").requireSuccess();
             swarm.place().machine("start", "one").requireSuccess();
-            Eventually.untilAsserted(() -> assertThat(runOn("one", "docker ps")).as(how).contains("s_web"));
+            Eventually.untilAsserted(
+                    () -> assertThat(runOn("one", "docker ps")).as(how).contains("s_web"));
         }
 
         Eventually.untilAsserted(() -> assertThat(swarm.panal("node ls")).doesNotContain("Down", "Unknown"));
@@ -100,7 +101,8 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
                 services:
                   far: {image: busybox, command: [sh, -c, 'seq 101 130; exec sleep 9999'], deploy: {placement: {constraints: [node.hostname==two]}}}
                 """);
-        Eventually.untilAsserted(() -> assertThat(runOn("one", "docker logs s_far.1")).endsWith("130"));
+        Eventually.untilAsserted(
+                () -> assertThat(runOn("one", "docker logs s_far.1")).endsWith("130"));
 
         String raw = runOn(
                 "one",
@@ -114,7 +116,9 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
         String build = "printf 'FROM busybox\\nENV BUILD=%d' | docker build -q -t app:1 - && ";
         String force = "docker service update -d --force app 2>&1";
 
-        assertThat(runOn("one", build.formatted(1) + "docker service create -d --name app --replicas 0 app:1 && " + force))
+        assertThat(runOn(
+                        "one",
+                        build.formatted(1) + "docker service create -d --name app --replicas 0 app:1 && " + force))
                 .doesNotContain("keeps its image");
         assertThat(runOn("one", build.formatted(2) + force)).contains("--image app:1");
     }

@@ -101,7 +101,8 @@ final class ThreeManagers implements AutoCloseable {
 
     /// Returns a node's status and manager status as reported by `manager`, concatenated, such as `ReadyLeader`.
     String status(String manager, String node) {
-        return place.panal(manager, "node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}{{.ManagerStatus}}")
+        return place.panal(
+                        manager, "node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}{{.ManagerStatus}}")
                 .out()
                 .strip();
     }

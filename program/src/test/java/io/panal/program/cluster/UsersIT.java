@@ -111,7 +111,8 @@ class UsersIT {
 
     @Test
     void aUsersFiltersTakeOnlySimplePatterns() {
-        assertThat(panal("ana", "network ls -f name=^blog.*b$").requireSuccess()).contains("blog_web");
+        assertThat(panal("ana", "network ls -f name=^blog.*b$").requireSuccess())
+                .contains("blog_web");
         assertThat(panal("ana", "network ls -f name=(blog)").output()).contains("may have no `(`");
         assertThat(panal("root", "network ls -f name=(blog)").requireSuccess()).contains("blog_web");
     }
@@ -183,10 +184,11 @@ class UsersIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "vera", "otto", "ana", "boss"})
     void everyApiRouteEnforcesTheRightsOfEachRole(String user) throws Exception {
-        List<String> routes = List.of(place.runInside("two", "curl -s --unix-socket /run/docker.sock http://x/panal/api")
-                .requireSuccess()
-                .replaceAll("[\\[\\]\"]", "")
-                .split(","));
+        List<String> routes =
+                List.of(place.runInside("two", "curl -s --unix-socket /run/docker.sock http://x/panal/api")
+                        .requireSuccess()
+                        .replaceAll("[\\[\\]\"]", "")
+                        .split(","));
         assertThat(routes)
                 .containsAll(Stream.of(Operation.values())
                         .map(operation -> operation.method() + " " + operation.pattern())
@@ -198,8 +200,8 @@ class UsersIT {
             Operation.Subject subject = route.contains("{")
                     ? Operation.of(route).map(Operation::subject).orElse(Operation.Subject.NONE)
                     : Operation.Subject.NONE;
-            int refusal =
-                    expectedRejectionStatus(user, Operation.of(route).map(Operation::access).orElse(Access.ADMIN), subject);
+            int refusal = expectedRejectionStatus(
+                    user, Operation.of(route).map(Operation::access).orElse(Access.ADMIN), subject);
             boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");
             if (wouldAct && !route.contains("{")) {
                 continue;
@@ -347,7 +349,8 @@ class UsersIT {
 
     @Test
     void aDeployersHostNameAndAliasResolveOnlyInsideTheStack() {
-        String posing = startService("otto", "bank_posing", "--hostname edge_db --network name=bank_web,alias=edge_api");
+        String posing =
+                startService("otto", "bank_posing", "--hostname edge_db --network name=bank_web,alias=edge_api");
         String proxy = startService("root", "edge_proxy", "--network bank_web --dns 127.0.0.1");
         String known =
                 "docker exec %s sh -c 'for name in edge_db edge_api bank_posing; do if curl -sv -m 2 $name 2>&1 | grep -q Trying; then echo $name; fi; done'";
@@ -434,7 +437,8 @@ class UsersIT {
                                 .formatted(place.address("one"), place.address("three")))
                 .requireSuccess();
         try {
-            Eventually.untilAsserted(() -> place.panal("one", "user", "rm", "gone").requireSuccess());
+            Eventually.untilAsserted(
+                    () -> place.panal("one", "user", "rm", "gone").requireSuccess());
             assertThat(panal("gone", "whoami").err()).contains("cannot check a user's key");
             awaitStreamAborted(open);
         } finally {
@@ -446,12 +450,15 @@ class UsersIT {
 
     @Test
     void aFullDiskLosesNoAuditLine() {
-        place.runInside("two", "mount -t tmpfs -o size=4k full /var/lib/panal/audit && echo >/var/lib/panal/audit/ballast")
+        place.runInside(
+                        "two",
+                        "mount -t tmpfs -o size=4k full /var/lib/panal/audit && echo >/var/lib/panal/audit/ballast")
                 .requireSuccess();
         try {
             panal("boss", "node update --label-add full=yes one").requireSuccess();
             assertThat(panal("ana", "service update -d blog_web").err()).contains("No space left");
-            Eventually.untilAsserted(() -> assertThat(panal("boss", "doctor").output()).contains("the audit log"));
+            Eventually.untilAsserted(
+                    () -> assertThat(panal("boss", "doctor").output()).contains("the audit log"));
         } finally {
             place.runInside("two", "umount -l /var/lib/panal/audit").requireSuccess();
         }
@@ -643,7 +650,8 @@ class UsersIT {
         shell("docker swarm join-token --rotate worker; docker -c reader swarm join-token worker")
                 .requireSuccess();
         assertThat(panal("root", lines).requireSuccess()).hasLineCount(2);
-        assertThat(panal("root", "audit -f action=swarm.join-tokens").requireSuccess()).contains("unix:root");
+        assertThat(panal("root", "audit -f action=swarm.join-tokens").requireSuccess())
+                .contains("unix:root");
     }
 
     @Test
@@ -657,9 +665,10 @@ class UsersIT {
             assertThat(panal("root", "audit -n 1").requireSuccess()).contains("2999-");
             panal("root", "node demote three").requireSuccess();
             Eventually.awaitEqual("the worker", "Ready", () -> managers.status("two", "three"));
-            Eventually.untilAsserted(() -> assertThat(panal("root", "audit -n 1").requireSuccess())
-                    .contains("node.update")
-                    .doesNotContain("2999-"));
+            Eventually.untilAsserted(
+                    () -> assertThat(panal("root", "audit -n 1").requireSuccess())
+                            .contains("node.update")
+                            .doesNotContain("2999-"));
         } finally {
             place.runInside("three", "sed -i /2999-/d /var/lib/panal/audit/audit.log")
                     .requireSuccess();
@@ -697,7 +706,8 @@ class UsersIT {
                 .requireSuccess();
         try {
             Eventually.awaitEqual("the probe", "503", () -> readinessStatus("one"));
-            Eventually.untilAsserted(() -> assertThat(managers.status("two", "one")).startsWith("Down"));
+            Eventually.untilAsserted(
+                    () -> assertThat(managers.status("two", "one")).startsWith("Down"));
             assertThat(shell(deploy.formatted("second")).err()).contains("the new guards do not reach one now");
             assertThat(readinessStatus("two")).isEqualTo("200");
         } finally {

@@ -299,7 +299,8 @@ class VolumeIT {
 
         place.docker("one", "stack", "rm", "shop").requireSuccess();
 
-        Eventually.awaitEqual("the tasks", "", () -> place.docker(owner, "ps", "-aq").requireSuccess());
+        Eventually.awaitEqual(
+                "the tasks", "", () -> place.docker(owner, "ps", "-aq").requireSuccess());
         assertThat(owner()).isEqualTo(owner);
         place.panal("one", "volume", "rm", "shop_db").requireSuccess();
         assertThat(place.docker(owner, "volume", "inspect", "shop_db").err()).contains("no such volume");

@@ -49,7 +49,8 @@ class WeightIT {
             Eventually.untilAsserted(() -> assertThat(residentMegabytes(worker)).isLessThan(WORKER_MEGABYTES));
         }
         for (String manager : Cluster.MANAGERS) {
-            Eventually.untilAsserted(() -> assertThat(residentMegabytes(manager)).isLessThan(MANAGER_MEGABYTES));
+            Eventually.untilAsserted(
+                    () -> assertThat(residentMegabytes(manager)).isLessThan(MANAGER_MEGABYTES));
         }
     }
 

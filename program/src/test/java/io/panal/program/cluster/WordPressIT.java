@@ -106,7 +106,8 @@ class WordPressIT {
     void anUpdateMigratesOnceAndFailsNoRequest() {
         assertThat(client.failuresDuring("an update", () -> deploy(2))).isEmpty();
         assertThat(migrations()).isEqualTo("2");
-        assertThat(Commands.run("sh", "-c", curl + "https://blog.test/").requireSuccess()).contains("Hello world!");
+        assertThat(Commands.run("sh", "-c", curl + "https://blog.test/").requireSuccess())
+                .contains("Hello world!");
     }
 
     @Test
@@ -125,8 +126,8 @@ class WordPressIT {
             client.failuresDuring("a drain of " + service, () -> {
                 swarm.panal("node update --availability drain " + node);
                 for (String checkedService : List.of("blog_web", "blog_db")) {
-                    Eventually.untilAsserted(
-                            () -> assertThat(swarm.nodesOf(checkedService)).hasSize(1).doesNotContain(node));
+                    Eventually.untilAsserted(() ->
+                            assertThat(swarm.nodesOf(checkedService)).hasSize(1).doesNotContain(node));
                 }
                 swarm.panal("node update --availability active " + node);
             });

@@ -49,7 +49,8 @@ class WorkloadIT {
         String ill = awaitContainer("worker-1", "");
         Eventually.awaitEqual("health", "starting", () -> health(ill));
         // The managers learn this a moment later.
-        Eventually.awaitEqual("states", "[Starting]", () -> cluster.taskStates(name).toString());
+        Eventually.awaitEqual(
+                "states", "[Starting]", () -> cluster.taskStates(name).toString());
 
         onWorker("exec", ill, "touch", "/tmp/well");
         cluster.awaitRunning(name, 1);
@@ -101,8 +102,8 @@ class WorkloadIT {
         String container = awaitContainer("worker-2", "");
         assertThat(place.docker("worker-2", "exec", container, "readlink", "/proc/self/ns/net")
                         .requireSuccess())
-                .isEqualTo(
-                        place.runInside("worker-2", "readlink /proc/self/ns/net").requireSuccess());
+                .isEqualTo(place.runInside("worker-2", "readlink /proc/self/ns/net")
+                        .requireSuccess());
         assertThat(place.docker("worker-2", "exec", container, "hostname").requireSuccess())
                 .isEqualTo("worker-2");
         assertThat(place.docker("worker-2", "exec", container, "cat", "/etc/hosts")
@@ -125,11 +126,13 @@ class WorkloadIT {
         Path outputFile = Files.createTempFile(place.storage(), "followed", ".txt");
         Process following = followLogs(outputFile);
         try {
-            Eventually.untilAsserted(() -> assertThat(countLinesOfSlot(outputFile, 1)).isGreaterThan(3));
+            Eventually.untilAsserted(
+                    () -> assertThat(countLinesOfSlot(outputFile, 1)).isGreaterThan(3));
             cluster.docker("service", "scale", "-d", name + "=5").requireSuccess();
             for (int slot = 1; slot <= 5; slot++) {
                 int currentSlot = slot;
-                Eventually.untilAsserted(() -> assertThat(countLinesOfSlot(outputFile, currentSlot)).isGreaterThan(3));
+                Eventually.untilAsserted(() ->
+                        assertThat(countLinesOfSlot(outputFile, currentSlot)).isGreaterThan(3));
             }
             assertThat(following.isAlive()).isTrue();
             for (String machine : cluster.machinesOf(name)) {
@@ -308,7 +311,8 @@ class WorkloadIT {
     }
 
     private String shimOf(int slot) {
-        return place.runInside("worker-1", "ps -o ppid= " + onWorker("inspect", "-f", "{{.State.Pid}}", containerIn(slot)))
+        return place.runInside(
+                        "worker-1", "ps -o ppid= " + onWorker("inspect", "-f", "{{.State.Pid}}", containerIn(slot)))
                 .requireSuccess()
                 .strip();
     }

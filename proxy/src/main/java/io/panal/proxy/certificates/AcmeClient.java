@@ -170,18 +170,14 @@ final class AcmeClient implements AutoCloseable {
         return switch (failure) {
             case AcmeRateLimitedException limit ->
                 new RefusedException(
-                        "%s limits the rate: %s".formatted(caHost, limit.getMessage()),
-                        false,
-                        limit.getRetryAfter());
+                        "%s limits the rate: %s".formatted(caHost, limit.getMessage()), false, limit.getRetryAfter());
             case AcmeServerException refusal
             when isType(refusal, "externalAccountRequired") ->
                 new IOException(
-                        "%s needs an external account: panal route settings --eab SECRET".formatted(caHost),
-                        failure);
+                        "%s needs an external account: panal route settings --eab SECRET".formatted(caHost), failure);
             case AcmeServerException refusal
             when !isType(refusal, "serverInternal") && !isType(refusal, "badNonce") ->
-                new RefusedException(
-                        "%s refuses: %s".formatted(caHost, refusal.getMessage()), true, Optional.empty());
+                new RefusedException("%s refuses: %s".formatted(caHost, refusal.getMessage()), true, Optional.empty());
             case AcmeNetworkException _
             when TlsFailures.isUnknownCa(failure) ->
                 new IOException(
@@ -221,7 +217,8 @@ final class AcmeClient implements AutoCloseable {
     ///
     /// @param previous the certificate from this CA that the order replaces, which spares the CA's rate limits
     /// @param txtRecord the TXT record for DNS-01; empty for HTTP-01
-    Certificate.Order createOrder(String host, Optional<Certificate.Issued> previous, Optional<Certificate.TxtRecord> txtRecord)
+    Certificate.Order createOrder(
+            String host, Optional<Certificate.Issued> previous, Optional<Certificate.TxtRecord> txtRecord)
             throws IOException, InterruptedException {
         Order order = call(() -> {
             if (previous.isPresent() && hasRenewalInformation()) {
@@ -271,8 +268,7 @@ final class AcmeClient implements AutoCloseable {
         String type = isByDns ? Dns01Challenge.TYPE : Http01Challenge.TYPE;
         return authorization
                 .<Challenge>findChallenge(type)
-                .orElseThrow(() ->
-                        new RefusedException("the CA offers no challenge " + type, true, Optional.empty()));
+                .orElseThrow(() -> new RefusedException("the CA offers no challenge " + type, true, Optional.empty()));
     }
 
     private boolean hasRenewalInformation() throws AcmeException {
@@ -359,7 +355,9 @@ final class AcmeClient implements AutoCloseable {
             return new Certificate.Renewal(
                     Optional.of(
                             at.isAfter(issued.end())
-                                    ? CertificateChains.defaultRenewal(leafCertificate(issued)).at().orElseThrow()
+                                    ? CertificateChains.defaultRenewal(leafCertificate(issued))
+                                            .at()
+                                            .orElseThrow()
                                     : at),
                     Optional.of(now.plusSeconds(seconds)));
         });

@@ -29,7 +29,9 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
 
     private AcmeClient client() throws IOException {
         return new AcmeClient(
-                view.httpsSettings(), view.issuer().orElseThrow(), AcmeClient.ExternalAccountBinding.of(view.httpsSettings(), view));
+                view.httpsSettings(),
+                view.issuer().orElseThrow(),
+                AcmeClient.ExternalAccountBinding.of(view.httpsSettings(), view));
     }
 
     /// Creates or continues the ACME order for a host, and stores the certificate. A failed attempt is stored
@@ -53,7 +55,8 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
                 if (txtRecord.isEmpty() && view.httpsSettings().checksNames()) {
                     new Http01Precheck(host, view).verify();
                 }
-                present = store(present.withOrder(Optional.of(client.createOrder(host, job.certificateFromSource(), txtRecord))));
+                present = store(present.withOrder(
+                        Optional.of(client.createOrder(host, job.certificateFromSource(), txtRecord))));
             }
             Certificate.Issued issued = complete(present, client, dns);
             Certificate.Renewal renewal = renewal(client, issued);
@@ -115,7 +118,8 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         var _ = store(job.present().withOrder(Optional.empty()));
     }
 
-    private void storeFailure(CertificatePlan.Job job, IOException failure, boolean isCounted, Optional<Instant> earliest)
+    private void storeFailure(
+            CertificatePlan.Job job, IOException failure, boolean isCounted, Optional<Instant> earliest)
             throws IOException, InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -130,7 +134,8 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
     /// Queries the CA for a certificate's renewal time (ARI), and stores the result.
     void refreshRenewalTime(CertificatePlan.Job job) throws IOException, InterruptedException {
         try (AcmeClient client = client()) {
-            var _ = store(job.present().withRenewal(renewal(client, job.certificateFromSource().orElseThrow())));
+            var _ = store(job.present()
+                    .withRenewal(renewal(client, job.certificateFromSource().orElseThrow())));
         }
     }
 

@@ -144,14 +144,16 @@ public final class CertificateIssuer implements AutoCloseable {
 
     /// Stores one batch of the changes that need no ACME server: certificates from secrets or the swarm's CA, and
     /// removals. The commit triggers the next pass.
-    private void storeLocalChanges(CertificatePlan plan, View view, Instant now) throws IOException, InterruptedException {
+    private void storeLocalChanges(CertificatePlan plan, View view, Instant now)
+            throws IOException, InterruptedException {
         List<Certificate> put = new ArrayList<>();
         for (CertificatePlan.Job job : plan.obtain()) {
             if (put.size() < CERTIFICATES_PER_BATCH && !(job.source() instanceof CertificateSource.Acme)) {
                 put.add(obtainLocally(job, view, now));
             }
         }
-        List<Certificate> gone = plan.forget().stream().limit(CERTIFICATES_PER_BATCH).toList();
+        List<Certificate> gone =
+                plan.forget().stream().limit(CERTIFICATES_PER_BATCH).toList();
         if (!put.isEmpty() || !gone.isEmpty()) {
             submit(new Command.StoreCertificates(put, gone));
         }
@@ -186,7 +188,9 @@ public final class CertificateIssuer implements AutoCloseable {
 
     private void startJobIfIdle(CertificatePlan.Job job, Set<String> busy, AcmeJobAction work) {
         String host = job.present().host();
-        if (job.source() instanceof CertificateSource.Acme && !busy.contains(host) && running.size() < CONCURRENT_ORDERS_MAX) {
+        if (job.source() instanceof CertificateSource.Acme
+                && !busy.contains(host)
+                && running.size() < CONCURRENT_ORDERS_MAX) {
             Thread worker = Thread.ofVirtual().name("acme " + host).unstarted(() -> runJob(host, work));
             running.put(host, worker);
             worker.start();

@@ -43,7 +43,9 @@ final class Cloudflare implements DnsProvider {
                 credentials.find(BASE_URL_KEY).isEmpty()
                         ? "https://api.cloudflare.com/client/v4"
                         : credentials.require(BASE_URL_KEY, "https?://\\S*[^/]", "a URL without a slash at its end"));
-        server = credentials.find(RESOLVER_KEY).isEmpty() ? Optional.empty() : Optional.of(credentials.requireNameServer(RESOLVER_KEY));
+        server = credentials.find(RESOLVER_KEY).isEmpty()
+                ? Optional.empty()
+                : Optional.of(credentials.requireNameServer(RESOLVER_KEY));
     }
 
     @Override
@@ -92,7 +94,8 @@ final class Cloudflare implements DnsProvider {
         return "/zones/%s/dns_records".formatted(id);
     }
 
-    private List<String> findRecordIds(String records, Certificate.TxtRecord record) throws IOException, InterruptedException {
+    private List<String> findRecordIds(String records, Certificate.TxtRecord record)
+            throws IOException, InterruptedException {
         return call("GET", records + "?type=TXT&name=" + URLEncoder.encode(name(record), UTF_8), Map.of())
                 .valueStream()
                 .filter(found ->

@@ -35,6 +35,7 @@ sealed interface DnsProvider permits Rfc2136, Cloudflare {
         } catch (IllegalArgumentException mayQuoteTheKey) {
             throw credentials.invalidSecretError("has an address, a key or an algorithm that is not valid");
         }
-        throw credentials.invalidSecretError("needs a line %s=... or %s=...".formatted(Rfc2136.NAMESERVER_KEY, Cloudflare.TOKEN_KEY));
+        throw credentials.invalidSecretError(
+                "needs a line %s=... or %s=...".formatted(Rfc2136.NAMESERVER_KEY, Cloudflare.TOKEN_KEY));
     }
 }

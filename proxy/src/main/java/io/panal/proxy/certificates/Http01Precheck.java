@@ -65,8 +65,9 @@ record Http01Precheck(String host, View view) {
             InetAddress address = replies.getOrDefault(Reply.WRONG, addresses.getFirst());
             String addressText = Cidr.formatAddress(address);
             throw new IOException(findNodeAt(address)
-                    .map(node -> "%s points to node %s (%s), but Panal does not respond on its port 80: run panal doctor"
-                            .formatted(host, node.hostname(), addressText))
+                    .map(node ->
+                            "%s points to node %s (%s), but Panal does not respond on its port 80: run panal doctor"
+                                    .formatted(host, node.hostname(), addressText))
                     .orElse("%s points to %s, which is no node".formatted(host, addressText)));
         }
     }
@@ -90,8 +91,8 @@ record Http01Precheck(String host, View view) {
         List<Callable<Reply>> polls = view.nodes().all().stream()
                 .filter(node -> !node.isDown())
                 .limit(POLLED_NODES_MAX)
-                .<Callable<Reply>>map(
-                        node -> () -> pollToken(InetAddress.ofLiteral(node.status().addr()), token, end))
+                .<Callable<Reply>>map(node ->
+                        () -> pollToken(InetAddress.ofLiteral(node.status().addr()), token, end))
                 .toList();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             var _ = scope.invokeAll(polls);

@@ -35,8 +35,8 @@ public final class UserCertificates {
             case Command.UpdateService update when !update.rollback() -> Optional.of(update.spec());
             default -> Optional.empty();
         };
-        Optional<Secret> secret =
-                spec.flatMap(service -> Routes.certificateSecretName(service, view)).flatMap(view::secretNamed);
+        Optional<Secret> secret = spec.flatMap(service -> Routes.certificateSecretName(service, view))
+                .flatMap(view::secretNamed);
         try {
             for (String host : secret.isEmpty()
                     ? List.<String>of()
@@ -58,7 +58,8 @@ public final class UserCertificates {
             if (!text.contains("PRIVATE KEY")) {
                 throw new IOException("it has no key in PEM; " + CHAIN_AND_KEY_HINT);
             }
-            return CertificateChains.validate(new CertificateSource.UserSupplied(secret).key(), host, Pem.certificates(text), Pem.key(text));
+            return CertificateChains.validate(
+                    new CertificateSource.UserSupplied(secret).key(), host, Pem.certificates(text), Pem.key(text));
         } catch (IOException | IllegalArgumentException wrong) {
             throw new IOException("secret %s: %s".formatted(secret.spec().name(), wrong.getMessage()), wrong);
         }

@@ -95,7 +95,8 @@ final class Haproxy {
             return Set.of();
         }
         files.createDirectories();
-        rejectedCertificates.entrySet()
+        rejectedCertificates
+                .entrySet()
                 .removeIf(certificate ->
                         !certificate.getValue().equals(desired.certificates().get(certificate.getKey())));
         while (true) {
@@ -136,7 +137,8 @@ final class Haproxy {
         layout = Optional.empty();
         files.deleteLayout();
         Set<HaproxyLayout.Server> present = next.servers();
-        Set<HaproxyLayout.Server> removedServers = previous.orElse(HaproxyLayout.NONE).servers();
+        Set<HaproxyLayout.Server> removedServers =
+                previous.orElse(HaproxyLayout.NONE).servers();
         removedServers.removeAll(present);
         if (previous.isPresent()
                 && previous.get().backends().size() == next.backends().size()
@@ -158,7 +160,8 @@ final class Haproxy {
     /// Tries to apply the next layout through HAProxy's runtime API, without a reload.
     ///
     /// @return false if HAProxy rejected a command; a reload then applies all changes
-    private boolean tryChangeAtRuntime(HaproxyLayout previous, HaproxyLayout next, Sites desired) throws InterruptedException {
+    private boolean tryChangeAtRuntime(HaproxyLayout previous, HaproxyLayout next, Sites desired)
+            throws InterruptedException {
         try {
             socket.change(previous, next, desired.certificates());
             return true;

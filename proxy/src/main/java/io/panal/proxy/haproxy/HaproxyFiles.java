@@ -176,13 +176,15 @@ record HaproxyFiles(Path directory) {
         boolean hasIpv6 = Files.exists(Path.of("/proc/net/if_inet6"));
         boolean hasUser = Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1).stream()
                 .anyMatch(line -> line.startsWith("haproxy:"));
-        int clientLimit =
-                settings.clientLimit().orElse(Math.clamp(connections / 16, DEFAULT_CLIENT_LIMIT_MIN, DEFAULT_CLIENT_LIMIT_MAX));
+        int clientLimit = settings.clientLimit()
+                .orElse(Math.clamp(connections / 16, DEFAULT_CLIENT_LIMIT_MIN, DEFAULT_CLIENT_LIMIT_MAX));
         long detours = Math.min(DETOURS_MAX, connections / 8);
         return Template.TEXT
                 .replace(
                         "@USER@",
-                        hasUser ? "user haproxy\n    group haproxy" : "uid %d\n    gid %d".formatted(NOBODY_UID, NOBODY_UID))
+                        hasUser
+                                ? "user haproxy\n    group haproxy"
+                                : "uid %d\n    gid %d".formatted(NOBODY_UID, NOBODY_UID))
                 .replace(
                         "@THREADS@",
                         Integer.toString(
@@ -206,8 +208,11 @@ record HaproxyFiles(Path directory) {
         for (int number = 0; number < desired.backends().size(); number++) {
             for (Protocol protocol : PROTOCOLS) {
                 text.append("\nbackend ").append(protocol.backendName(number)).append(" from tasks\n");
-                for (HaproxyLayout.Server server : desired.backends().get(number).serversAt(number)) {
-                    text.append("    server ").append(protocol.formatServer(server)).append('\n');
+                for (HaproxyLayout.Server server :
+                        desired.backends().get(number).serversAt(number)) {
+                    text.append("    server ")
+                            .append(protocol.formatServer(server))
+                            .append('\n');
                 }
             }
         }

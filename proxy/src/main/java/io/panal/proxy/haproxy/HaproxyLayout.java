@@ -58,7 +58,8 @@ record HaproxyLayout(
 
     /// The file names of the layout's HAProxy maps, in dependency order: a map's entries may refer to earlier
     /// maps.
-    static final List<String> MAPS = List.of(NODES_MAP, AWAITED_MAP, CHALLENGES_MAP, TARGETS_MAP, RULES_MAP, ROUTES_MAP);
+    static final List<String> MAPS =
+            List.of(NODES_MAP, AWAITED_MAP, CHALLENGES_MAP, TARGETS_MAP, RULES_MAP, ROUTES_MAP);
 
     private static final int SPARE_BACKENDS_MIN = 16;
 
@@ -125,7 +126,8 @@ record HaproxyLayout(
         }
         int missing = desired.servers().size() - numbers.size() - spare.size();
         for (int more = missing > 0
-                        ? missing + Math.max(SPARE_BACKENDS_MIN, desired.servers().size() / 4)
+                        ? missing
+                                + Math.max(SPARE_BACKENDS_MIN, desired.servers().size() / 4)
                         : 0;
                 more > 0;
                 more--) {
@@ -135,10 +137,12 @@ record HaproxyLayout(
         desired.servers()
                 .forEach((target, servers) ->
                         next.set(numbers.computeIfAbsent(target, _ -> spare.remove()), new Backend(target, servers)));
-        return new HaproxyLayout(next, buildMaps(desired, numbers, now), digests, desired.passwords(), desired.settings());
+        return new HaproxyLayout(
+                next, buildMaps(desired, numbers, now), digests, desired.passwords(), desired.settings());
     }
 
-    private Map<String, Map<String, String>> buildMaps(Sites desired, Map<String, Integer> backendNumbers, Instant now) {
+    private Map<String, Map<String, String>> buildMaps(
+            Sites desired, Map<String, Integer> backendNumbers, Instant now) {
         Map<String, String> targets = new TreeMap<>();
         Map<String, String> rules = new TreeMap<>();
         Map<String, String> routes = new TreeMap<>();
@@ -217,7 +221,8 @@ record HaproxyLayout(
     /// Returns the targets (service and port) for which HAProxy still holds requests until a task is ready.
     List<String> awaitedTargets(Instant now) {
         return IntStream.range(0, backends.size())
-                .filter(number -> Long.parseLong(map(AWAITED_MAP).getOrDefault("b" + number, "0")) > now.getEpochSecond())
+                .filter(number ->
+                        Long.parseLong(map(AWAITED_MAP).getOrDefault("b" + number, "0")) > now.getEpochSecond())
                 .mapToObj(number -> backends.get(number).target())
                 .toList();
     }

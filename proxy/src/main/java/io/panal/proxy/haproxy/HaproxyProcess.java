@@ -78,8 +78,9 @@ final class HaproxyProcess {
         appender = current.flatMap(haproxy -> ProcessHandle.allProcesses()
                 .filter(other -> CommandLines.of(other).equals("cat\0" + stdoutPath(haproxy) + "\0"))
                 .findFirst());
-        current.ifPresent(newest ->
-                findOwnProcesses().stream().filter(process -> !process.equals(newest)).forEach(predecessors::add));
+        current.ifPresent(newest -> findOwnProcesses().stream()
+                .filter(process -> !process.equals(newest))
+                .forEach(predecessors::add));
     }
 
     /// Returns whether a HAProxy process from before a reload is still running.
@@ -111,14 +112,17 @@ final class HaproxyProcess {
             isHung = false;
             return;
         }
-        UnresponsivePeriod period = unresponsivePeriod.filter(earlier -> earlier.cpuTime().equals(cpuTimeBefore)).orElse(newPeriod);
+        UnresponsivePeriod period = unresponsivePeriod
+                .filter(earlier -> earlier.cpuTime().equals(cpuTimeBefore))
+                .orElse(newPeriod);
         unresponsivePeriod = Optional.of(period);
         boolean isHeld = current.flatMap(process -> ProcessStatus.of((int) process.pid()))
                 .filter(ProcessStatus::isHeld)
                 .isPresent();
         // Without the socket, HAProxy can never be reconfigured.
         isHung = !Files.exists(files.socket())
-                || (period.cpuTime().equals(readCpuTime()) && (isHeld || period.end().isOver()));
+                || (period.cpuTime().equals(readCpuTime())
+                        && (isHeld || period.end().isOver()));
         throw new IOException(isHung ? "HAProxy hangs, and will be replaced" : "HAProxy does not respond");
     }
 
@@ -188,7 +192,8 @@ final class HaproxyProcess {
     private void startAppender(ProcessHandle haproxy) throws IOException {
         appender = Optional.of(new ProcessBuilder("setsid", "chrt", "--batch", "0", "cat", stdoutPath(haproxy))
                 .redirectInput(Path.of("/dev/null").toFile())
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.createDirectory().toFile()))
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(log.createDirectory().toFile()))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start()
                 .toHandle());

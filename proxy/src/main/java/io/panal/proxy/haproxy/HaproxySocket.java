@@ -112,7 +112,10 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         for (var certificate : next.certificates().entrySet()) {
             String previousDigest = previous.certificates().get(certificate.getKey());
             if (!certificate.getValue().equals(previousDigest)) {
-                installCertificate(certificate.getKey(), Objects.requireNonNull(pems.get(certificate.getKey())), previousDigest == null);
+                installCertificate(
+                        certificate.getKey(),
+                        Objects.requireNonNull(pems.get(certificate.getKey())),
+                        previousDigest == null);
             }
         }
 
@@ -179,7 +182,9 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         run("set ssl cert %s <<\n%s\n".formatted(file, pem.strip()), "Transaction");
         run("commit ssl cert " + file, "Success!");
         if (isNew) {
-            run("add ssl crt-list certificates.list <<\n%s\n".formatted(files.formatCertificateListLine(host)), "Success!");
+            run(
+                    "add ssl crt-list certificates.list <<\n%s\n".formatted(files.formatCertificateListLine(host)),
+                    "Success!");
         }
     }
 
@@ -205,7 +210,8 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
             String prefix = backend + "," + server.name() + ",";
             if (send("show stat %s 4 -1".formatted(backend))
                     .lines()
-                    .anyMatch(line -> line.startsWith(prefix) && !line.split(",", -1)[OPEN_REQUESTS_COLUMN].equals("0"))) {
+                    .anyMatch(line ->
+                            line.startsWith(prefix) && !line.split(",", -1)[OPEN_REQUESTS_COLUMN].equals("0"))) {
                 return true;
             }
         }
@@ -242,7 +248,8 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
                     .forEach(columns -> counts.merge(
                             numbers.get(columns[0]),
                             new RequestCounts(
-                                    Integer.parseInt(columns[OPEN_REQUESTS_COLUMN]), Long.parseLong(columns[TOTAL_COLUMN])),
+                                    Integer.parseInt(columns[OPEN_REQUESTS_COLUMN]),
+                                    Long.parseLong(columns[TOTAL_COLUMN])),
                             RequestCounts::plus));
         }
         if (counts.size() < backends.size()) {

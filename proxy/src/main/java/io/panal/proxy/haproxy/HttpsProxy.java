@@ -171,7 +171,8 @@ public final class HttpsProxy implements AutoCloseable {
     /// is being replaced.
     public boolean isHoldingRequests(Id<Service> service, int port) {
         String target = Sites.target(service, port);
-        return applied.awaitedTargets(Instant.now()).stream().anyMatch(List.of(target, target + Sites.TLS_SUFFIX)::contains);
+        return applied.awaitedTargets(Instant.now()).stream()
+                .anyMatch(List.of(target, target + Sites.TLS_SUFFIX)::contains);
     }
 
     /// Returns the controller of this node's moving (VRRP) addresses. The controller gets each order after
@@ -244,8 +245,8 @@ public final class HttpsProxy implements AutoCloseable {
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
                 Set<HaproxyLayout.Server> removedServers = isNew || isDue ? reconcile() : Set.of();
                 order.ifPresent(current -> addresses.submitOrders(current.addresses(), isNeeded()));
-                order.ifPresent(current ->
-                        drains.add(new Drain(new HashSet<>(removedServers), Deadline.after(DRAIN_TIMEOUT), current.done())));
+                order.ifPresent(current -> drains.add(
+                        new Drain(new HashSet<>(removedServers), Deadline.after(DRAIN_TIMEOUT), current.done())));
                 completeDrains();
                 runMaintenanceIfDue();
                 isUnresponsive = isFirewallOpen && haproxy.isUnresponsive();
@@ -327,7 +328,9 @@ public final class HttpsProxy implements AutoCloseable {
                     // Without a layout, HAProxy may have the configuration of another release.
                     if (!haproxy.layout().equals(HaproxyLayout.NONE)) {
                         contact.updateReadiness(
-                                session.get(), surroundings.get(), haproxy.layout().hasGuards());
+                                session.get(),
+                                surroundings.get(),
+                                haproxy.layout().hasGuards());
                     }
                 } catch (IOException failed) {
                     LOG.log(WARNING, () -> "could not look after HAProxy reason=" + failed.getMessage());

@@ -35,7 +35,8 @@ final class IsolationMonitor {
     private static final Duration LEADER_LEASE = Duration.ofSeconds(6);
 
     private static final int TIMEOUT_MILLIS = 900;
-    private static final String LEADER_PROBE_REQUEST = "GET / HTTP/1.1\r\nHost: panal-leader\r\nConnection: close\r\n\r\n";
+    private static final String LEADER_PROBE_REQUEST =
+            "GET / HTTP/1.1\r\nHost: panal-leader\r\nConnection: close\r\n\r\n";
     private static final String HAS_LEADER_STATUS_LINE = "HTTP/1.1 204";
 
     private final HaproxyFiles files;
@@ -55,7 +56,8 @@ final class IsolationMonitor {
     /// @param hasGuards whether any route has access control
     void updateReadiness(Session session, Surroundings surroundings, boolean hasGuards) throws IOException {
         // A daemon that starts while it is cut off learns no neighbours.
-        if (!surroundings.equals(Surroundings.NONE) && !(surroundings.equals(savedSurroundings) && Files.exists(files.neighbours()))) {
+        if (!surroundings.equals(Surroundings.NONE)
+                && !(surroundings.equals(savedSurroundings) && Files.exists(files.neighbours()))) {
             Files.write(files.neighbours(), Codec.BINARY.write(surroundings));
             savedSurroundings = surroundings;
         }
@@ -64,7 +66,8 @@ final class IsolationMonitor {
         }
         boolean isCutOff = session != Session.OPEN && PartitionCheck.isCutOff(probeNeighbours(), hasGuards);
         new HaproxySocket(files)
-                .updateContactState(isCutOff, session == Session.OPEN ? Instant.now().plus(LEADER_LEASE) : Instant.EPOCH);
+                .updateContactState(
+                        isCutOff, session == Session.OPEN ? Instant.now().plus(LEADER_LEASE) : Instant.EPOCH);
         if (isCutOff != wasCutOff) {
             LOG.log(
                     INFO,

@@ -84,8 +84,8 @@ public final class RequestCounter {
         List<HaproxyLayout.Backend> backends = layout.backends();
         if (parts.matches() && Integer.parseInt(parts.group(1)) < backends.size()) {
             String target = backends.get(Integer.parseInt(parts.group(1))).target();
-            WaitingRequests previous =
-                    waiting.put(target, new WaitingRequests(Integer.parseInt(parts.group(2)), Deadline.after(WAITING_REPORT_TTL)));
+            WaitingRequests previous = waiting.put(
+                    target, new WaitingRequests(Integer.parseInt(parts.group(2)), Deadline.after(WAITING_REPORT_TTL)));
             if (previous == null || previous.expiry().isOver()) {
                 listener.run();
             }

@@ -28,7 +28,8 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
     ///     another spelling of a path
     /// @param services the IDs of the services in the ingress network, by name
     static RuleLines of(Route route, List<String> guarded, Map<String, Id<Service>> services) {
-        Stream<String> outside = guarded.stream().map(key -> formatLine("outside", List.of(key.toLowerCase(Locale.ROOT))));
+        Stream<String> outside =
+                guarded.stream().map(key -> formatLine("outside", List.of(key.toLowerCase(Locale.ROOT))));
         Stream<String> ofRoute =
                 route.rules().stream().map(rule -> formatRule(rule, services)).filter(line -> !line.isEmpty());
         return new RuleLines(
@@ -41,7 +42,8 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
     private static String formatRule(RouteRule rule, Map<String, Id<Service>> services) {
         return switch (rule) {
             case RouteRule.Allow(List<String> networks) -> formatLine("allow", networks);
-            case RouteRule.RateLimit(Duration interval, int burst) -> formatLine("rate", List.of(interval.toNanos(), burst));
+            case RouteRule.RateLimit(Duration interval, int burst) ->
+                formatLine("rate", List.of(interval.toNanos(), burst));
             case RouteRule.Redirect(String host, int status) -> formatLine("redirect", List.of(host, status));
             case RouteRule.Passwords passwords ->
                 formatLine(
@@ -54,8 +56,10 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
             case RouteRule.ForwardAuth auth ->
                 formatLine("auth", fields(auth, Optional.ofNullable(services.get(auth.service()))));
             case RouteRule.StripPrefix(List<String> prefixes) -> formatLine("strip", prefixes);
-            case RouteRule.RequestHeader(String name, String value) -> formatLine("request_header", List.of(name, value));
-            case RouteRule.ResponseHeader(String name, String value) -> formatLine("response_header", List.of(name, value));
+            case RouteRule.RequestHeader(String name, String value) ->
+                formatLine("request_header", List.of(name, value));
+            case RouteRule.ResponseHeader(String name, String value) ->
+                formatLine("response_header", List.of(name, value));
             case RouteRule.AddPrefix(String prefix) -> formatLine("add_prefix", List.of(prefix));
             case RouteRule.Cors cors -> formatLine("cors", fields(cors));
             case RouteRule.Exclude(List<String> hosts, List<String> paths) ->

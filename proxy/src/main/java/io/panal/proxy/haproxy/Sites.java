@@ -141,7 +141,8 @@ record Sites(
 
     /// Returns the routes with access restrictions on a path, indexed by host, by the wildcard that covers the
     /// host, and by [Route#ANY_HOST] if requests can fall through to a route without a host.
-    private static Map<String, List<Route>> indexGuardedRoutes(List<NetworkOrders.BalancedService> services, List<Route> closed) {
+    private static Map<String, List<Route>> indexGuardedRoutes(
+            List<NetworkOrders.BalancedService> services, List<Route> closed) {
         Map<String, List<Route>> guarded = new HashMap<>();
         Set<String> wholeHosts = services.stream()
                 .flatMap(service -> service.routes().stream())
@@ -177,7 +178,8 @@ record Sites(
 
     private void addNodes(List<String> addresses) {
         List<String> named = settings.trustedProxies().stream()
-                .flatMap(network -> normalizeAddress(network.replaceFirst(network.contains(":") ? "/128$" : "/32$", "")))
+                .flatMap(
+                        network -> normalizeAddress(network.replaceFirst(network.contains(":") ? "/128$" : "/32$", "")))
                 .toList();
         addresses.stream()
                 .flatMap(Sites::normalizeAddress)

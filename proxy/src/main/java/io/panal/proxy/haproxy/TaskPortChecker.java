@@ -2,8 +2,8 @@ package io.panal.proxy.haproxy;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.Condition;
-import io.panal.core.model.Remedy;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.Remedy;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteRule;
 import io.panal.kernel.netlink.TcpSockets;
@@ -73,7 +73,9 @@ final class TaskPortChecker {
                 }
                 IntFunction<Optional<String>> reason = port -> reasons.computeIfAbsent(
                         new TaskPort(id(task), port),
-                        taskPort -> listening.contains(taskPort) ? Optional.empty() : describeIfClosed(task, port, "label's"));
+                        taskPort -> listening.contains(taskPort)
+                                ? Optional.empty()
+                                : describeIfClosed(task, port, "label's"));
                 for (Route route : service.routes()) {
                     reason.apply(task.port(route)).ifPresent(text -> closed.putIfAbsent(route.name(), text));
                 }
@@ -112,7 +114,8 @@ final class TaskPortChecker {
     /// grace period.
     ///
     /// @param next the map that receives each task's deadline for the next check
-    private Optional<String> checkPublishedPorts(NetworkOrders.BalancedService service, Map<String, Optional<Deadline>> next) {
+    private Optional<String> checkPublishedPorts(
+            NetworkOrders.BalancedService service, Map<String, Optional<Deadline>> next) {
         Optional<String> cause = Optional.empty();
         if (service.ports().isEmpty()
                 || service.ports().stream().anyMatch(port -> port.protocol() != PortConfig.Protocol.TCP)) {
@@ -122,7 +125,8 @@ final class TaskPortChecker {
             if (task.lacksPorts() || dataplane.findSandbox(id(task)).isEmpty()) {
                 continue;
             }
-            Optional<Deadline> due = listenDeadlines.getOrDefault(task.name(), Optional.of(Deadline.after(START_GRACE)));
+            Optional<Deadline> due =
+                    listenDeadlines.getOrDefault(task.name(), Optional.of(Deadline.after(START_GRACE)));
             if (cause.isEmpty() && due.filter(Deadline::isOver).isPresent()) {
                 cause = describeIfAllClosed(task, service.ports());
                 due = cause.isEmpty() ? Optional.empty() : due;
@@ -144,7 +148,8 @@ final class TaskPortChecker {
                 : Optional.empty();
     }
 
-    private static Stream<Route> routesAuthenticatedBy(List<NetworkOrders.BalancedService> all, String service, int port) {
+    private static Stream<Route> routesAuthenticatedBy(
+            List<NetworkOrders.BalancedService> all, String service, int port) {
         return all.stream()
                 .flatMap(balanced -> balanced.routes().stream())
                 .filter(route -> route.rules().stream()

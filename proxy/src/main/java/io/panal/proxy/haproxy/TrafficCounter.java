@@ -74,8 +74,8 @@ public final class TrafficCounter {
                 var name = new RouteTraffic.Key(service.id(), route.name());
                 List<RoutePrefix> ofHost = prefixes.computeIfAbsent(route.host(), _ -> new ArrayList<>());
                 route.keys()
-                        .forEach(key ->
-                                ofHost.add(new RoutePrefix(key.substring(route.host().length()), name)));
+                        .forEach(key -> ofHost.add(
+                                new RoutePrefix(key.substring(route.host().length()), name)));
             }
         }
         prefixes.values()
@@ -196,7 +196,8 @@ public final class TrafficCounter {
         }
         return Optional.of(new TrafficReport(
                 takeFirst(
-                        countsByRoute, (route, counts) -> new TrafficReport.OfRoute(route.service(), route.name(), counts)),
+                        countsByRoute,
+                        (route, counts) -> new TrafficReport.OfRoute(route.service(), route.name(), counts)),
                 takeFirst(countsByTask, TrafficReport.OfTask::new)));
     }
 

@@ -45,7 +45,8 @@ final class AddressHandover {
     /// Returns when the address may be released. A failure is only logged.
     void begin() throws InterruptedException {
         try (Netlink netfilter = Netlink.netfilter(NetworkNamespace.ofProcess())) {
-            Set<InetSocketAddress> longLivedClients = awaitDisconnect(netfilter, connectedClients(netfilter, _ -> true)::contains);
+            Set<InetSocketAddress> longLivedClients =
+                    awaitDisconnect(netfilter, connectedClients(netfilter, _ -> true)::contains);
             // The set element expires, in case the daemon dies.
             Programs.run("nft", """
                     table %1$s %2$s {
@@ -85,7 +86,8 @@ final class AddressHandover {
             throws IOException {
         return Conntrack.list(
                         netfilter,
-                        connection -> connection.isOpen() && connection.destination().getAddress().equals(address))
+                        connection -> connection.isOpen()
+                                && connection.destination().getAddress().equals(address))
                 .stream()
                 .map(Conntrack.Connection::client)
                 .filter(isAwaited)

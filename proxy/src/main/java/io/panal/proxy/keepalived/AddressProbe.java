@@ -55,7 +55,8 @@ public record AddressProbe(String user, List<Integer> routerIds) {
                     resolveMac(address).map("the host with the MAC "::concat).orElse(""), readHostRouterIds());
         }
         // A cloud's network may respond to ARP for every address, so ping instead.
-        return new AddressProbe(address.isReachable(TIMEOUT_MILLIS) ? "a host that responds there" : "", readHostRouterIds());
+        return new AddressProbe(
+                address.isReachable(TIMEOUT_MILLIS) ? "a host that responds there" : "", readHostRouterIds());
     }
 
     /// Merges the results of several nodes' probes, ignoring failed and unfinished probes. Returns empty if no
@@ -102,7 +103,8 @@ public record AddressProbe(String user, List<Integer> routerIds) {
     /// Returns the VRRP router IDs in the files below `/etc/keepalived`.
     private static List<Integer> readHostRouterIds() throws IOException {
         List<Integer> found = new ArrayList<>();
-        try (Stream<Path> files = Files.isDirectory(HOST_CONFIG_DIRECTORY) ? Files.walk(HOST_CONFIG_DIRECTORY) : Stream.empty()) {
+        try (Stream<Path> files =
+                Files.isDirectory(HOST_CONFIG_DIRECTORY) ? Files.walk(HOST_CONFIG_DIRECTORY) : Stream.empty()) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 ROUTER_ID
                         .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))

@@ -88,7 +88,8 @@ public final class MovingAddresses implements AutoCloseable {
     /// @param leaderContact whether this node currently has a leader
     /// @param currentSurroundings the source of the neighbouring nodes, which are pinged to detect a partition
     /// @param reportChanged the callback to run when [#report] has changed
-    public void start(BooleanSupplier leaderContact, Supplier<Surroundings> currentSurroundings, Runnable reportChanged) {
+    public void start(
+            BooleanSupplier leaderContact, Supplier<Surroundings> currentSurroundings, Runnable reportChanged) {
         surroundings = currentSurroundings;
         hasLeader = leaderContact;
         reportListener = reportChanged;
@@ -151,7 +152,8 @@ public final class MovingAddresses implements AutoCloseable {
         if (currentOrders.isEmpty()) {
             return;
         }
-        List<AddressOrder> desired = isHostStopping ? List.of() : currentOrders.get().addresses();
+        List<AddressOrder> desired =
+                isHostStopping ? List.of() : currentOrders.get().addresses();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var entry : running.entrySet()) {
                 if (desired.stream().noneMatch(entry.getValue()::canReloadTo)) {
@@ -163,7 +165,8 @@ public final class MovingAddresses implements AutoCloseable {
             }
         }
         for (AddressOrder order : desired) {
-            var initialState = new KeepalivedFiles.StoredOrder(KeepalivedFiles.readBootIdentity(), order, List.of(), false);
+            var initialState =
+                    new KeepalivedFiles.StoredOrder(KeepalivedFiles.readBootIdentity(), order, List.of(), false);
             running.computeIfAbsent(
                             order.address(),
                             name -> new Keepalived(new KeepalivedFiles(directory.resolve(name)), initialState))
@@ -185,7 +188,8 @@ public final class MovingAddresses implements AutoCloseable {
                             .map(Surroundings.Peer::address)
                             .toList()));
         }
-        var next = new AddressReport(present.equals(lastHostAddresses) ? report.interfaces() : listInterfaceAddresses(route), states);
+        var next = new AddressReport(
+                present.equals(lastHostAddresses) ? report.interfaces() : listInterfaceAddresses(route), states);
         lastHostAddresses = present;
         if (!next.equals(report)) {
             report = next;

@@ -95,11 +95,15 @@ class AcmeClientTest {
             Instant now = Instant.now();
             Certificate.Renewal first = client.fetchRenewalPlan(issued, now, 0.1);
             assertThat(first.at().orElseThrow()).isBetween(now.plus(Duration.ofDays(1)), issued.end());
-            assertThat(client.fetchRenewalPlan(issued.withRenewal(first), now, 0.9).at()).isEqualTo(first.at());
+            assertThat(client.fetchRenewalPlan(issued.withRenewal(first), now, 0.9)
+                            .at())
+                    .isEqualTo(first.at());
 
             revoke(port, issued, CertificateChains.parseKeyPair(order.keys()));
 
-            assertThat(client.fetchRenewalPlan(issued.withRenewal(first), now, 0.9).at().orElseThrow())
+            assertThat(client.fetchRenewalPlan(issued.withRenewal(first), now, 0.9)
+                            .at()
+                            .orElseThrow())
                     .isBefore(Instant.now());
             Certificate.Order abandoned = client.createOrder(HOST, Optional.of(issued), Optional.empty());
             Certificate.Order next = client.createOrder(HOST, Optional.of(issued), Optional.empty());
@@ -172,7 +176,8 @@ class AcmeClientTest {
         "403, rejectedIdentifier, true, refuses",
         "500, serverInternal, false, has failed"
     })
-    void onlyARejectionCountsAgainstTheRateLimits(int status, String type, boolean isCounted, String words) throws Exception {
+    void onlyARejectionCountsAgainstTheRateLimits(int status, String type, boolean isCounted, String words)
+            throws Exception {
         HttpsServer server = startFakeCa(exchange -> {
             byte[] body = "{\"type\": \"urn:ietf:params:acme:error:%s\", \"detail\": \"not now\"}"
                     .formatted(type)

@@ -184,7 +184,9 @@ class DnsChallengesTest implements CertificateIssuer.Log {
                 .obtain(new CertificatePlan.Job(
                         present, new CertificateSource.Acme(view.httpsSettings().directory())));
         for (Certificate.TxtRecord record : logged) {
-            assertThat(DnsLookups.lacksRecord(knot, record)).as("removed: %s", record).isTrue();
+            assertThat(DnsLookups.lacksRecord(knot, record))
+                    .as("removed: %s", record)
+                    .isTrue();
         }
         Certificate stored = view.certificates().require(new Id<>(host));
         return stored.failure()
@@ -201,7 +203,8 @@ class DnsChallengesTest implements CertificateIssuer.Log {
         setSecretSetting(Label.HTTPS_DNS.keyFor("example.net"), rfc2136);
         assertThat(obtain("*.example.net")).contains("Pebble");
         assertThat(Set.copyOf(logged)).as("the stored order goes on").hasSize(1);
-        assertThat(DnsLookups.lacksRecord(knot, new Certificate.TxtRecord("_acme-challenge.example.net.", "foreign", "")))
+        assertThat(DnsLookups.lacksRecord(
+                        knot, new Certificate.TxtRecord("_acme-challenge.example.net.", "foreign", "")))
                 .isFalse();
         settings.remove(Label.HTTPS_DNS.keyFor("example.net"));
         setSecretSetting(Label.HTTPS_DNS.keyFor("acme.example.net"), rfc2136);
@@ -237,7 +240,8 @@ class DnsChallengesTest implements CertificateIssuer.Log {
         }
     }
 
-    private List<?> handleCloudflareRequest(HttpExchange exchange, List<Certificate.TxtRecord> records) throws IOException {
+    private List<?> handleCloudflareRequest(HttpExchange exchange, List<Certificate.TxtRecord> records)
+            throws IOException {
         var server = new Rfc2136(new ProviderCredentials("knot", rfc2136));
         Name zone = Name.fromString("example.net.");
         switch (exchange.getRequestMethod() + " " + exchange.getRequestURI()) {

@@ -175,8 +175,8 @@ class GuardsTest extends HaproxyHarness {
         serve("a.test:8080|users=secret");
         assertThat(status("-u B:año:1 https://a.test/")).isEqualTo("200");
         haproxy.detach();
-        await(() ->
-                run("ss -xlH src %s/run/empty/passwords.sock".formatted(testDirectory)).isEmpty());
+        await(() -> run("ss -xlH src %s/run/empty/passwords.sock".formatted(testDirectory))
+                .isEmpty());
         assertThat(status("-u B:año:1 https://a.test/")).as("remembered").isEqualTo("200");
         assertThat(status("-u m:año:1 https://a.test/")).isEqualTo("503");
         startDaemon();
@@ -325,7 +325,8 @@ class GuardsTest extends HaproxyHarness {
         for (var client : Map.of("192.0.2.7", " 200 ", "203.0.113.9", " 403 ").entrySet()) {
             try (var balancer = new Socket("127.0.0.1", 80)) {
                 send(balancer, "PROXY TCP4 %s 192.0.2.1 999 443\r\n".formatted(client.getKey()));
-                assertThat(readHeaders(send(balancer, "GET / HTTP/1.1\r\nHost: a.test\r\nX-Forwarded-For: 192.0.2.7\r\n\r\n")))
+                assertThat(readHeaders(
+                                send(balancer, "GET / HTTP/1.1\r\nHost: a.test\r\nX-Forwarded-For: 192.0.2.7\r\n\r\n")))
                         .contains(client.getValue());
             }
         }
@@ -342,7 +343,8 @@ class GuardsTest extends HaproxyHarness {
                 try {
                     waiting.add(SocketChannel.open(StandardProtocolFamily.UNIX));
                     waiting.getLast().configureBlocking(false);
-                    return !waiting.getLast().connect(UnixDomainSocketAddress.of(testDirectory.resolve("run/haproxy.sock")));
+                    return !waiting.getLast()
+                            .connect(UnixDomainSocketAddress.of(testDirectory.resolve("run/haproxy.sock")));
                 } catch (IOException full) {
                     return true;
                 }
@@ -496,7 +498,8 @@ class GuardsTest extends HaproxyHarness {
 
     @ParameterizedTest
     @CsvSource({"198.51.100.0/24,403", "198.51.100.1/32,200"})
-    void aNodesForwardedForHeaderCountsOnlyIfItsExactAddressIsTrusted(String trusted, String expected) throws Exception {
+    void aNodesForwardedForHeaderCountsOnlyIfItsExactAddressIsTrusted(String trusted, String expected)
+            throws Exception {
         nodes = List.of("198.51.100.1");
         settings = Map.of(Label.HTTPS_TRUSTED_PROXIES.key(), trusted);
         serve("a.test:8080|allow=192.0.2.0/24");

@@ -164,7 +164,10 @@ public final class Repository {
         }
         return value(CERTIFICATE).isEmpty()
                 ? List.of()
-                : List.of("--cacert", writePrivateFile(directory, decodeBase64Value(CERTIFICATE)).toString());
+                : List.of(
+                        "--cacert",
+                        writePrivateFile(directory, decodeBase64Value(CERTIFICATE))
+                                .toString());
     }
 
     private Path writeSshConfig(Matcher sftp, Path directory) throws IOException {

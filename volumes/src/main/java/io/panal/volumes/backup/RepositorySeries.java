@@ -51,7 +51,8 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
 
     LocatedBackup find(String tag, String snapshot) throws IOException, InterruptedException {
         List<LocatedBackup> all = locateAll(tag);
-        Backup requested = Backup.findByIdPrefix(all.stream().map(LocatedBackup::backup).toList(), snapshot)
+        Backup requested = Backup.findByIdPrefix(
+                        all.stream().map(LocatedBackup::backup).toList(), snapshot)
                 .orElseThrow(() ->
                         new IOException("%s has no snapshot %.8s with the tag %s".formatted(first, snapshot, tag)));
         return all.stream()
@@ -60,7 +61,8 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
                 .orElseThrow();
     }
 
-    private Optional<List<Backup>> listIfPresent(Repository repository, String tag) throws IOException, InterruptedException {
+    private Optional<List<Backup>> listIfPresent(Repository repository, String tag)
+            throws IOException, InterruptedException {
         try (var restic = new Restic(repository, setup)) {
             return restic.listIfPresent(tag);
         }

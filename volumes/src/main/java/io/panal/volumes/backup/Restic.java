@@ -197,7 +197,10 @@ public final class Restic implements Closeable {
                         snapshot.path("id").asString(),
                         OffsetDateTime.parse(snapshot.path("time").asString()).toInstant(),
                         snapshot.path("hostname").asString(""),
-                        snapshot.path("tags").valueStream().map(JsonNode::asString).toList()))
+                        snapshot.path("tags")
+                                .valueStream()
+                                .map(JsonNode::asString)
+                                .toList()))
                 .sorted(Comparator.comparing(Backup::time))
                 .toList();
     }
@@ -378,7 +381,9 @@ public final class Restic implements Closeable {
     /// namespace, which a real host name does not: `findings/restic-unlock-removes-a-living-lock.sh`.
     private static String lockHost() throws IOException {
         return "panal-%s-%s"
-                .formatted(readKernelSysctl("random/boot_id"), Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino"));
+                .formatted(
+                        readKernelSysctl("random/boot_id"),
+                        Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino"));
     }
 
     private static String readKernelSysctl(String name) throws IOException {

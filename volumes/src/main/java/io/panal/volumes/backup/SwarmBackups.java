@@ -66,7 +66,8 @@ public final class SwarmBackups {
             for (Image image : images) {
                 tags.add(IMAGE_NAME_TAG + image.name());
                 if (present.stream().noneMatch(backup -> backup.tags().contains(IMAGE_NAME_TAG + image.name()))) {
-                    String _ = restic.save(ARCHIVE, image.archive(), List.of(IMAGE_SNAPSHOT_TAG, IMAGE_NAME_TAG + image.name()));
+                    String _ = restic.save(
+                            ARCHIVE, image.archive(), List.of(IMAGE_SNAPSHOT_TAG, IMAGE_NAME_TAG + image.name()));
                 }
             }
             BackupResult saved = new BackupResult(restic.save(STATE_FILE, to -> write(view, to), tags), "", 0)

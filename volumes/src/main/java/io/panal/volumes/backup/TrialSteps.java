@@ -90,14 +90,16 @@ record TrialSteps(
                         .toList();
                 if (running.isEmpty()) {
                     throw new IOException(
-                            "its service ends at once with this data in a private network" + formatLastLogLines(), failed);
+                            "its service ends at once with this data in a private network" + formatLastLogLines(),
+                            failed);
                 }
                 healthy = running.stream().allMatch(container -> hasHealthStatus(container, Health.Status.HEALTHY))
                         ? healthy
                         : Deadline.after(HEALTHY_TIMEOUT);
                 if (end.isOver()
                         || healthy.isOver()
-                        || running.stream().allMatch(container -> hasHealthStatus(container, Health.Status.UNHEALTHY))) {
+                        || running.stream()
+                                .allMatch(container -> hasHealthStatus(container, Health.Status.UNHEALTHY))) {
                     throw failed;
                 }
             }
@@ -138,7 +140,9 @@ record TrialSteps(
                         (_, _, text) -> output.append(UTF_8.decode(text.duplicate())));
             }
         }
-        return output.isEmpty() ? "" : ": " + Printable.line(output.toString(), 500).strip();
+        return output.isEmpty()
+                ? ""
+                : ": " + Printable.line(output.toString(), 500).strip();
     }
 
     /// A load or check operation that [#retry] retries.

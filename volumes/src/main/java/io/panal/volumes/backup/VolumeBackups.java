@@ -128,7 +128,9 @@ public final class VolumeBackups {
     public VolumeSender sender(Path data, VolumeSettings settings, Path scratch) {
         VolumeSender.Flush flush = () -> flush(data, settings);
         return new VolumeSender(
-                data, scratch, settings.stringValue(Label.VOLUME_FLUSH).isEmpty() ? Optional.empty() : Optional.of(flush));
+                data,
+                scratch,
+                settings.stringValue(Label.VOLUME_FLUSH).isEmpty() ? Optional.empty() : Optional.of(flush));
     }
 
     /// Runs the command from the volume's flush label in the volume's container. Does nothing without that label.
@@ -156,7 +158,8 @@ public final class VolumeBackups {
     ///
     /// @param mayPause whether the leader currently allows pausing the containers; the call waits for that
     /// @return the results, in the order of the parts
-    public List<BackupResult> backUp(List<Part> parts, BooleanSupplier mayPause) throws IOException, InterruptedException {
+    public List<BackupResult> backUp(List<Part> parts, BooleanSupplier mayPause)
+            throws IOException, InterruptedException {
         try (var open = new ScratchDirectory.ResourceStack()) {
             List<PreparedPart> pieces = new ArrayList<>();
             for (Part part : parts) {
@@ -165,8 +168,8 @@ public final class VolumeBackups {
                 pieces.add(new PreparedPart(
                         part,
                         chooseMethod(part),
-                        open.add(runWithResticPermit(
-                                () -> series.openForWriting(tag(part.name()), part.order().author()))),
+                        open.add(runWithResticPermit(() -> series.openForWriting(
+                                tag(part.name()), part.order().author()))),
                         open.add(ScratchDirectory.createIn(root, commands))));
             }
             capture(pieces, mayPause);
@@ -281,11 +284,15 @@ public final class VolumeBackups {
                 Backup.RUN_TAG + part.order().run(),
                 Backup.METHOD_TAG + piece.method().name().toLowerCase(Locale.ROOT),
                 Backup.BYTES_TAG + sizeBytes));
-        all.stream().filter(other -> !other.equals(part)).forEach(other -> tags.add(Backup.COMPANION_TAG + other.name()));
+        all.stream()
+                .filter(other -> !other.equals(part))
+                .forEach(other -> tags.add(Backup.COMPANION_TAG + other.name()));
         tags.addAll(part.order().tags());
         try (ScratchDirectory _ = piece.work()) {
             return new BackupResult(
-                    runWithResticPermit(() -> piece.restic().save(source, tags, piece.method() == Method.LIVE)), "", sizeBytes);
+                    runWithResticPermit(() -> piece.restic().save(source, tags, piece.method() == Method.LIVE)),
+                    "",
+                    sizeBytes);
         }
     }
 
@@ -316,11 +323,14 @@ public final class VolumeBackups {
 
     /// Applies the retention rules to a volume's snapshots, unless the new snapshot is empty. Empty snapshots must
     /// not displace good snapshots.
-    private BackupResult applyRetention(PreparedPart piece, BackupResult saved) throws IOException, InterruptedException {
+    private BackupResult applyRetention(PreparedPart piece, BackupResult saved)
+            throws IOException, InterruptedException {
         VolumeOrder.Backup order = piece.part().order();
         return saved.sizeBytes() == 0
                 ? saved
                 : runWithResticPermit(() -> saved.applyRetention(
-                        piece.restic(), tag(piece.part().name()) + "," + Backup.AUTHOR_TAG + order.author(), order.keep()));
+                        piece.restic(),
+                        tag(piece.part().name()) + "," + Backup.AUTHOR_TAG + order.author(),
+                        order.keep()));
     }
 }

@@ -55,7 +55,11 @@ final class VolumeCommands {
         this(containers, users, outputTimeout, List.of());
     }
 
-    private VolumeCommands(Containers containers, VolumeContainers users, Duration outputTimeout, List<String> allowedTrialContainers) {
+    private VolumeCommands(
+            Containers containers,
+            VolumeContainers users,
+            Duration outputTimeout,
+            List<String> allowedTrialContainers) {
         this.allowedTrialContainers = allowedTrialContainers;
         this.outputTimeout = outputTimeout;
         this.containers = containers;
@@ -72,7 +76,8 @@ final class VolumeCommands {
     ///
     /// @param label the volume label that defines the command
     /// @param pidFile the file that records the container and the PID while the command runs
-    private record Invocation(Setting<String> label, String command, Optional<Path> input, Output output, DurableFile pidFile) {
+    private record Invocation(
+            Setting<String> label, String command, Optional<Path> input, Output output, DurableFile pidFile) {
         /// Returns the last part of the label's key, such as `dump`, for messages.
         String kind() {
             return label.key().substring(label.key().lastIndexOf('.') + 1);
@@ -178,15 +183,16 @@ final class VolumeCommands {
                                 .filter(health -> health.status() != Health.Status.HEALTHY)
                                 .isEmpty())
                 .sorted(Comparator.comparing((Container container) -> !container.isOfTask())
-                        .thenComparing(
-                                container -> VolumeContainers.mounts(container, data).allMatch(MountPlan.Volume::readOnly)))
+                        .thenComparing(container ->
+                                VolumeContainers.mounts(container, data).allMatch(MountPlan.Volume::readOnly)))
                 .toList();
     }
 
     /// Executes a command with `sh -c` in a container, and returns the exit status.
     ///
     /// @param errors the buffer that receives the end of stderr
-    private int execute(Container container, Invocation run, StringBuilder errors) throws IOException, InterruptedException {
+    private int execute(Container container, Invocation run, StringBuilder errors)
+            throws IOException, InterruptedException {
         var plan = new ExecPlan(
                 List.of("sh", "-c", run.command()),
                 List.of(),
@@ -201,16 +207,20 @@ final class VolumeCommands {
         var hung = new AtomicBoolean();
         Optional<Thread> feeder = Optional.empty();
         try {
-            run.pidFile().write("%s %d".formatted(container.id(), execution.pid()).getBytes(UTF_8));
+            run.pidFile()
+                    .write("%s %d".formatted(container.id(), execution.pid()).getBytes(UTF_8));
             feeder = Optional.of(Thread.ofVirtual()
                     .start(() -> run.input()
-                            .ifPresentOrElse(file -> writeStdin(file, execution), () -> killWhenStalled(execution, printed, hung))));
+                            .ifPresentOrElse(
+                                    file -> writeStdin(file, execution),
+                                    () -> killWhenStalled(execution, printed, hung))));
             execution.forward((stream, bytes) -> {
                 if (stream == LogStream.STDOUT) {
                     printed.addAndGet(bytes.length);
                     run.output().write(bytes);
                 } else {
-                    errors.append(new String(bytes, UTF_8)).delete(0, Math.max(0, errors.length() - STDERR_CHARACTERS_MAX));
+                    errors.append(new String(bytes, UTF_8))
+                            .delete(0, Math.max(0, errors.length() - STDERR_CHARACTERS_MAX));
                 }
             });
             if (hung.get()) {

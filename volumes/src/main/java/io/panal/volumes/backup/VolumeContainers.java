@@ -93,7 +93,8 @@ final class VolumeContainers {
         }
     }
 
-    private Pause pauseAndRun(List<String> ids, List<Path> data, Pause.Action work) throws IOException, InterruptedException {
+    private Pause pauseAndRun(List<String> ids, List<Path> data, Pause.Action work)
+            throws IOException, InterruptedException {
         pausedIdsFile.write(String.join("\n", ids).getBytes(UTF_8));
         Stopwatch pause = Stopwatch.start();
         boolean isUndisturbed;
@@ -103,7 +104,8 @@ final class VolumeContainers {
             }
             List<ContainerState> before = states(data);
             work.run();
-            isUndisturbed = states(data).equals(before) && findRunning(data).stream().allMatch(VolumeContainers::isPaused);
+            isUndisturbed =
+                    states(data).equals(before) && findRunning(data).stream().allMatch(VolumeContainers::isPaused);
         } finally {
             thaw();
         }

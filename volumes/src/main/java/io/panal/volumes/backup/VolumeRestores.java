@@ -9,8 +9,8 @@ import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.time.Deadline;
-import io.panal.volumes.transfer.Progress;
 import io.panal.volumes.transfer.DiskSpacePolicy;
+import io.panal.volumes.transfer.Progress;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -136,7 +136,10 @@ public final class VolumeRestores {
             }
             try {
                 TrialSteps steps = attempt.start(services);
-                attempt.load(new VolumeOrder.Copy(mainCheck.source(), mainCheck.trial().load()), steps);
+                attempt.load(
+                        new VolumeOrder.Copy(
+                                mainCheck.source(), mainCheck.trial().load()),
+                        steps);
                 steps.check(attempt.dataOf(mainCheck.source()), mainCheck.command());
             } catch (IOException failed) {
                 // The gaps come first: they are the likely cause, and a long text is cut.
@@ -231,7 +234,8 @@ public final class VolumeRestores {
         unpack(found, staging, (_, _) -> {});
     }
 
-    private RepositorySeries.LocatedBackup find(VolumeOrder.FromBackup source) throws IOException, InterruptedException {
+    private RepositorySeries.LocatedBackup find(VolumeOrder.FromBackup source)
+            throws IOException, InterruptedException {
         return new RepositorySeries(VolumeBackups.parseRepository(source.repository()), setup)
                 .find(VolumeBackups.tag(source.volume()), source.snapshot());
     }

@@ -43,13 +43,15 @@ record DirectoryRenamer(MountTable table) {
         for (Path data : List.of(from, to)) {
             Path real = resolveParentSymlinks(data);
             if (Files.isSymbolicLink(data)
-                    || table.mounts().stream().anyMatch(mount -> mount.mountPoint().startsWith(real))) {
+                    || table.mounts().stream()
+                            .anyMatch(mount -> mount.mountPoint().startsWith(real))) {
                 return Optional.of("%s is a link or has a mount: give the service a bind mount of the real directory"
                         .formatted(data));
             }
         }
         // Subvolumes of btrfs share a mount, and differ in their device.
-        boolean isPossible = findCommonMountPaths(from, to).isPresent() && parentDevice(from).equals(parentDevice(to));
+        boolean isPossible =
+                findCommonMountPaths(from, to).isPresent() && parentDevice(from).equals(parentDevice(to));
         return isPossible
                 ? Optional.empty()
                 : Optional.of(
@@ -113,8 +115,10 @@ record DirectoryRenamer(MountTable table) {
 
     private Location location(Path data) throws IOException {
         Path real = resolveParentSymlinks(data);
-        MountTable.Mount mount = table.findMountOf(real).orElseThrow(() -> new IOException(real + " is on no known mount"));
-        return new Location(mount.device(), mount.root().resolve(mount.mountPoint().relativize(real)));
+        MountTable.Mount mount =
+                table.findMountOf(real).orElseThrow(() -> new IOException(real + " is on no known mount"));
+        return new Location(
+                mount.device(), mount.root().resolve(mount.mountPoint().relativize(real)));
     }
 
     private static Object parentDevice(Path path) throws IOException {

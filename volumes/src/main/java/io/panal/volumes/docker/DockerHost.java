@@ -54,7 +54,9 @@ public final class DockerHost {
     private String dataRoot() {
         readDockerdArguments().ifPresent(running -> lastArguments = running);
         Path settings = Path.of(dockerdFlag("--config-file").orElse("/etc/docker/daemon.json"));
-        return dockerdFlag("--data-root").or(() -> readJsonField(settings, "data-root")).orElse("/var/lib/docker");
+        return dockerdFlag("--data-root")
+                .or(() -> readJsonField(settings, "data-root"))
+                .orElse("/var/lib/docker");
     }
 
     private Optional<String> dockerdFlag(String name) {

@@ -320,9 +320,10 @@ public final class VolumeCarrier {
                         "\"%s\" is no name for a volume: use 2 or more of [a-zA-Z0-9_.-]".formatted(name));
             }
         }
-        Path root = dockerVolumesRoot().orElseThrow(() -> new IOException(
-                "Panal finds no Docker on that server: give another node with --node, or name Docker's data root in the daemon's variable "
-                        + DockerHost.ROOT_VARIABLE));
+        Path root = dockerVolumesRoot()
+                .orElseThrow(() -> new IOException(
+                        "Panal finds no Docker on that server: give another node with --node, or name Docker's data root in the daemon's variable "
+                                + DockerHost.ROOT_VARIABLE));
         // Docker is asked before the lock is taken, because it may hang.
         PreparedMove step = carry.isBack() ? prepareMoveToDocker(root, carry) : prepareMoveToPanal(root, carry);
         boolean isChanged;
@@ -367,7 +368,8 @@ public final class VolumeCarrier {
             // label.
             requireStoppedContainers(engine.orElseThrow(), name).stream()
                     .map(DockerVolume.User::stack)
-                    .filter(stack -> Volumes.isAnonymous(name) && carry.newName().startsWith(stack + "_"))
+                    .filter(stack ->
+                            Volumes.isAnonymous(name) && carry.newName().startsWith(stack + "_"))
                     .forEach(stack -> labels.putIfAbsent(STACK_LABEL, stack));
         }
         return () -> moveToPanal(from, carry.newName(), labels);
@@ -386,7 +388,8 @@ public final class VolumeCarrier {
     /// Returns the Docker containers that mount a volume, all of which must be stopped.
     ///
     /// @throws IOException if any of the containers runs
-    private static List<DockerVolume.User> requireStoppedContainers(DockerEngine engine, String name) throws IOException {
+    private static List<DockerVolume.User> requireStoppedContainers(DockerEngine engine, String name)
+            throws IOException {
         List<DockerVolume.User> containers = engine.containersByVolume().getOrDefault(name, List.of());
         throwIfPresent(containers.stream()
                 .filter(DockerVolume.User::isRunning)
@@ -399,7 +402,9 @@ public final class VolumeCarrier {
     private boolean moveToPanal(Path from, String name, Map<String, String> labels) throws IOException {
         State dockerState = DockerHost.state(from);
         boolean existsInPanal = isPresent(stateInPanal(name));
-        if (dockerState != State.FILLED && existsInPanal && volumes.pathInDocker(name).equals(Optional.of(from))) {
+        if (dockerState != State.FILLED
+                && existsInPanal
+                && volumes.pathInDocker(name).equals(Optional.of(from))) {
             return false;
         }
         requirePresent("Docker", dockerState);

@@ -108,7 +108,8 @@ final class BackupJobs {
         return reports;
     }
 
-    private VolumeReports.OrderStatus run(String id, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> saved)
+    private VolumeReports.OrderStatus run(
+            String id, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> saved)
             throws IOException, InterruptedException {
         List<VolumeOrder.Check> checks = orders.stream()
                 .flatMap(order -> ownership(order).check().stream())

@@ -40,12 +40,13 @@ record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> or
 
     private static boolean isBusy(VolumeOrder.Role role) {
         return switch (role) {
-            case VolumeOrder.Own owner ->
-                {
-boolean isBeingCopied = owner.send().isPresent() || owner.backup().isPresent();
-boolean isArriving = owner.state() == Volume.State.EXPECTED && !owner.arrival().isEmpty();
-yield isBeingCopied || isArriving || owner.state() == Volume.State.REMOVING;
-}
+            case VolumeOrder.Own owner -> {
+                boolean isBeingCopied =
+                        owner.send().isPresent() || owner.backup().isPresent();
+                boolean isArriving = owner.state() == Volume.State.EXPECTED
+                        && !owner.arrival().isEmpty();
+                yield isBeingCopied || isArriving || owner.state() == Volume.State.REMOVING;
+            }
             case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.Receive _ -> true;
             case VolumeOrder.KeepStandby _, VolumeOrder.DeleteStandby _ -> false;
         };

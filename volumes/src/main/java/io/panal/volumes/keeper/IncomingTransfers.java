@@ -51,7 +51,8 @@ final class IncomingTransfers {
 
     /// Executes the ordered phase of a volume transfer on the target node, and returns the completion status.
     /// Idempotent, even after an interruption.
-    VolumeReports.OrderStatus receive(VolumeOrder order, VolumeOrder.Receive receive, Consumer<VolumeReports.OrderStatus> statusListener)
+    VolumeReports.OrderStatus receive(
+            VolumeOrder order, VolumeOrder.Receive receive, Consumer<VolumeReports.OrderStatus> statusListener)
             throws IOException, InterruptedException {
         Path incoming = copies.incoming(order.volume(), receive.transfer());
         Progress progress = (done, total) -> statusListener.accept(
@@ -66,7 +67,11 @@ final class IncomingTransfers {
             if (receive.phase() == Volume.Phase.COPYING) {
                 runFirstPhase(order, receive, incoming, progress);
             } else if (receive.source() instanceof VolumeOrder.FromNode source) {
-                fetch(order, new OutgoingTransfers.Request(order.volume(), receive.transfer(), Pass.LAST), source, progress);
+                fetch(
+                        order,
+                        new OutgoingTransfers.Request(order.volume(), receive.transfer(), Pass.LAST),
+                        source,
+                        progress);
                 copies.markComplete(incoming);
             }
         }
@@ -90,7 +95,11 @@ final class IncomingTransfers {
         try {
             switch (receive.source()) {
                 case VolumeOrder.FromNode source ->
-                    fetch(order, new OutgoingTransfers.Request(order.volume(), receive.transfer(), Pass.FIRST), source, progress);
+                    fetch(
+                            order,
+                            new OutgoingTransfers.Request(order.volume(), receive.transfer(), Pass.FIRST),
+                            source,
+                            progress);
                 case VolumeOrder.FromBackup source -> {
                     restores.restore(source, receive.trial(), incoming, progress);
                     copies.markComplete(incoming);
@@ -105,7 +114,8 @@ final class IncomingTransfers {
         }
     }
 
-    private void fetch(VolumeOrder order, OutgoingTransfers.Request request, VolumeOrder.FromNode source, Progress progress)
+    private void fetch(
+            VolumeOrder order, OutgoingTransfers.Request request, VolumeOrder.FromNode source, Progress progress)
             throws IOException, InterruptedException {
         // Otherwise the copy could not take the volume's name after the service has stopped.
         copies.requireNoRunningContainer(order.name(), _ -> true);

@@ -70,7 +70,9 @@ final class StandbyJobs {
         Optional<VolumeReports.Failed> failure() {
             return job.status().isEmpty()
                     ? earlier
-                    : job.status().filter(VolumeReports.Failed.class::isInstance).map(VolumeReports.Failed.class::cast);
+                    : job.status()
+                            .filter(VolumeReports.Failed.class::isInstance)
+                            .map(VolumeReports.Failed.class::cast);
         }
 
         boolean isOver() {
@@ -121,8 +123,9 @@ final class StandbyJobs {
                     goal,
                     desired ->
                             _ -> MemoryOwner.ofVolume(group.getFirst().name()).call(() -> executeGoal(id, desired)));
-            Set<TaskImage> images =
-                    keepStandbyRoles(group).flatMap(keep -> keep.images().stream()).collect(Collectors.toSet());
+            Set<TaskImage> images = keepStandbyRoles(group)
+                    .flatMap(keep -> keep.images().stream())
+                    .collect(Collectors.toSet());
             Optional<VolumeReports.Failed> pull = ensureJob(
                             pulls,
                             id,
@@ -131,10 +134,12 @@ final class StandbyJobs {
                     .flatMap(Run::failure);
             Optional<VolumeReports.OrderStatus> result = run.filter(latest -> latest.goal() instanceof Replicate)
                     .flatMap(latest -> latest.job().status());
-            Set<String> completeVolumes = keepStandbyRoles(group).findAny().isPresent() ? readCompleteVolumes(id) : Set.of();
+            Set<String> completeVolumes =
+                    keepStandbyRoles(group).findAny().isPresent() ? readCompleteVolumes(id) : Set.of();
             for (VolumeOrder order : group) {
                 buildStatuses(order, completeVolumes.contains(order.volume().value()), result, pull)
-                        .forEach(status -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), status)));
+                        .forEach(
+                                status -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), status)));
             }
         });
         return reports;
@@ -198,7 +203,10 @@ final class StandbyJobs {
             return Optional.empty();
         }
         Optional<Run<T>> next = goal.map(desired -> new Run<>(
-                desired, new VolumeJob(id, work.apply(desired), onJobEnded), Stopwatch.start(), same.flatMap(Run::failure)));
+                desired,
+                new VolumeJob(id, work.apply(desired), onJobEnded),
+                Stopwatch.start(),
+                same.flatMap(Run::failure)));
         next.ifPresentOrElse(run -> all.put(id, run), () -> all.remove(id));
         return next;
     }
@@ -235,7 +243,8 @@ final class StandbyJobs {
                             new VolumeReports.RoundFailed(
                                     done.standby(), done.round(), "the round's copy of the volume is missing", false);
                         case VolumeReports.RoundDone done ->
-                            done.withNotice(pullFailure.map(VolumeReports.Failed::why).orElse(""));
+                            done.withNotice(
+                                    pullFailure.map(VolumeReports.Failed::why).orElse(""));
                         default -> latest;
                     })
                     .ifPresent(statuses::add);

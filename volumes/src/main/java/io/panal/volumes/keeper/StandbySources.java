@@ -139,7 +139,8 @@ final class StandbySources {
     VolumeKeeper.VolumeStream respond(Id<Node> target, Request request) throws IOException, InterruptedException {
         Predicate<ServedVolume> isRequested = volume -> volume.serve().standby().equals(request.standby())
                 && volume.serve().to().equals(target)
-                && (!request.isLast() || (volume.serve().isLast() && volume.serve().round() == request.round()));
+                && (!request.isLast()
+                        || (volume.serve().isLast() && volume.serve().round() == request.round()));
         ServedVolume first = awaitOrder(isRequested);
         boolean isRescue = isRescue(first, request);
         VolumeKeeper.VolumeStream response = socket -> {
@@ -243,8 +244,8 @@ final class StandbySources {
 
         @Override
         public RoundSender.VolumePaths find(String volume) throws IOException, InterruptedException {
-            ServedVolume found =
-                    awaitOrder(isRequested.and(candidate -> candidate.order().volume().value().equals(volume)));
+            ServedVolume found = awaitOrder(isRequested.and(
+                    candidate -> candidate.order().volume().value().equals(volume)));
             String name = found.order().name();
             boolean isRescue = isRescue(found, request);
             if (request.isLast()) {

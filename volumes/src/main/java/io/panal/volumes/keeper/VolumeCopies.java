@@ -114,7 +114,8 @@ public final class VolumeCopies {
     }
 
     StandbyCopy standby(String id) {
-        return new StandbyCopy(volumes.root().resolve(STANDBYS_DIRECTORY).resolve(id), volume -> incoming(new Id<>(volume), id));
+        return new StandbyCopy(
+                volumes.root().resolve(STANDBYS_DIRECTORY).resolve(id), volume -> incoming(new Id<>(volume), id));
     }
 
     /// Returns the disk space that is available for standby replicas, after subtracting the reserve.
@@ -320,7 +321,8 @@ public final class VolumeCopies {
         requireNoRunningContainer(host, name, filter);
     }
 
-    static void requireNoRunningContainer(KeeperHost host, String name, Predicate<Container> filter) throws IOException {
+    static void requireNoRunningContainer(KeeperHost host, String name, Predicate<Container> filter)
+            throws IOException {
         for (Container container : containersMounting(host, name)) {
             if (filter.test(container) && isRunning(host, container)) {
                 throw new IOException("container %s runs with volume %s on its node: stop it"
@@ -391,8 +393,9 @@ public final class VolumeCopies {
     ///     not
     void delete(String name) throws IOException {
         requireNoRunningContainer(name, Container::isOfTask);
-        Optional<Container> user =
-                containersMounting(name).stream().filter(container -> !container.isOfTask()).findFirst();
+        Optional<Container> user = containersMounting(name).stream()
+                .filter(container -> !container.isOfTask())
+                .findFirst();
         if (user.isPresent()) {
             throw new IOException("container %s has volume %s on its node: remove the container"
                     .formatted(user.get().plan().name(), name));
@@ -426,7 +429,9 @@ public final class VolumeCopies {
         for (String kind : List.of(".incoming", ".outgoing", ".removed")) {
             for (String name : names(volumes.root().resolve(kind))) {
                 Path leftover = volumes.root().resolve(kind).resolve(name);
-                boolean isKept = (kind.equals(".removed") || isComplete(leftover) || StandbyCopy.isStandbyDirectory(leftover)) && isRecent(leftover);
+                boolean isKept =
+                        (kind.equals(".removed") || isComplete(leftover) || StandbyCopy.isStandbyDirectory(leftover))
+                                && isRecent(leftover);
                 if (!isKept && !isNeeded.test(leftover)) {
                     discard(leftover);
                 }

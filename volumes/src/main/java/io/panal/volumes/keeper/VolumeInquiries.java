@@ -70,7 +70,8 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
     ///
     /// @param error the error message; empty after success
     /// @param docker the result of an [OfDocker] query
-    public record Response(List<Backup> backups, List<Copy> copies, String error, Optional<VolumeCarrier.Response> docker) {
+    public record Response(
+            List<Backup> backups, List<Copy> copies, String error, Optional<VolumeCarrier.Response> docker) {
         public Response {
             backups = List.copyOf(backups);
             copies = List.copyOf(copies);
@@ -92,7 +93,10 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
                 case Snapshots snapshots -> {
                     List<Backup> all = snapshots.read(setup);
                     yield new Response(
-                            all.subList(Math.max(0, all.size() - BACKUPS_MAX), all.size()), List.of(), "", Optional.empty());
+                            all.subList(Math.max(0, all.size() - BACKUPS_MAX), all.size()),
+                            List.of(),
+                            "",
+                            Optional.empty());
                 }
                 case Copies(String volume) -> new Response(List.of(), copies(volume), "", Optional.empty());
                 case OfDocker(var carry) -> new Response(List.of(), List.of(), "", Optional.of(carrier.respond(carry)));

@@ -21,7 +21,8 @@ final class VolumeJob {
         ///
         /// @param progress the callback for intermediate statuses
         /// @throws IOException with a message for the user
-        VolumeReports.OrderStatus run(Consumer<VolumeReports.OrderStatus> progress) throws IOException, InterruptedException;
+        VolumeReports.OrderStatus run(Consumer<VolumeReports.OrderStatus> progress)
+                throws IOException, InterruptedException;
     }
 
     /// Starts an operation on a new virtual thread. An exception becomes the status `Failed`.

@@ -121,7 +121,8 @@ public final class VolumeKeeper implements AutoCloseable {
     /// Creates the keeper and starts the background upkeep. Orders are applied only after [#start].
     ///
     /// @param node the ID of this node
-    public VolumeKeeper(KeeperHost host, VolumeBackups volumeBackups, Id<Node> node, BackupTrials trials, VolumeCarrier carrier) {
+    public VolumeKeeper(
+            KeeperHost host, VolumeBackups volumeBackups, Id<Node> node, BackupTrials trials, VolumeCarrier carrier) {
         this.carrier = carrier;
         this.host = host;
         this.copies = new VolumeCopies(host, node);
@@ -217,7 +218,8 @@ public final class VolumeKeeper implements AutoCloseable {
 
     /// Returns the result of the first cycle that begins after this call and satisfies the condition, or the
     /// latest result at the deadline.
-    private synchronized CycleResult awaitCycle(Predicate<CycleResult> condition, Deadline end) throws InterruptedException {
+    private synchronized CycleResult awaitCycle(Predicate<CycleResult> condition, Deadline end)
+            throws InterruptedException {
         long seen = startedCycles.get();
         wakeUp();
         while ((latest.number() <= seen || !condition.test(latest)) && !end.isOver()) {
@@ -304,8 +306,8 @@ public final class VolumeKeeper implements AutoCloseable {
                         || reports.reports().stream()
                                 .anyMatch(report -> report.news() instanceof VolumeReports.Waiting);
                 pause = isBusy ? BUSY_POLL_INTERVAL : IDLE_POLL_INTERVAL;
-                Thread.sleep(
-                        PAUSE_PER_ORDER.multipliedBy(Math.clamp(currentOrders.size() - UNPACED_ORDERS, 0, PACED_ORDERS_MAX)));
+                Thread.sleep(PAUSE_PER_ORDER.multipliedBy(
+                        Math.clamp(currentOrders.size() - UNPACED_ORDERS, 0, PACED_ORDERS_MAX)));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -327,7 +329,9 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     private List<String> volumesStillInDocker() {
-        return carrier.listUncarried().stream().limit(VolumeReports.UNCLAIMED_MAX).toList();
+        return carrier.listUncarried().stream()
+                .limit(VolumeReports.UNCLAIMED_MAX)
+                .toList();
     }
 
     /// Returns the parts of an order whose change triggers measuring all volumes. Omits a standby's round, whose
@@ -371,13 +375,18 @@ public final class VolumeKeeper implements AutoCloseable {
         publishCycle(new CycleResult(number, currentOrders, owned));
         reconcileJobs(desiredJobs);
         reports.addAll(standbys.reconcile(currentOrders));
-        reports.addAll(backups.reconcile(currentOrders, order -> owned.get(order.name()) instanceof VolumeReports.Kept));
+        reports.addAll(
+                backups.reconcile(currentOrders, order -> owned.get(order.name()) instanceof VolumeReports.Kept));
         outgoingTransfers.cancelAllExcept(currentOrders.stream()
-                .flatMap(order -> sendOrderOf(order).map(send -> copies.outgoing(order.volume(), send.transfer())).stream())
+                .flatMap(order ->
+                        sendOrderOf(order).map(send -> copies.outgoing(order.volume(), send.transfer())).stream())
                 .collect(Collectors.toSet()));
         Map<String, Volume.Content> unclaimed = findUnclaimed(currentOrders, reports::add);
         return new VolumeReports(
-                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed, freeBytes(), volumesStillInDocker());
+                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(),
+                unclaimed,
+                freeBytes(),
+                volumesStillInDocker());
     }
 
     /// Returns the free disk space to report, or empty if unknown. The value changes only in steps of an eighth,
@@ -462,7 +471,8 @@ public final class VolumeKeeper implements AutoCloseable {
             var key = new JobKey(order.volume(), receive.transfer(), receive.phase());
             desiredJobs.put(
                     key,
-                    progress -> MemoryOwner.ofVolume(order.name()).call(() -> incomingTransfers.receive(order, receive, progress)));
+                    progress -> MemoryOwner.ofVolume(order.name())
+                            .call(() -> incomingTransfers.receive(order, receive, progress)));
             return Optional.of(key);
         }
         return sendOrderOf(order).filter(VolumeOrder.Send::isFailback).map(send -> {
@@ -486,8 +496,8 @@ public final class VolumeKeeper implements AutoCloseable {
             }
         });
         jobs.entrySet()
-                .removeIf(entry ->
-                        !desiredJobs.containsKey(entry.getKey()) && !entry.getValue().isRunning());
+                .removeIf(entry -> !desiredJobs.containsKey(entry.getKey())
+                        && !entry.getValue().isRunning());
         Map<String, Integer> running = new HashMap<>();
         jobs.forEach((key, job) -> running.merge(key.id(), job.isRunning() ? 1 : 0, Integer::sum));
         desiredJobs.forEach((key, body) -> {
@@ -503,7 +513,8 @@ public final class VolumeKeeper implements AutoCloseable {
     /// Returns the content state of each local named volume that no order covers, by name.
     ///
     /// @param unordered the callback that gets a report for each such volume that is a copy of a pinned volume
-    private Map<String, Volume.Content> findUnclaimed(List<VolumeOrder> present, Consumer<VolumeReports.Report> unordered) {
+    private Map<String, Volume.Content> findUnclaimed(
+            List<VolumeOrder> present, Consumer<VolumeReports.Report> unordered) {
         // A restored swarm may take this node for the standby of a volume that it has taken over since.
         Set<Id<Volume>> ordered = present.stream()
                 .filter(order -> !(order.role() instanceof VolumeOrder.KeepStandby
@@ -545,11 +556,15 @@ public final class VolumeKeeper implements AutoCloseable {
     /// orders arrive.
     private boolean isNeeded(Path directory) {
         if (orders.isEmpty()) {
-return true;
-}
-boolean isUsedByTransfer = outgoingTransfers.uses(directory) || sources.uses(directory) || standbys.uses(directory);
-boolean isUsedByJob = jobs.keySet().stream().anyMatch(work -> copies.incoming(work.volume(), work.id()).equals(directory));
-return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -> switch (order.role()) {
+            return true;
+        }
+        boolean isUsedByTransfer =
+                outgoingTransfers.uses(directory) || sources.uses(directory) || standbys.uses(directory);
+        boolean isUsedByJob = jobs.keySet().stream()
+                .anyMatch(work -> copies.incoming(work.volume(), work.id()).equals(directory));
+        return isUsedByTransfer
+                || isUsedByJob
+                || orders.get().stream().anyMatch(order -> switch (order.role()) {
                     case VolumeOrder.Own ownership ->
                         copies.incoming(order.volume(), ownership.arrival()).equals(directory);
                     case VolumeOrder.Receive receive ->

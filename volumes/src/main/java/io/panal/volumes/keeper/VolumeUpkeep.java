@@ -93,7 +93,8 @@ final class VolumeUpkeep {
         }
         Duration took = begin.elapsed();
         runLoggingFailure(() -> copies.deleteLeftovers(isNeeded));
-        runLoggingFailure(() -> copies.listNamedVolumes().forEach(name -> runLoggingFailure(() -> copies.deleteIfExpired(name))));
+        runLoggingFailure(
+                () -> copies.listNamedVolumes().forEach(name -> runLoggingFailure(() -> copies.deleteIfExpired(name))));
         return took;
     }
 

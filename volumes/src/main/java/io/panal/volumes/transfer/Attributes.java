@@ -47,7 +47,8 @@ record Attributes(
 
     /// Removes the extended attributes that a copy does not preserve from a map, and returns the map.
     private static Map<String, byte[]> retainCopyable(Map<String, byte[]> all) {
-        all.keySet().removeIf(name -> !FileEntry.Metadata.isPrivileged(name) && !FileEntry.Metadata.isCopiedByRsync(name));
+        all.keySet()
+                .removeIf(name -> !FileEntry.Metadata.isPrivileged(name) && !FileEntry.Metadata.isCopiedByRsync(name));
         return all;
     }
 
@@ -59,7 +60,8 @@ record Attributes(
     /// Estimates the heap memory that the extended attributes take.
     long extendedBytes() {
         return extended.entrySet().stream()
-                .mapToLong(attribute -> VolumeTree.INODE_ENTRY_BYTES + (long) attribute.getKey().length() + attribute.getValue().length)
+                .mapToLong(attribute ->
+                        VolumeTree.INODE_ENTRY_BYTES + (long) attribute.getKey().length() + attribute.getValue().length)
                 .sum();
     }
 

@@ -26,7 +26,8 @@ record Checksum(long low, long high) {
 
     /// Reads the checksum with the given index from an array of checksums in native memory.
     static Checksum at(MemorySegment checksums, int index) {
-        return new Checksum(checksums.getAtIndex(JAVA_LONG, 2L * index), checksums.getAtIndex(JAVA_LONG, 2L * index + 1));
+        return new Checksum(
+                checksums.getAtIndex(JAVA_LONG, 2L * index), checksums.getAtIndex(JAVA_LONG, 2L * index + 1));
     }
 
     void put(MemorySegment checksums, int index) {

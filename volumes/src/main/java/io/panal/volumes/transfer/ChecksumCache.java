@@ -38,7 +38,9 @@ final class ChecksumCache {
 
     Optional<Checksum> find(FileHandle file) {
         CachedChecksum known = byInode.get(file.inode().number());
-        return known != null && known.equals(CachedChecksum.of(file, known.checksum())) ? Optional.of(known.checksum()) : Optional.empty();
+        return known != null && known.equals(CachedChecksum.of(file, known.checksum()))
+                ? Optional.of(known.checksum())
+                : Optional.empty();
     }
 
     void remember(FileHandle file, Checksum checksum) {

@@ -125,7 +125,8 @@ final class ChecksumStore implements AutoCloseable {
 
     /// Stores the block checksums of the chunk that was read last, for the given range of the file.
     void store(OpenFile checksumFile, long position, int bytes) throws IOException {
-        checksumFile.write(blocks.checksums.asSlice(0, BlockReader.checksumBytes(bytes)), BlockReader.checksumBytes(position));
+        checksumFile.write(
+                blocks.checksums.asSlice(0, BlockReader.checksumBytes(bytes)), BlockReader.checksumBytes(position));
     }
 
     /// Returns the stored block checksums for the window at `position` of a file with the given size, or an empty
@@ -135,7 +136,8 @@ final class ChecksumStore implements AutoCloseable {
         if (checksumFile.nextData(BlockReader.checksumBytes(position)) >= BlockReader.checksumBytes(position + bytes)) {
             return new Checksum[0];
         }
-        MemorySegment found = blocks.chunk.asSlice(0, BlockReader.checksumBytes(bytes)).fill((byte) 0);
+        MemorySegment found =
+                blocks.chunk.asSlice(0, BlockReader.checksumBytes(bytes)).fill((byte) 0);
         checksumFile.read(found, BlockReader.checksumBytes(position));
         Checksum[] checksums = new Checksum[(int) BlockReader.blockCount(bytes)];
         Arrays.setAll(checksums, index -> Checksum.at(found, index));
@@ -146,7 +148,9 @@ final class ChecksumStore implements AutoCloseable {
         for (int index = 0; index < window.length; index++) {
             window[index].put(blocks.chunk, index);
         }
-        checksumFile.write(blocks.chunk.asSlice(0, window.length * BlockReader.checksumBytes(1)), BlockReader.checksumBytes(position));
+        checksumFile.write(
+                blocks.chunk.asSlice(0, window.length * BlockReader.checksumBytes(1)),
+                BlockReader.checksumBytes(position));
     }
 
     /// Sends the block checksums of a window, as [#readWindow] returns them, to the other node.

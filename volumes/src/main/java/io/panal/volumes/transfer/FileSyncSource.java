@@ -38,7 +38,8 @@ final class FileSyncSource implements AutoCloseable {
     /// Creates the source side of a single pass.
     ///
     /// @param stableChecksums the cache of checksums that stay valid while the service runs, shared between passes
-    FileSyncSource(TransferConnection wire, Pass pass, VolumeTree tree, ChecksumCache stableChecksums) throws IOException {
+    FileSyncSource(TransferConnection wire, Pass pass, VolumeTree tree, ChecksumCache stableChecksums)
+            throws IOException {
         this.wire = wire;
         this.pass = pass;
         this.tree = tree;
@@ -62,7 +63,9 @@ final class FileSyncSource implements AutoCloseable {
         boolean isMissing = wire.in.readBoolean();
         List<String> requested = new ArrayList<>();
         budget.close();
-        for (int left = TransferConnection.readLength(wire.in, (int) Math.min(entries, Integer.MAX_VALUE)); left > 0; left--) {
+        for (int left = TransferConnection.readLength(wire.in, (int) Math.min(entries, Integer.MAX_VALUE));
+                left > 0;
+                left--) {
             requested.add(FileEntry.readPath(wire.in));
             budget.spend(requested.getLast());
         }
@@ -76,7 +79,9 @@ final class FileSyncSource implements AutoCloseable {
         }
         Request.RSYNC.write(wire);
         String localFailure = Rsync.senderProgram(pass, root, tree).tryRun(wire, _ -> {});
-        String failure = (localFailure + " " + TransferConnection.printable(wire.in.readUTF().getBytes(UTF_8))).strip();
+        String failure = (localFailure + " "
+                        + TransferConnection.printable(wire.in.readUTF().getBytes(UTF_8)))
+                .strip();
         // rsync can break off when files change under it; the next round goes on from there.
         failures = failure.isEmpty() ? 0 : failures + 1;
         if (failures > (pass == Pass.FIRST ? FIRST_PASS_RSYNC_FAILURES_MAX : 0)) {
@@ -97,7 +102,9 @@ final class FileSyncSource implements AutoCloseable {
             boolean isUnread = file.facts().isRegular()
                     && file.facts().sizeBytes() > BlockReader.CHUNK_BYTES
                     && findCachedChecksum(file).isEmpty();
-            return isUnread || isRecentlyChanged(file) ? Optional.empty() : Optional.of(VolumeTree.entryChecksum(path, file, this::checksumOf));
+            return isUnread || isRecentlyChanged(file)
+                    ? Optional.empty()
+                    : Optional.of(VolumeTree.entryChecksum(path, file, this::checksumOf));
         });
         wire.in.readBoolean();
         return found;
@@ -216,7 +223,10 @@ final class FileSyncSource implements AutoCloseable {
         Optional<ChecksumCache> cache = cacheFor(file);
         boolean[] isSent = {false};
         Checksum total = patches.send(
-                file, position -> receiveTargetChecksums(position, file.facts().sizeBytes()), (_, _) -> isSent[0] = true, wire.out);
+                file,
+                position -> receiveTargetChecksums(position, file.facts().sizeBytes()),
+                (_, _) -> isSent[0] = true,
+                wire.out);
         cache.ifPresent(checksums -> checksums.remember(file, total));
         return isSent[0];
     }

@@ -30,7 +30,13 @@ final class FileSyncTarget {
     /// The memory budget for all lists of a comparison. A small file that is missing or equal is in no list.
     private final ListBudget budget;
 
-    FileSyncTarget(TransferConnection wire, VolumeTree tree, BlockReader blocks, ChecksumStore checksums, ProgressTracker progress, ListBudget budget) {
+    FileSyncTarget(
+            TransferConnection wire,
+            VolumeTree tree,
+            BlockReader blocks,
+            ChecksumStore checksums,
+            ProgressTracker progress,
+            ListBudget budget) {
         this.budget = budget;
         this.wire = wire;
         this.tree = tree;
@@ -213,7 +219,8 @@ final class FileSyncTarget {
         List<SavedChecksum> savedChecksums = collectLargeFileChecksums();
         String failure = Rsync.receiverProgram(pass, root, tree.top()).tryRun(wire, progress::add);
         wire.out.writeUTF(failure);
-        for (FileEntry entry : pass == Pass.LAST && failure.isEmpty() ? entriesWithPrivilegedAttributes : List.<FileEntry>of()) {
+        for (FileEntry entry :
+                pass == Pass.LAST && failure.isEmpty() ? entriesWithPrivilegedAttributes : List.<FileEntry>of()) {
             try (FileHandle file = tree.require(entry.path())) {
                 for (var attribute : entry.metadata().privileged().entrySet()) {
                     ExtendedAttributes.set(file, attribute.getKey(), attribute.getValue());
@@ -232,9 +239,10 @@ final class FileSyncTarget {
             Optional<FileHandle> found = tree.find(path);
             if (found.isPresent()) {
                 try (FileHandle file = found.get()) {
-                    checksums.find(file)
-                            .ifPresent(checksum ->
-                                    savedChecksums.add(new SavedChecksum(path, file.inode().number(), checksum)));
+                    checksums
+                            .find(file)
+                            .ifPresent(checksum -> savedChecksums.add(
+                                    new SavedChecksum(path, file.inode().number(), checksum)));
                 }
             }
         }

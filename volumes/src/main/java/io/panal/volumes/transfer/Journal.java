@@ -139,7 +139,8 @@ final class Journal {
         }
     }
 
-    private void appendToJournal(Change change, String path, DataInputStream in, DataOutputStream out) throws IOException {
+    private void appendToJournal(Change change, String path, DataInputStream in, DataOutputStream out)
+            throws IOException {
         if (path.equals(STAGING_DIRECTORY) || (path.isEmpty() && change != Change.FINISH)) {
             throw new IOException("the source tried to replace the copy's directory");
         }
@@ -196,7 +197,8 @@ final class Journal {
 
     /// Applies all journalled changes to the copy, from the beginning. Idempotent.
     void replay(Runnable afterStep) throws IOException {
-        try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BlockReader.CHUNK_BYTES))) {
+        try (var in =
+                new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BlockReader.CHUNK_BYTES))) {
             for (Change change = Change.read(in); change != Change.END; change = Change.read(in)) {
                 apply(change, FileEntry.readPath(in), in);
                 afterStep.run();

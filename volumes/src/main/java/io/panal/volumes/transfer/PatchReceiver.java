@@ -91,14 +91,19 @@ final class PatchReceiver {
             checksums.update(content, checksumFile, 0, BlockReader.CHUNK_BYTES);
         } else if (size < before) {
             checksumFile.resize(BlockReader.checksumBytes(size));
-            checksums.update(content, checksumFile, (BlockReader.blockCount(size) - 1) * BlockReader.BLOCK_BYTES, BlockReader.BLOCK_BYTES);
+            checksums.update(
+                    content,
+                    checksumFile,
+                    (BlockReader.blockCount(size) - 1) * BlockReader.BLOCK_BYTES,
+                    BlockReader.BLOCK_BYTES);
         }
     }
 
     /// Writes the data and holes of a patch, up to the patch's end or a request for checksums.
     ///
     /// @return true if the source requests more checksums, and the patch continues
-    private boolean applyParts(DataInputStream in, OpenFile content, Optional<OpenFile> checksumFile) throws IOException {
+    private boolean applyParts(DataInputStream in, OpenFile content, Optional<OpenFile> checksumFile)
+            throws IOException {
         int part = in.readUnsignedByte();
         for (; part != END && part != MORE_CHECKSUMS; part = in.readUnsignedByte()) {
             long position = in.readLong();

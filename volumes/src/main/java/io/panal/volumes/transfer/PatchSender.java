@@ -29,7 +29,12 @@ final class PatchSender {
     ///
     /// @param onChunkSent the callback for each chunk that differs
     /// @return the checksum of the content that the target has after the patch
-    Checksum send(FileHandle file, TargetChecksums targetChecksums, BlockReader.ChunkListener onChunkSent, DataOutputStream out) throws IOException {
+    Checksum send(
+            FileHandle file,
+            TargetChecksums targetChecksums,
+            BlockReader.ChunkListener onChunkSent,
+            DataOutputStream out)
+            throws IOException {
         long size = file.facts().sizeBytes();
         out.writeLong(size);
         out.writeLong(file.inode().modifiedNanos());
@@ -62,7 +67,8 @@ final class PatchSender {
         return total;
     }
 
-    private boolean sendChangedBlocks(long position, int bytes, Checksum[] targetWindow, DataOutputStream out) throws IOException {
+    private boolean sendChangedBlocks(long position, int bytes, Checksum[] targetWindow, DataOutputStream out)
+            throws IOException {
         int first = (int) (position % BlockReader.WINDOW_BYTES / BlockReader.BLOCK_BYTES);
         int count = (int) BlockReader.blockCount(bytes);
         boolean isSent = false;

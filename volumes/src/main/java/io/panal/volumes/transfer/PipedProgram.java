@@ -62,7 +62,8 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         return run(wire, onReceived, true);
     }
 
-    private String run(TransferConnection wire, LongConsumer onReceived, boolean mayFail) throws IOException, InterruptedException {
+    private String run(TransferConnection wire, LongConsumer onReceived, boolean mayFail)
+            throws IOException, InterruptedException {
         wire.out.flush();
         List<String> line = new ArrayList<>(DIE_WITH_PARENT_PREFIX);
         line.addAll(command);
@@ -84,7 +85,9 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
             int status = process.waitFor();
             String stderr = stderrReader.get();
             String failure = "%s failed with status %d: %s".formatted(name, status, stderr);
-            if (!hasStarted || (status != 0 && DiskSpacePolicy.isDiskFullMessage(stderr)) || (!mayFail && !harmless.contains(status))) {
+            if (!hasStarted
+                    || (status != 0 && DiskSpacePolicy.isDiskFullMessage(stderr))
+                    || (!mayFail && !harmless.contains(status))) {
                 throw new IOException(failure);
             }
             output.get();
@@ -140,7 +143,8 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         return true;
     }
 
-    private static boolean forwardToStdin(TransferConnection wire, Process process, LongConsumer onReceived) throws IOException {
+    private static boolean forwardToStdin(TransferConnection wire, Process process, LongConsumer onReceived)
+            throws IOException {
         byte[] piece = new byte[TransferConnection.FRAME_BYTES];
         OutputStream input = process.getOutputStream();
         try {

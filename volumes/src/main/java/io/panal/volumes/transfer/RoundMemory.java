@@ -47,7 +47,9 @@ public final class RoundMemory {
             new VolumeTree(volume)
                     .walk(
                             (path, _) -> {
-                                bytes[0] += StandbyRoundScanner.NAME_BYTES + StandbyRoundScanner.DIRECTORY_BYTES + path.length;
+                                bytes[0] += StandbyRoundScanner.NAME_BYTES
+                                        + StandbyRoundScanner.DIRECTORY_BYTES
+                                        + path.length;
                                 claim.requirePossible(bytes[0]);
                             },
                             Optional.of((path, _) -> bytes[0] += StandbyRoundScanner.NAME_BYTES + path.length));

@@ -110,7 +110,8 @@ public final class RoundSender {
             for (StandbyRoundScanner.Scan scan : scans) {
                 scan.requireUnchanged();
             }
-        } else if (!(isWhole && scans.stream().allMatch(StandbyRoundScanner.Scan::isUnchanged)) && !isUnchangedOnRescan()) {
+        } else if (!(isWhole && scans.stream().allMatch(StandbyRoundScanner.Scan::isUnchanged))
+                && !isUnchangedOnRescan()) {
             boolean hasSnapshots = true;
             for (RoundVolume part : parts) {
                 hasSnapshots &= Subvolumes.isSubvolume(part.place().data());
@@ -156,7 +157,8 @@ public final class RoundSender {
             Path stored = place.scratch().resolve("sums");
             OpenFile.FileSystem fileSystem = new VolumeTree(place.data()).fileSystem();
             ChecksumStore checksums = ChecksumStore.open(stored, blocks);
-            parts.add(new RoundVolume(place, checksums, new StandbyRoundScanner(fileSystem, checksums, blocks, memory)));
+            parts.add(
+                    new RoundVolume(place, checksums, new StandbyRoundScanner(fileSystem, checksums, blocks, memory)));
             parts.getLast().scanner().readStandbyListing(wire.in);
         }
         return isWhole;
@@ -179,12 +181,14 @@ public final class RoundSender {
     /// Scans the volumes again, and returns whether nothing has changed since the previous scan, so that the round
     /// needs no pause.
     private boolean isUnchangedOnRescan() throws IOException {
-        List<Optional<Checksum>> before = scans.stream().map(StandbyRoundScanner.Scan::version).toList();
+        List<Optional<Checksum>> before =
+                scans.stream().map(StandbyRoundScanner.Scan::version).toList();
         if (before.contains(Optional.<Checksum>empty())) {
             return false;
         }
         scanLiveVolumes();
-        return before.equals(scans.stream().map(StandbyRoundScanner.Scan::version).toList());
+        return before.equals(
+                scans.stream().map(StandbyRoundScanner.Scan::version).toList());
     }
 
     private void scanSnapshots() throws IOException, InterruptedException {

@@ -44,7 +44,9 @@ final class Rsync {
         command.addAll(options(pass));
         command.addAll(List.of("/data/", "target:/data/"));
         return new PipedProgram(
-                "rsync on the source", Sandbox.forReading(root, tree.top()).wrapCommand(command), acceptedExitStatuses(pass));
+                "rsync on the source",
+                Sandbox.forReading(root, tree.top()).wrapCommand(command),
+                acceptedExitStatuses(pass));
     }
 
     /// Returns the rsync server for the target. The target accepts no options from the source, and uses the
@@ -54,7 +56,8 @@ final class Rsync {
         List<String> command = new ArrayList<>(List.of("rsync", "--server", letters));
         command.addAll(options(pass));
         command.addAll(List.of(".", "/data/"));
-        return new PipedProgram("rsync on the target", Sandbox.forWriting(root, data).wrapCommand(command), acceptedExitStatuses(pass));
+        return new PipedProgram(
+                "rsync on the target", Sandbox.forWriting(root, data).wrapCommand(command), acceptedExitStatuses(pass));
     }
 
     /// Returns the options that both ends of rsync use in a pass.

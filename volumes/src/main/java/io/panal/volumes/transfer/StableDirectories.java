@@ -84,7 +84,8 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         return scan(tree, hasher, false);
     }
 
-    private static StableDirectories scan(VolumeTree tree, EntryHasher hasher, boolean isOnlyForVersions) throws IOException {
+    private static StableDirectories scan(VolumeTree tree, EntryHasher hasher, boolean isOnlyForVersions)
+            throws IOException {
         Map<String, DirectoryChecksums> found = new HashMap<>();
         Deque<OpenDirectory> open = new ArrayDeque<>();
         BiConsumer<byte[], FileHandle.Inode> files = (path, inode) ->
@@ -109,7 +110,11 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
     }
 
     private static void add(
-            byte[] path, FileHandle.Inode inode, Optional<Checksum> content, Deque<OpenDirectory> open, Map<String, DirectoryChecksums> found) {
+            byte[] path,
+            FileHandle.Inode inode,
+            Optional<Checksum> content,
+            Deque<OpenDirectory> open,
+            Map<String, DirectoryChecksums> found) {
         while (!open.isEmpty() && !open.getFirst().contains(path)) {
             finishDirectory(open, found);
         }
@@ -148,11 +153,14 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         if (byPath.isEmpty()) {
             return this;
         }
-        Map<String, DirectoryChecksums> now = scan(tree, (_, _) -> Optional.of(Checksum.ZERO), true).byPath();
+        Map<String, DirectoryChecksums> now =
+                scan(tree, (_, _) -> Optional.of(Checksum.ZERO), true).byPath();
         Map<String, DirectoryChecksums> unchanged = new HashMap<>(byPath);
-        unchanged.entrySet()
+        unchanged
+                .entrySet()
                 .removeIf(entry -> Optional.ofNullable(now.get(entry.getKey()))
-                        .filter(checksums -> checksums.version().equals(entry.getValue().version()))
+                        .filter(checksums ->
+                                checksums.version().equals(entry.getValue().version()))
                         .isEmpty());
         return new StableDirectories(unchanged);
     }

@@ -99,7 +99,8 @@ public final class StandbyCopy {
     }
 
     private State readState() throws IOException {
-        return stateFile.load()
+        return stateFile
+                .load()
                 .map(bytes -> Codec.JSON.read(bytes, State.class))
                 .orElseGet(() -> new State(new Round(0, List.of(), Duration.ZERO, Duration.ZERO), Map.of(), true));
     }
@@ -202,7 +203,8 @@ public final class StandbyCopy {
         }
     }
 
-    private State receiveChanges(long round, TransferConnection wire, Map<String, Journal> journals, Stopwatch age) throws IOException {
+    private State receiveChanges(long round, TransferConnection wire, Map<String, Journal> journals, Stopwatch age)
+            throws IOException {
         while (wire.in.readBoolean()) {
             for (Journal journal : journals.values()) {
                 journal.receive(wire, afterStep);
@@ -255,7 +257,9 @@ public final class StandbyCopy {
     }
 
     private void clear(String volume, Journal journal, State state) throws IOException {
-        journal.clear(state.volumes().getOrDefault(volume, new RootDirectory(0, false)).modifiedNanos());
+        journal.clear(state.volumes()
+                .getOrDefault(volume, new RootDirectory(0, false))
+                .modifiedNanos());
         afterStep.run();
     }
 

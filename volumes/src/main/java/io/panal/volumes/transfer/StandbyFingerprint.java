@@ -50,8 +50,8 @@ record StandbyFingerprint(Path place) {
                                 total[0] = total[0].plus(Checksum.of(path));
                             }
                         },
-                        Optional.of((path, inode) ->
-                                total[0] = total[0].plus(Checksum.of(path).hashWith(new Checksum(inode.modifiedNanos(), 0)))));
+                        Optional.of((path, inode) -> total[0] =
+                                total[0].plus(Checksum.of(path).hashWith(new Checksum(inode.modifiedNanos(), 0)))));
         return ByteBuffer.allocate(Long.BYTES).putLong(total[0].low()).array();
     }
 }

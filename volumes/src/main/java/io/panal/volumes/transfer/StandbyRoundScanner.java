@@ -91,7 +91,8 @@ final class StandbyRoundScanner {
     /// @param isInPlace whether the new directory needs btrfs's `C` (no copy-on-write) attribute
     private record Directory(String path, Attributes attributes, boolean isNew, boolean isInPlace) {}
 
-    StandbyRoundScanner(OpenFile.FileSystem fileSystem, ChecksumStore checksums, BlockReader blocks, MemoryAccount.Claim memory) {
+    StandbyRoundScanner(
+            OpenFile.FileSystem fileSystem, ChecksumStore checksums, BlockReader blocks, MemoryAccount.Claim memory) {
         this.fileSystem = fileSystem;
         this.checksums = checksums;
         this.blocks = blocks;
@@ -105,7 +106,8 @@ final class StandbyRoundScanner {
         while (in.readBoolean()) {
             FileEntry entry = FileEntry.read(in);
             memory.take(NAME_BYTES + entry.path().length());
-            StandbyFile copy = filesByStandbyInode.computeIfAbsent(entry.inode(), _ -> new StandbyFile(entry.kind(), entry.path()));
+            StandbyFile copy = filesByStandbyInode.computeIfAbsent(
+                    entry.inode(), _ -> new StandbyFile(entry.kind(), entry.path()));
             copy.sizeBytes = entry.sizeBytes();
             copy.attributes = entry.metadata().checksum();
             copy.content = entry.content().orElse(Checksum.ZERO);
@@ -237,7 +239,10 @@ final class StandbyRoundScanner {
             Optional<StandbyFile> present = recordPath(path, file.inode());
             if (!file.facts().isDirectory()) {
                 StandbyFile earlier = byInode.get(file.inode().number());
-                planLink(path, earlier != null && earlier.lastSeenScan == scanNumber ? earlier : syncFile(file, present), present);
+                planLink(
+                        path,
+                        earlier != null && earlier.lastSeenScan == scanNumber ? earlier : syncFile(file, present),
+                        present);
                 return;
             }
             areCtimesReliable &= FileSyncSource.armChangeDetection(file, fileSystem);
@@ -263,13 +268,15 @@ final class StandbyRoundScanner {
         /// Makes a file on the standby equal to a source file, by reusing, patching or creating the file. The
         /// counterpart is a guess, but checksums decide, so a wrong guess only costs time.
         private StandbyFile syncFile(FileHandle file, Optional<StandbyFile> present) throws IOException {
-            boolean isFileWatched =
-                    checksums.find(file).isPresent() || (responses.isPresent() && FileSyncSource.armChangeDetection(file, fileSystem));
+            boolean isFileWatched = checksums.find(file).isPresent()
+                    || (responses.isPresent() && FileSyncSource.armChangeDetection(file, fileSystem));
             Attributes attributes = Attributes.of(file);
             Checksum attributesChecksum = attributes.checksum();
-            Optional<StandbyFile> guess = Optional.ofNullable(byInode.get(file.inode().number()))
+            Optional<StandbyFile> guess = Optional.ofNullable(
+                            byInode.get(file.inode().number()))
                     .or(() -> present.filter(copy -> copy.lastSeenScan == 0))
-                    .or(() -> Optional.ofNullable(largeFilesByAttributes.get(attributesChecksum)).filter(copy -> copy.lastSeenScan == 0));
+                    .or(() -> Optional.ofNullable(largeFilesByAttributes.get(attributesChecksum))
+                            .filter(copy -> copy.lastSeenScan == 0));
             StandbyFile copy;
             if (guess.isPresent()
                     && guess.get().attributes.equals(attributesChecksum)
@@ -322,12 +329,13 @@ final class StandbyRoundScanner {
         ///
         /// Reuses the block checksums from the file's last reading if their total matches the standby's copy.
         /// Otherwise asks the standby for its checksums, or sends the whole file.
-        private StandbyFile patch(FileHandle file, Attributes attributes, Optional<StandbyFile> guess) throws IOException {
+        private StandbyFile patch(FileHandle file, Attributes attributes, Optional<StandbyFile> guess)
+                throws IOException {
             long size = attributes.sizeBytes();
             checksums.forget(file);
             try (OpenFile checksumFile = checksums.openChecksumFile(file)) {
-                boolean hasValidChecksums =
-                        guess.isPresent() && checksums.total(checksumFile, Long.MAX_VALUE).equals(guess.get().content);
+                boolean hasValidChecksums = guess.isPresent()
+                        && checksums.total(checksumFile, Long.MAX_VALUE).equals(guess.get().content);
                 boolean asksStandby = guess.isPresent() && !hasValidChecksums && responses.isPresent();
                 StandbyFile copy = hasValidChecksums || asksStandby ? guess.orElseThrow() : create(file, attributes);
                 stage(copy, out);
@@ -355,7 +363,8 @@ final class StandbyRoundScanner {
             out.writeLong(size);
             out.flush();
             for (long position = 0; position < size; position += BlockReader.WINDOW_BYTES) {
-                checksums.storeWindow(checksumFile, position, ChecksumStore.receiveWindow(position, size, responses.orElseThrow()));
+                checksums.storeWindow(
+                        checksumFile, position, ChecksumStore.receiveWindow(position, size, responses.orElseThrow()));
             }
         }
 

@@ -57,7 +57,8 @@ final class TransferConnection {
     private static final int QUEUED_FRAMES_MAX = 16;
 
     final DataInputStream in = new DataInputStream(new FrameInputStream());
-    final DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new FrameOutputStream(), FRAME_BYTES - 5));
+    final DataOutputStream out =
+            new DataOutputStream(new BufferedOutputStream(new FrameOutputStream(), FRAME_BYTES - 5));
 
     private final DataInputStream source;
     private final OutputStream sink;
@@ -179,7 +180,8 @@ final class TransferConnection {
             Throwable thrown = failure.getNow(null);
             String text = thrown == null ? "" : String.valueOf(thrown.getMessage());
             byte[] message = text.getBytes(UTF_8);
-            int kind = thrown == null ? DONE_FRAME : thrown instanceof CopyRefusedException ? REFUSED_FRAME : FAILED_FRAME;
+            int kind =
+                    thrown == null ? DONE_FRAME : thrown instanceof CopyRefusedException ? REFUSED_FRAME : FAILED_FRAME;
             sendFrame(kind, message, 0, Math.min(message.length, ERROR_MESSAGE_BYTES_MAX));
         } catch (IOException | InterruptedException over) {
             hasHeartbeatFailed = true;
@@ -300,7 +302,8 @@ final class TransferConnection {
                 }
             } catch (IOException closed) {
                 // The reader learns the reason, which the other side may have sent before it closed.
-                throw connectionFailure.copy()
+                throw connectionFailure
+                        .copy()
                         .completeOnTimeout(toConnectionError(closed), 1, TimeUnit.SECONDS)
                         .join();
             }

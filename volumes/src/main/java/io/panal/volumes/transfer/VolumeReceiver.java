@@ -60,11 +60,13 @@ public final class VolumeReceiver {
 
     /// Receives a copy pass on the volume's own node, and leaves enough disk space for the containers that use the
     /// volume.
-    static void receiveLocally(Pass pass, TransferConnection wire, Path staging) throws IOException, InterruptedException {
+    static void receiveLocally(Pass pass, TransferConnection wire, Path staging)
+            throws IOException, InterruptedException {
         receive(pass, wire, staging, (_, _) -> {}, DiskSpacePolicy.OF_SOURCE);
     }
 
-    private static void receive(Pass pass, TransferConnection wire, Path staging, Progress progress, DiskSpacePolicy space)
+    private static void receive(
+            Pass pass, TransferConnection wire, Path staging, Progress progress, DiskSpacePolicy space)
             throws IOException, InterruptedException {
         Path place = staging.toAbsolutePath().normalize();
         wire.run(() -> {
@@ -82,7 +84,8 @@ public final class VolumeReceiver {
     }
 
     /// Receives the initial copy for a standby as a first pass. Must be called inside [TransferConnection#run].
-    static void seed(TransferConnection wire, Path staging, BlockReader blocks) throws IOException, InterruptedException {
+    static void seed(TransferConnection wire, Path staging, BlockReader blocks)
+            throws IOException, InterruptedException {
         new VolumeReceiver(Pass.FIRST, wire, staging, (_, _) -> {}, DiskSpacePolicy.OF_STANDBY).serve(blocks);
     }
 
@@ -94,8 +97,10 @@ public final class VolumeReceiver {
         }
     }
 
-    private void serve(BlockReader blocks, ChecksumStore checksums, ListBudget budget) throws IOException, InterruptedException {
-        Supplier<FileSyncTarget> fresh = () -> new FileSyncTarget(wire, tree, blocks, checksums, progressTracker, budget);
+    private void serve(BlockReader blocks, ChecksumStore checksums, ListBudget budget)
+            throws IOException, InterruptedException {
+        Supplier<FileSyncTarget> fresh =
+                () -> new FileSyncTarget(wire, tree, blocks, checksums, progressTracker, budget);
         FileSyncTarget files = fresh.get();
         for (Request request = Request.OFFER; request != Request.FINISH; ) {
             request = Request.read(wire);
@@ -109,7 +114,8 @@ public final class VolumeReceiver {
                     files = fresh.get();
                 }
                 case VERIFY ->
-                    tree.checksum(wire.in.readBoolean() ? checksums::checksumOf : _ -> Checksum.ZERO).write(wire.out);
+                    tree.checksum(wire.in.readBoolean() ? checksums::checksumOf : _ -> Checksum.ZERO)
+                            .write(wire.out);
                 case FLUSH -> flush();
                 case FINISH -> finish(checksums);
             }
@@ -133,7 +139,9 @@ public final class VolumeReceiver {
 
     private void recordStableDirectories(ChecksumStore checksums) throws IOException {
         var bytes = new ByteArrayOutputStream();
-        StableDirectories.scan(new VolumeTree(tree.top()), (path, file) -> Optional.of(VolumeTree.entryChecksum(path, file, checksums::checksumOf)))
+        StableDirectories.scan(
+                        new VolumeTree(tree.top()),
+                        (path, file) -> Optional.of(VolumeTree.entryChecksum(path, file, checksums::checksumOf)))
                 .write(new DataOutputStream(bytes));
         stableDirectoriesFile().save(bytes.toByteArray());
         wire.out.writeBoolean(true);

@@ -71,10 +71,14 @@ record VolumeTree(Path top, Set<String> skipped) {
                                 "%s in the volume is a nested subvolume or a mount: replace it with a plain directory"
                                         .formatted(TransferConnection.printable(path)));
                     }
-                    if (path.length > FileEntry.PATH_BYTES_MAX || (path.length > DEPTH_MAX && depth(path) >= DEPTH_MAX)) {
+                    if (path.length > FileEntry.PATH_BYTES_MAX
+                            || (path.length > DEPTH_MAX && depth(path) >= DEPTH_MAX)) {
                         throw new CopyRefusedException(
                                 "the volume has a path of more than %d levels or %d bytes, %.80s...: move or delete it"
-                                        .formatted(DEPTH_MAX, FileEntry.PATH_BYTES_MAX, TransferConnection.printable(path)));
+                                        .formatted(
+                                                DEPTH_MAX,
+                                                FileEntry.PATH_BYTES_MAX,
+                                                TransferConnection.printable(path)));
                     }
                     int names = file.facts().isDirectory()
                             ? 1
@@ -90,7 +94,10 @@ record VolumeTree(Path top, Set<String> skipped) {
     }
 
     private static long depth(byte[] path) {
-        return new String(path, ISO_8859_1).chars().filter(character -> character == '/').count();
+        return new String(path, ISO_8859_1)
+                .chars()
+                .filter(character -> character == '/')
+                .count();
     }
 
     /// Returns the checksum of the whole tree: all paths with metadata and content, and which paths are hard links
@@ -113,7 +120,8 @@ record VolumeTree(Path top, Set<String> skipped) {
                 linked.merge(
                         file.inode().number(),
                         new HardLinks(1, FileEntry.Metadata.of(path, file).checksum()),
-                        (one, other) -> new HardLinks(one.count() + 1, one.checksum().plus(other.checksum())));
+                        (one, other) ->
+                                new HardLinks(one.count() + 1, one.checksum().plus(other.checksum())));
             }
         });
         // A file's other names may be outside the volume.
@@ -162,7 +170,8 @@ record VolumeTree(Path top, Set<String> skipped) {
         try (FileHandle parent = require(parent(path))) {
             switch (attributes.kind()) {
                 case FileEntry.DIRECTORY -> create(path, true);
-                case FileEntry.SYMLINK -> parent.createSymbolicLink(name, attributes.link().getBytes(ISO_8859_1));
+                case FileEntry.SYMLINK ->
+                    parent.createSymbolicLink(name, attributes.link().getBytes(ISO_8859_1));
                 default ->
                     parent.createNode(
                             name,

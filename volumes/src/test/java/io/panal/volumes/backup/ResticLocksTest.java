@@ -45,7 +45,8 @@ class ResticLocksTest {
 
     private Restic restic() throws Exception {
         return new Restic(
-                Repository.of("the file", "RESTIC_REPOSITORY=%s/repository\nRESTIC_PASSWORD=p".formatted(testDirectory)),
+                Repository.of(
+                        "the file", "RESTIC_REPOSITORY=%s/repository\nRESTIC_PASSWORD=p".formatted(testDirectory)),
                 new Restic.Setup("restic", testDirectory.resolve("keys"), Duration.ofMinutes(2), Duration.ZERO));
     }
 

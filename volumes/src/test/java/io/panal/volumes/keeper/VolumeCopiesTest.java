@@ -17,7 +17,8 @@ class VolumeCopiesTest {
     @Test
     void aPreviouslyUnpinnedVolumeCanBePinned(@TempDir Path directory) throws IOException {
         var volumes = new Volumes(directory.resolve("volumes"));
-        Volumes.Volume cache = volumes.ensure(Volumes.RequestedVolume.of("rows"), Map.of(Label.VOLUME_PIN.key(), "false"));
+        Volumes.Volume cache =
+                volumes.ensure(Volumes.RequestedVolume.of("rows"), Map.of(Label.VOLUME_PIN.key(), "false"));
         Files.writeString(cache.data().resolve("row"), "honey");
 
         assertThat(VolumeCopies.content(volumes, "rows")).isEqualTo(Volume.Content.FILLED);

@@ -157,7 +157,8 @@ final class Copies {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket target = connectCountingSocket(server, bytes);
                 Socket source = server.accept()) {
-            TransferThread receiving = TransferThread.start(() -> VolumeReceiver.receive(pass, target, staging, (_, _) -> {}));
+            TransferThread receiving =
+                    TransferThread.start(() -> VolumeReceiver.receive(pass, target, staging, (_, _) -> {}));
             sender.send(pass, source);
             receiving.result().get();
         }

@@ -63,9 +63,10 @@ class HostilePeerTest {
                     try users 'unshare --user true'
                     true
                     """.formatted(server.getLocalPort());
-            List<String> command =
-                    List.of("bash", "-c", script, testDirectory.resolve("marker").toString());
-            String output = Copies.run(testDirectory, sandbox.wrapCommand(command).toArray(String[]::new));
+            List<String> command = List.of(
+                    "bash", "-c", script, testDirectory.resolve("marker").toString());
+            String output =
+                    Copies.run(testDirectory, sandbox.wrapCommand(command).toArray(String[]::new));
             assertThat(testDirectory.resolve("marker")).hasContent("untouched");
             return output;
         }
@@ -91,8 +92,8 @@ class HostilePeerTest {
                 os.symlink('../../marker', 'staging/_data/link'); os.symlink('../..', 'staging/_data/directory')
                 """);
         try (var connection = Connection.open()) {
-            TransferThread receiving = TransferThread.start(() ->
-                    VolumeReceiver.receive(Pass.FIRST, connection.target(), testDirectory.resolve("staging"), (_, _) -> {}));
+            TransferThread receiving = TransferThread.start(() -> VolumeReceiver.receive(
+                    Pass.FIRST, connection.target(), testDirectory.resolve("staging"), (_, _) -> {}));
             TransferConnection wire = TransferConnection.over(connection.source(), TransferConnection.TIMEOUT);
             wire.run(() -> {
                 wire.out.writeInt(Request.PROTOCOL_VERSION);
@@ -146,8 +147,8 @@ class HostilePeerTest {
         var metadata = new FileEntry.Metadata(Checksum.ZERO, Map.of("trusted.a", new byte[65_536]));
         var entry = new FileEntry("file", 0, 1, 0, metadata, Optional.empty(), false);
         try (var connection = Connection.open()) {
-            TransferThread receiving = TransferThread.start(() ->
-                    VolumeReceiver.receive(Pass.FIRST, connection.target(), testDirectory.resolve("staging"), (_, _) -> {}));
+            TransferThread receiving = TransferThread.start(() -> VolumeReceiver.receive(
+                    Pass.FIRST, connection.target(), testDirectory.resolve("staging"), (_, _) -> {}));
             TransferConnection wire = TransferConnection.over(connection.source(), TransferConnection.TIMEOUT);
             TransferThread.start(() -> wire.run(() -> {
                 wire.out.writeInt(Request.PROTOCOL_VERSION);
@@ -234,7 +235,8 @@ class HostilePeerTest {
         static void main(String[] arguments) throws Exception {
             Path place = Path.of(arguments[0]);
             TransferConnection wire = TransferConnection.over(
-                    new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])), TransferConnection.TIMEOUT);
+                    new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])),
+                    TransferConnection.TIMEOUT);
             List<String> command = List.of("sh", "-c", "setsid sleep 100 & : > /data/started; sleep 100");
             List<String> line = Sandbox.forWriting(place.resolve("root"), place.resolve("data"))
                     .wrapCommand(command);

@@ -1,9 +1,9 @@
 package io.panal.volumes.transfer;
 
 import static io.panal.volumes.transfer.Copies.assertCopied;
-import static io.panal.volumes.transfer.Copies.runPass;
 import static io.panal.volumes.transfer.Copies.python;
 import static io.panal.volumes.transfer.Copies.run;
+import static io.panal.volumes.transfer.Copies.runPass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -101,8 +101,9 @@ class VolumeTransferTest {
     }
 
     private static Path createVolume(String disk, String script) throws Exception {
-        Path data =
-                new Volumes(createTempDirectory(disk)).ensure(Volumes.RequestedVolume.of("db"), Map.of()).data();
+        Path data = new Volumes(createTempDirectory(disk))
+                .ensure(Volumes.RequestedVolume.of("db"), Map.of())
+                .data();
         python(data, script);
         return data;
     }
@@ -156,8 +157,8 @@ class VolumeTransferTest {
                     sending.thread().interrupt();
                 }
             };
-            TransferThread receiving =
-                    TransferThread.start(() -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, cancelling));
+            TransferThread receiving = TransferThread.start(
+                    () -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, cancelling));
             assertThat(sending.failure()).isInstanceOf(InterruptedException.class);
             assertThat(receiving.failure()).isExactlyInstanceOf(IOException.class);
         }
@@ -309,7 +310,8 @@ class VolumeTransferTest {
 
         try (var connection = Connection.open()) {
             TransferThread sending = TransferThread.start(() -> sender(data).send(Pass.LAST, connection.source()));
-            TransferThread receiving = TransferThread.start(() -> VolumeReceiver.receive(Pass.LAST, connection.target(), staging, writing));
+            TransferThread receiving = TransferThread.start(
+                    () -> VolumeReceiver.receive(Pass.LAST, connection.target(), staging, writing));
 
             assertThat(sending.failure()).hasMessageContaining("the copy differs from the volume");
             assertThat(receiving.failure()).hasMessageContaining("the copy differs from the volume");
@@ -368,8 +370,8 @@ class VolumeTransferTest {
 
         try (var connection = Connection.open()) {
             TransferThread sending = TransferThread.start(() -> sender(data).send(Pass.FIRST, connection.source()));
-            TransferThread receiving =
-                    TransferThread.start(() -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, shrinking));
+            TransferThread receiving = TransferThread.start(
+                    () -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, shrinking));
 
             for (TransferThread side : List.of(sending, receiving)) {
                 assertThat(side.failure())

@@ -30,7 +30,8 @@ final class ClusterCache {
     ///
     /// @param tasks the displayed tasks by ID
     /// @param failures the failed tasks by ID
-    private record RenderedService(ObjectNode service, Map<String, ObjectNode> tasks, Map<String, ObjectNode> failures) {}
+    private record RenderedService(
+            ObjectNode service, Map<String, ObjectNode> tasks, Map<String, ObjectNode> failures) {}
 
     boolean hasService(String id) {
         return services.containsKey(id);
@@ -133,7 +134,8 @@ final class ClusterCache {
         Map<String, ObjectNode> allTasks = new LinkedHashMap<>();
         Map<String, ObjectNode> failures = new LinkedHashMap<>();
         services.forEach((id, service) -> {
-            RenderedService drawing = renderedServices.computeIfAbsent(id, _ -> render(service, tasks.getOrDefault(id, List.of()), now));
+            RenderedService drawing =
+                    renderedServices.computeIfAbsent(id, _ -> render(service, tasks.getOrDefault(id, List.of()), now));
             allServices.put(id, drawing.service());
             allTasks.putAll(drawing.tasks());
             failures.putAll(drawing.failures());

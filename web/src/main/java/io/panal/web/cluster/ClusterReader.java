@@ -153,7 +153,9 @@ final class ClusterReader {
                 if (isSearchStillNeeded(began)) {
                     disconnect(now);
                     latency = now.minus(began);
-                    var connection = new ManagerConnection(manager, (from, notification) -> reports.accept(new Report.FromConnection(from, notification)));
+                    var connection = new ManagerConnection(
+                            manager,
+                            (from, notification) -> reports.accept(new Report.FromConnection(from, notification)));
                     session = new ManagerSession(connection, now);
                     connection.openEventStream();
                 }
@@ -181,7 +183,8 @@ final class ClusterReader {
                 current.plan.onEventStreamOpened(isPanal, now);
             }
             case Notification.Changed(PicturePart part, String service)
-            when part == PicturePart.TASKS && current.cache.isCrashing(service) -> current.plan.onCrashLoopEvent(service, now);
+            when part == PicturePart.TASKS && current.cache.isCrashing(service) ->
+                current.plan.onCrashLoopEvent(service, now);
             case Notification.Changed(PicturePart part, String service) -> current.plan.onEvent(part, service, now);
             case Notification.ListReceived(ListQuery question, List<JsonObject> response) ->
                 accept(current, question, response, now);

@@ -142,7 +142,8 @@ public final class ClusterWatch implements AutoCloseable {
 
     private static boolean isResponse(Message message) {
         return message instanceof Message.Reported(ClusterReader.Report report)
-                && !(report instanceof ClusterReader.Report.FromConnection from && from.notification() instanceof ManagerConnection.Notification.Changed);
+                && !(report instanceof ClusterReader.Report.FromConnection from
+                        && from.notification() instanceof ManagerConnection.Notification.Changed);
     }
 
     private void accept(Message message) {

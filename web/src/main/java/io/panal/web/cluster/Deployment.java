@@ -99,7 +99,9 @@ public final class Deployment {
         public synchronized void write(byte[] more, int from, int length) {
             byte[] all = Arrays.copyOf(bytes, bytes.length + length);
             System.arraycopy(more, from, all, bytes.length, length);
-            bytes = all.length > OUTPUT_BYTES_MAX ? Arrays.copyOfRange(all, all.length - OUTPUT_BYTES_MAX / 2, all.length) : all;
+            bytes = all.length > OUTPUT_BYTES_MAX
+                    ? Arrays.copyOfRange(all, all.length - OUTPUT_BYTES_MAX / 2, all.length)
+                    : all;
         }
 
         synchronized String text() {

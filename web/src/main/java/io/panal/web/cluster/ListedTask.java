@@ -14,7 +14,8 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
             .thenComparing(ListedTask::id)
             .reversed();
 
-    private static final Set<String> TERMINAL_STATES = Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
+    private static final Set<String> TERMINAL_STATES =
+            Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
     private static final Set<String> UNDESIRED_STATES = Set.of("shutdown", "remove", "orphaned");
 
     static ListedTask of(JsonObject json) {

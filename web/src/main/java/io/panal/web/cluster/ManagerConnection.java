@@ -127,8 +127,10 @@ final class ManagerConnection implements AutoCloseable {
         return switch (event.text("Type")) {
             case "node" -> Optional.of(new Notification.Changed(PicturePart.NODES, ""));
             case "service" -> Optional.of(new Notification.Changed(PicturePart.SERVICES, event.text("Actor.ID")));
-            case "task" -> Optional.of(new Notification.Changed(PicturePart.TASKS, event.text("Actor.Attributes.service")));
-            case "network" -> isAttachment ? Optional.empty() : Optional.of(new Notification.Changed(PicturePart.NETWORKS, ""));
+            case "task" ->
+                Optional.of(new Notification.Changed(PicturePart.TASKS, event.text("Actor.Attributes.service")));
+            case "network" ->
+                isAttachment ? Optional.empty() : Optional.of(new Notification.Changed(PicturePart.NETWORKS, ""));
             default -> Optional.empty();
         };
     }

@@ -40,7 +40,11 @@ final class PictureChanges {
         Optional<String> previousError = before.picture().readError();
         Optional<String> currentError = after.picture().readError();
         if (previousError.isEmpty() && currentError.isPresent()) {
-            add("leader", "", "No manager responds: " + currentError.get(), "Ningún manager responde: " + currentError.get());
+            add(
+                    "leader",
+                    "",
+                    "No manager responds: " + currentError.get(),
+                    "Ningún manager responde: " + currentError.get());
         } else if (previousError.isPresent() && currentError.isEmpty()) {
             add("leader", "", "The managers respond again", "Los managers vuelven a responder");
         }

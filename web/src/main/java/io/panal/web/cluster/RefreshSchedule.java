@@ -86,7 +86,9 @@ final class RefreshSchedule {
         }
         List<ListQuery> requests = new ArrayList<>();
         for (PicturePart part : PicturePart.values()) {
-            if (nextRequestTime(part, now, isWatched).filter(at -> at.compareTo(now) <= 0).isPresent()) {
+            if (nextRequestTime(part, now, isWatched)
+                    .filter(at -> at.compareTo(now) <= 0)
+                    .isPresent()) {
                 if (isPolled(part)) {
                     backlog(part).markAllStale(now);
                 }
@@ -119,20 +121,24 @@ final class RefreshSchedule {
         if (part != PicturePart.NODES && !isComplete()) {
             return Optional.empty();
         }
-        return refreshInterval(part).map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : REFRESH_INTERVAL_MAX));
+        return refreshInterval(part)
+                .map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : REFRESH_INTERVAL_MAX));
     }
 
     /// Returns the interval between two requests for a list; empty if no refresh is needed. The interval grows
     /// with the daemon's processing time, but not with network latency.
     private Optional<Duration> refreshInterval(PicturePart part) {
-        Duration work = backlog(part).lastLatency().minus(backlog(PicturePart.NODES).lastLatency());
+        Duration work =
+                backlog(part).lastLatency().minus(backlog(PicturePart.NODES).lastLatency());
         if (isPolled(part)) {
             return Optional.of(clampInterval(work.multipliedBy(10), TASK_POLL_INTERVAL_MIN));
         }
         if (backlog(part).isUrgent()) {
             return Optional.of(clampInterval(work.multipliedBy(4), EVENT_REFRESH_INTERVAL_MIN));
         }
-        return part == PicturePart.NODES || backlog(part).isDue() ? Optional.of(REFRESH_INTERVAL_MAX) : Optional.empty();
+        return part == PicturePart.NODES || backlog(part).isDue()
+                ? Optional.of(REFRESH_INTERVAL_MAX)
+                : Optional.empty();
     }
 
     private static Duration clampInterval(Duration interval, Duration minimum) {

@@ -32,10 +32,10 @@ public final class ServiceDetails {
     /// removed.
     public static List<ObjectNode> tasks(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            List<JsonObject> tasks =
-                    listOrEmptyIfNotFound(engine, RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service))));
-            DownNodes down =
-                    DownNodes.of(PictureJson.nodes(engine.list(Operation.NODE_LIST)).values());
+            List<JsonObject> tasks = listOrEmptyIfNotFound(
+                    engine, RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service))));
+            DownNodes down = DownNodes.of(
+                    PictureJson.nodes(engine.list(Operation.NODE_LIST)).values());
             return tasks.stream()
                     .map(ListedTask::of)
                     .sorted(ListedTask.NEWEST_FIRST)

@@ -88,7 +88,8 @@ final class ServiceHealth {
     }
 
     private boolean hasRunningTask(TaskSlot slot) {
-        return slot.tasks().stream().anyMatch(task -> task.isDesired() && task.hasState("running") && !down.isStranded(task));
+        return slot.tasks().stream()
+                .anyMatch(task -> task.isDesired() && task.hasState("running") && !down.isStranded(task));
     }
 
     private long count(Predicate<TaskSlot> filter) {
@@ -118,7 +119,10 @@ final class ServiceHealth {
             case "paused", "rollback_paused" -> ServiceCondition.PAUSED;
             case "updating", "rollback_started" ->
                 any(slot -> slot.head().isBlocked()) ? ServiceCondition.WAITING : ServiceCondition.UPDATING;
-            default -> desiredCount() > 0 && runningCount() >= desiredCount() ? ServiceCondition.HEALTHY : conditionWithMissingTasks();
+            default ->
+                desiredCount() > 0 && runningCount() >= desiredCount()
+                        ? ServiceCondition.HEALTHY
+                        : conditionWithMissingTasks();
         };
     }
 
@@ -127,10 +131,13 @@ final class ServiceHealth {
             return ServiceCondition.WAITING;
         }
         // Before there were jobs, people ran a command once with a restart policy of `none` or `on-failure`.
-        if (count(TaskSlot::isGivenUp) >= desiredCount() && !any(slot -> slot.head().isDesired())) {
+        if (count(TaskSlot::isGivenUp) >= desiredCount()
+                && !any(slot -> slot.head().isDesired())) {
             return any(slot -> slot.head().hasFailed()) ? ServiceCondition.FAILED : ServiceCondition.COMPLETED;
         }
-        return any(slot -> !hasRunningTask(slot) && hasLostTask(slot)) ? ServiceCondition.DEGRADED : ServiceCondition.STARTING;
+        return any(slot -> !hasRunningTask(slot) && hasLostTask(slot))
+                ? ServiceCondition.DEGRADED
+                : ServiceCondition.STARTING;
     }
 
     /// Returns whether the slot's newest task or the preceding task has exited without being stopped, or is on a
@@ -177,7 +184,8 @@ final class ServiceHealth {
             boolean isUnrecovered = isLacking && slot.isGivenUp();
             slot.tasks().stream()
                     .filter(task -> task.hasFailed()
-                            && (isUnrecovered || task.since().plus(FAILURE_RETENTION).isAfter(now)))
+                            && (isUnrecovered
+                                    || task.since().plus(FAILURE_RETENTION).isAfter(now)))
                     .forEach(failed::add);
         }
         if (failed.isEmpty() && !isLooping) {
@@ -185,7 +193,8 @@ final class ServiceHealth {
         }
         ListedTask oldest = slot.tasks().getLast();
         Instant begin = ListedTask.time(service, service.has("JobStatus") ? "JobStatus.LastExecution" : "CreatedAt");
-        boolean isHistoryTruncated = failed.contains(oldest) && oldest.createdAt().isAfter(begin.plus(FIRST_TASK_WINDOW));
+        boolean isHistoryTruncated =
+                failed.contains(oldest) && oldest.createdAt().isAfter(begin.plus(FIRST_TASK_WINDOW));
         Optional<ListedTask> last = failed.stream().max(Comparator.comparing(ListedTask::since));
         return Optional.of(new Failures(
                 Math.max(failed.size(), slot.hasLeaderCrashCount() ? slot.crashCount() : 0),

@@ -51,9 +51,10 @@ record TaskSlot(List<ListedTask> tasks) {
     /// for a minute. `panal service why` uses the same rule.
     boolean isCrashLooping(Instant now) {
         ListedTask head = head();
-        boolean isStable =
-                head.hasState("running") && head.since().plus(Task.Timing.STABLE_RUN).isBefore(now);
-        boolean isDone = head.hasState("complete") && head.json().text("DesiredState").equals("complete");
+        boolean isStable = head.hasState("running")
+                && head.since().plus(Task.Timing.STABLE_RUN).isBefore(now);
+        boolean isDone =
+                head.hasState("complete") && head.json().text("DesiredState").equals("complete");
         return head.isDesired() && !isStable && !isDone && crashCount() > 1;
     }
 
@@ -65,7 +66,9 @@ record TaskSlot(List<ListedTask> tasks) {
 
     /// Returns the number of consecutive tasks that exited early before the current task.
     long crashCount() {
-        return hasLeaderCrashCount() ? head().json().number("CrashLoop.Count") : crashedTasks().size();
+        return hasLeaderCrashCount()
+                ? head().json().number("CrashLoop.Count")
+                : crashedTasks().size();
     }
 
     /// Returns the current task's predecessors that exited early, newest first, back to the last stable run or

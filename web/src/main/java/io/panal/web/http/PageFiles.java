@@ -26,9 +26,10 @@ public final class PageFiles {
             "woff2", "font/woff2",
             "txt", "text/plain; charset=utf-8");
     /// The page's Content Security Policy, which forbids loading from other sites and framing by other sites.
-    private static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline';"
-            + " img-src 'self' data: blob:; font-src 'self' data:; connect-src 'self'; worker-src 'self' blob:;"
-            + " form-action 'none'; frame-ancestors 'none'; base-uri 'none'";
+    private static final String CONTENT_SECURITY_POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline';"
+                    + " img-src 'self' data: blob:; font-src 'self' data:; connect-src 'self'; worker-src 'self' blob:;"
+                    + " form-action 'none'; frame-ancestors 'none'; base-uri 'none'";
 
     private final Map<String, Path> files;
     private final Map<Path, byte[]> gzipCache = new ConcurrentHashMap<>();
@@ -74,7 +75,8 @@ public final class PageFiles {
         // Except for the page itself, file names contain a hash of their content.
         exchange.responseHeader(
                 "Cache-Control", name.equals(INDEX) ? "no-cache" : "public, max-age=31536000, immutable");
-        String type = CONTENT_TYPES_BY_EXTENSION.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
+        String type = CONTENT_TYPES_BY_EXTENSION.getOrDefault(
+                name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
         if (exchange.header("Accept-Encoding").orElse("").contains("gzip")) {
             exchange.responseHeader("Content-Encoding", "gzip");
             exchange.respond(200, type, cachedGzipOf(file));

@@ -68,6 +68,7 @@ public record RequestAuthenticator(Tokens tokens, boolean isTls) {
     }
 
     private static boolean equalsInConstantTime(String actual, String expected) {
-        return MessageDigest.isEqual(actual.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
+        return MessageDigest.isEqual(
+                actual.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
     }
 }

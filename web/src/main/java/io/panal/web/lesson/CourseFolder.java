@@ -36,7 +36,8 @@ record CourseFolder(Path root, Path folder) {
             }
             return file;
         } catch (InvalidPathException invalid) {
-            throw new InvalidCourseException("\"%s\" is not a valid file name: %s".formatted(name, invalid.getReason()));
+            throw new InvalidCourseException(
+                    "\"%s\" is not a valid file name: %s".formatted(name, invalid.getReason()));
         }
     }
 

@@ -41,8 +41,8 @@ final class CourseReader {
 
     private LessonCourse read() throws IOException {
         JsonNode index = parseIndex();
-        LocalizedText title =
-                localizedField(index, "title").orElseThrow(() -> new InvalidCourseException("%s has no title".formatted(INDEX)));
+        LocalizedText title = localizedField(index, "title")
+                .orElseThrow(() -> new InvalidCourseException("%s has no title".formatted(INDEX)));
         LocalizedText description = localizedField(index, "description").orElse(LocalizedText.ofDefaultLanguage(""));
         JsonNode details = index.path("details");
         List<Step> steps = new ArrayList<>();
@@ -89,7 +89,8 @@ final class CourseReader {
     }
 
     private Step parseStep(JsonNode step, String jsonPath, LocalizedText defaultTitle) throws IOException {
-        String text = stringField(step, "text", jsonPath).orElseThrow(() -> new InvalidCourseException(jsonPath + " has no text"));
+        String text = stringField(step, "text", jsonPath)
+                .orElseThrow(() -> new InvalidCourseException(jsonPath + " has no text"));
         Optional<String> hint = stringField(step, "hint", jsonPath)
                 .or(() -> Optional.ofNullable(step.get("answer"))
                         .filter(JsonNode::isString)
@@ -109,7 +110,8 @@ final class CourseReader {
 
     /// Reads and parses the script file that a step names under `key` or the legacy key; empty if neither key is
     /// set.
-    private Optional<Script> readScript(JsonNode step, String key, String legacyKey, String jsonPath) throws IOException {
+    private Optional<Script> readScript(JsonNode step, String key, String legacyKey, String jsonPath)
+            throws IOException {
         Optional<String> file = stringField(step, key, jsonPath);
         if (file.isEmpty()) {
             file = stringField(step, legacyKey, jsonPath);

@@ -124,7 +124,8 @@ public final class CourseRunner {
     public boolean canSkipTo(int number) {
         return course.steps().subList(0, number).stream()
                 .map(Step::scripts)
-                .allMatch(stepScripts -> stepScripts.verify().isEmpty() || stepScripts.solution().isPresent());
+                .allMatch(stepScripts ->
+                        stepScripts.verify().isEmpty() || stepScripts.solution().isPresent());
     }
 
     /// Completes a step automatically, by running the background script and then the solution script.
@@ -146,13 +147,15 @@ public final class CourseRunner {
     private void writeFile(String machine, String file, String text) throws IOException {
         runOrThrow(
                 machine,
-                "mkdir -p %s && cat >%s <<'END OF THE LESSON'\n%s\nEND OF THE LESSON".formatted(SCRIPT_DIRECTORY, file, text));
+                "mkdir -p %s && cat >%s <<'END OF THE LESSON'\n%s\nEND OF THE LESSON"
+                        .formatted(SCRIPT_DIRECTORY, file, text));
     }
 
     private void runOrThrow(String machine, String script) throws IOException {
         ScriptResult result = shell.run(machine, script);
         if (result.status() != 0) {
-            throw new InvalidCourseException("%s: %s".formatted(machine, result.output().strip()));
+            throw new InvalidCourseException(
+                    "%s: %s".formatted(machine, result.output().strip()));
         }
     }
 

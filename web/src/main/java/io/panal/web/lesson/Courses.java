@@ -79,7 +79,8 @@ public final class Courses {
     /// @return the file; empty if missing or not an image
     public Optional<Path> picture(String course, String relativePath) throws IOException {
         CourseFolder folder = folders().get(course);
-        String extension = relativePath.substring(relativePath.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+        String extension =
+                relativePath.substring(relativePath.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
         if (folder == null || !IMAGE_EXTENSIONS.contains(extension)) {
             return Optional.empty();
         }

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 /// - `#panal: fault kill worker1` cuts the machine's power; the API has other kinds of faults.
 /// - `#panal: mend kill worker1` undoes the fault.
 public record Script(List<Part> parts) {
-    private static final Pattern DIRECTIVE = Pattern.compile("#panal: +(?:on +(\\S+)|(fault|mend) +(\\S+) +(\\S+))\\s*");
+    private static final Pattern DIRECTIVE =
+            Pattern.compile("#panal: +(?:on +(\\S+)|(fault|mend) +(\\S+) +(\\S+))\\s*");
 
     public Script {
         parts = List.copyOf(parts);
@@ -42,7 +43,9 @@ public record Script(List<Part> parts) {
                 flushCommands(parts, machine, commands);
                 if (directive.group(1) == null) {
                     parts.add(new Part.Fault(
-                            directive.group(4), directive.group(3), directive.group(2).equals("mend")));
+                            directive.group(4),
+                            directive.group(3),
+                            directive.group(2).equals("mend")));
                 } else {
                     machine = directive.group(1);
                 }

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 final class ScriptRunner {
     /// Matches a placeholder such as `{{TOKEN = manager1: docker swarm join-token -q worker}}`, which is replaced
     /// by the command's output in that machine. The page uses the same syntax in lesson texts.
-    private static final Pattern COMMAND_PLACEHOLDER = Pattern.compile("\\{\\{\\s*\\w+\\s*=\\s*([A-Za-z0-9-]+)\\s*:\\s*(.+?)\\s*}}");
+    private static final Pattern COMMAND_PLACEHOLDER =
+            Pattern.compile("\\{\\{\\s*\\w+\\s*=\\s*([A-Za-z0-9-]+)\\s*:\\s*(.+?)\\s*}}");
 
     private final MachineShell shell;
 
@@ -28,7 +29,8 @@ final class ScriptRunner {
             switch (part) {
                 case Part.Fault fault -> shell.injectOrRepairFault(fault.machine(), fault.kind(), fault.isRepair());
                 case Part.Commands commands -> {
-                    ScriptResult result = shell.run(resolveMachine(commands.machine()), expandPlaceholders(commands.text()));
+                    ScriptResult result =
+                            shell.run(resolveMachine(commands.machine()), expandPlaceholders(commands.text()));
                     output.append(result.output());
                     if (result.status() != 0) {
                         return new ScriptResult(result.status(), output.toString());

@@ -122,7 +122,8 @@ final class LogStreamParser {
             receiver.accept(new LogMessage.Missing(text.strip()));
             return;
         }
-        emit(new LogMessage.Piece(currentHeader.get().from(), currentHeader.get().time(), false, text));
+        emit(new LogMessage.Piece(
+                currentHeader.get().from(), currentHeader.get().time(), false, text));
         if (text.endsWith("\n")) {
             currentHeader = Optional.empty();
         }

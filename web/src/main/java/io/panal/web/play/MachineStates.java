@@ -4,10 +4,10 @@ import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
-import io.panal.web.play.SwarmObserver.NodeRole;
-import io.panal.web.play.SwarmObserver.Observation;
 import io.panal.web.play.SessionView.Load;
 import io.panal.web.play.SessionView.MachineView;
+import io.panal.web.play.SwarmObserver.NodeRole;
+import io.panal.web.play.SwarmObserver.Observation;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -106,7 +106,8 @@ final class MachineStates {
             try {
                 loads.put(
                         name.text(),
-                        meters.computeIfAbsent(name.text(), _ -> new CpuUsageMeter()).sample(machines.usage(name)));
+                        meters.computeIfAbsent(name.text(), _ -> new CpuUsageMeter())
+                                .sample(machines.usage(name)));
             } catch (IOException stopped) {
                 meters.remove(name.text());
             }

@@ -11,8 +11,8 @@ import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
 import io.panal.machines.model.MachineSubnet;
-import io.panal.web.play.SwarmObserver.NodeRole;
 import io.panal.web.play.SessionView.Load;
+import io.panal.web.play.SwarmObserver.NodeRole;
 import io.panal.web.terminal.SessionTerminals;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -133,7 +133,9 @@ public final class PlaySession {
             throw new HttpRefusal(409, "the task is not running: it is " + task.text("Status.State"));
         }
         JsonObject node = engines.call(
-                manager(), MachineEngines.SHORT_TIMEOUT, engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
+                manager(),
+                MachineEngines.SHORT_TIMEOUT,
+                engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
         return new TaskLocation(machine(node.text("Description.Hostname")), container);
     }
 
@@ -234,8 +236,8 @@ public final class PlaySession {
     /// Enables a retry if a previous server process failed or exited while provisioning this session.
     public void restoreFailedSetup() throws IOException {
         sessions.loadUnfinishedTemplate(record)
-                .ifPresent(requested ->
-                        operations.restoreFailure("the server stopped before this session was ready", () -> startOver(requested)));
+                .ifPresent(requested -> operations.restoreFailure(
+                        "the server stopped before this session was ready", () -> startOver(requested)));
     }
 
     /// Starts creating one machine in the background.
@@ -274,7 +276,9 @@ public final class PlaySession {
             runWithMemoryReserved(
                     1,
                     () -> newProvisioner()
-                            .addMachines(List.of(member), role.isEmpty() ? Optional.empty() : findManager(states.running())));
+                            .addMachines(
+                                    List.of(member),
+                                    role.isEmpty() ? Optional.empty() : findManager(states.running())));
         });
         sessions.markSetupFinished(record);
         return machineName;
@@ -322,13 +326,15 @@ public final class PlaySession {
     private static String nextFreeName(List<MachineName> existing) {
         return IntStream.rangeClosed(1, existing.size() + 1)
                 .mapToObj(number -> "node" + number)
-                .filter(name -> existing.stream().noneMatch(machine -> machine.text().equals(name)))
+                .filter(name ->
+                        existing.stream().noneMatch(machine -> machine.text().equals(name)))
                 .findFirst()
                 .orElseThrow();
     }
 
     /// Reserves memory for `count` machines, and starts the background operation that creates the machines.
-    private void startCreatingMachines(int count, BackgroundOperation operation, BackgroundOperation retryOperation) throws IOException {
+    private void startCreatingMachines(int count, BackgroundOperation operation, BackgroundOperation retryOperation)
+            throws IOException {
         HostMemory.reserve(count);
         try {
             operations.start(
@@ -384,8 +390,9 @@ public final class PlaySession {
     public void removeMachine(String name) throws IOException {
         MachineName machine = machine(name);
         terminals.closeByPrefix(name + "/");
-        List<MachineName> others =
-                states.running().stream().filter(other -> !other.equals(machine)).toList();
+        List<MachineName> others = states.running().stream()
+                .filter(other -> !other.equals(machine))
+                .toList();
         if (observer.last().roles().containsKey(name)) {
             try {
                 Optional<MachineName> manager = findManager(others);

@@ -90,9 +90,10 @@ public final class Playground {
         var all = new ArrayList<PlaySession>();
         synchronized (openSessionsByKey) {
             var records = sessions.all();
-            openSessionsByKey.keySet()
-                    .removeIf(
-                            key -> records.stream().noneMatch(stored -> stored.key().equals(key)));
+            openSessionsByKey
+                    .keySet()
+                    .removeIf(key ->
+                            records.stream().noneMatch(stored -> stored.key().equals(key)));
             for (SessionRecord record : records) {
                 all.add(open(record));
             }
@@ -105,10 +106,10 @@ public final class Playground {
         if (cached != null) {
             return cached;
         }
-        var machines = Machines.at(
-                MachineSite.forInstallation(sessions.folder(record.number()).resolve(SessionStore.MACHINES_DIRECTORY), home)
-                        .withTools(TOOLS)
-                        .withLimits(new SiteLimits(limits.session(), MACHINE_PROCESSES_MAX)));
+        var machines = Machines.at(MachineSite.forInstallation(
+                        sessions.folder(record.number()).resolve(SessionStore.MACHINES_DIRECTORY), home)
+                .withTools(TOOLS)
+                .withLimits(new SiteLimits(limits.session(), MACHINE_PROCESSES_MAX)));
         var session = new PlaySession(sessions, record, machines, limits, subnet -> onNetworkReady.accept(subnet));
         openSessionsByKey.put(record.key(), session);
         return session;
@@ -144,7 +145,8 @@ public final class Playground {
     public PlaySession add(String name, Optional<Student> student) throws IOException {
         if (name.length() > SESSION_NAME_LENGTH_MAX || name.chars().anyMatch(Character::isISOControl)) {
             throw new HttpRefusal(
-                    400, "a session's name may have at most %d characters, in one line".formatted(SESSION_NAME_LENGTH_MAX));
+                    400,
+                    "a session's name may have at most %d characters, in one line".formatted(SESSION_NAME_LENGTH_MAX));
         }
         if (!HostMemory.hasRoomFor(1)) {
             throw new HttpRefusal(507, "this host is full: close a session first");

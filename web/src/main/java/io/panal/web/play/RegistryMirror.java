@@ -1,8 +1,8 @@
 package io.panal.web.play;
 
 import io.panal.images.client.RegistryClient;
-import io.panal.images.mirror.PublicImages;
 import io.panal.images.mirror.MirrorDiskLimits;
+import io.panal.images.mirror.PublicImages;
 import io.panal.images.registry.ContentFiles;
 import io.panal.images.registry.RegistryServer;
 import io.panal.machines.model.MachineSubnet;

@@ -10,4 +10,5 @@ import java.time.Duration;
 /// @param machine the CPU, memory and disk limits of one machine
 /// @param session the CPU and memory limits of all machines together; zero means no limit
 /// @param sessions the maximum number of concurrent sessions per student
-public record SessionLimits(int machines, Duration lifetime, MachineLimits machine, MachineLimits session, int sessions) {}
+public record SessionLimits(
+        int machines, Duration lifetime, MachineLimits machine, MachineLimits session, int sessions) {}

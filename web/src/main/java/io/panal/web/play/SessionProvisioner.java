@@ -34,7 +34,8 @@ final class SessionProvisioner {
     private final SwarmEnrollment enrolment;
     /// Releases the joining machines when the swarm exists or can no longer be created.
     private final CountDownLatch swarmInitDone = new CountDownLatch(1);
-    private final AtomicReference<Optional<SwarmEnrollment.JoinInfo>> invitation = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<SwarmEnrollment.JoinInfo>> invitation =
+            new AtomicReference<>(Optional.empty());
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
     /// Receives the progress of provisioning, and signals cancellation.

@@ -60,7 +60,9 @@ public record SessionTemplate(
     }
 
     long managerCount() {
-        return machines.stream().filter(machine -> machine.role().equals("manager")).count();
+        return machines.stream()
+                .filter(machine -> machine.role().equals("manager"))
+                .count();
     }
 
     /// Validates the names, roles and number of machines, and returns this template.
@@ -72,7 +74,9 @@ public record SessionTemplate(
                 isName(name),
                 "a template's name may contain only lower-case letters, digits and hyphens: \"%s\"".formatted(name));
         require(!machines.isEmpty(), "template \"%s\" has no machines".formatted(name));
-        require(machines.size() <= maxMachines, "template \"%s\" has more machines than a session may have".formatted(name));
+        require(
+                machines.size() <= maxMachines,
+                "template \"%s\" has more machines than a session may have".formatted(name));
         var names = new HashSet<String>();
         for (Member member : machines) {
             require(names.add(member.name()), "two machines are called \"%s\"".formatted(member.name()));
@@ -86,7 +90,9 @@ public record SessionTemplate(
             }
         }
         boolean needsSwarm =
-                machines.stream().anyMatch(machine -> !machine.role().isEmpty()) || !services.isEmpty() || !stacks.isEmpty();
+                machines.stream().anyMatch(machine -> !machine.role().isEmpty())
+                        || !services.isEmpty()
+                        || !stacks.isEmpty();
         require(!needsSwarm || managerCount() > 0, "template \"%s\" needs a manager".formatted(name));
         return this;
     }

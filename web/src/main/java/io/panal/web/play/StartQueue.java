@@ -45,7 +45,8 @@ final class StartQueue {
         }
     }
 
-    private synchronized void awaitSlot(Object ticket, IntConsumer onPosition, BooleanSupplier isNeeded) throws IOException {
+    private synchronized void awaitSlot(Object ticket, IntConsumer onPosition, BooleanSupplier isNeeded)
+            throws IOException {
         tickets.add(ticket);
         while (tickets.indexOf(ticket) >= maxConcurrent) {
             if (!isNeeded.getAsBoolean()) {

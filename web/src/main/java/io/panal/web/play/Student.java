@@ -14,15 +14,19 @@ public record Student(String id, String name) {
     /// @throws HttpRefusal 400 unless each value is one line of 1 to 80 characters
     public static Student of(String id, String name) throws HttpRefusal {
         if (!isShortSingleLine(name.strip())) {
-            throw new HttpRefusal(400, "a student's name must have 1 to %d characters, in one line".formatted(FIELD_LENGTH_MAX));
+            throw new HttpRefusal(
+                    400, "a student's name must have 1 to %d characters, in one line".formatted(FIELD_LENGTH_MAX));
         }
         if (!isShortSingleLine(id)) {
-            throw new HttpRefusal(400, "a student's id must have 1 to %d characters, in one line".formatted(FIELD_LENGTH_MAX));
+            throw new HttpRefusal(
+                    400, "a student's id must have 1 to %d characters, in one line".formatted(FIELD_LENGTH_MAX));
         }
         return new Student(id, name.strip());
     }
 
     private static boolean isShortSingleLine(String text) {
-        return !text.isEmpty() && text.length() <= FIELD_LENGTH_MAX && text.chars().noneMatch(Character::isISOControl);
+        return !text.isEmpty()
+                && text.length() <= FIELD_LENGTH_MAX
+                && text.chars().noneMatch(Character::isISOControl);
     }
 }

@@ -40,16 +40,17 @@ final class SwarmEnrollment {
 
     /// Initializes a new swarm on the machine, and returns the address and tokens for joining.
     JoinInfo initSwarm(Machine machine) throws IOException {
-        var request =
-                Map.of("ListenAddr", LISTEN_ADDRESS, "AdvertiseAddr", machine.address().toString());
-        engines.call(machine.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.postText(Operation.SWARM_INIT, request));
+        var request = Map.of(
+                "ListenAddr", LISTEN_ADDRESS, "AdvertiseAddr", machine.address().toString());
+        engines.call(
+                machine.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.postText(Operation.SWARM_INIT, request));
         return fetchJoinInfo(machine);
     }
 
     /// Fetches the join tokens from a manager, and adds the manager's address.
     JoinInfo fetchJoinInfo(Machine manager) throws IOException {
-        JsonObject swarm =
-                engines.call(manager.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.get(Operation.SWARM_INSPECT));
+        JsonObject swarm = engines.call(
+                manager.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.get(Operation.SWARM_INSPECT));
         return new JoinInfo(
                 manager.address() + ":2377", swarm.text("JoinTokens.Manager"), swarm.text("JoinTokens.Worker"));
     }
@@ -79,7 +80,10 @@ final class SwarmEnrollment {
                 token);
         for (int attempt = 1; ; attempt++) {
             try {
-                engines.call(machine.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.post(Operation.SWARM_JOIN, request));
+                engines.call(
+                        machine.name(),
+                        MachineEngines.LONG_TIMEOUT,
+                        engine -> engine.post(Operation.SWARM_JOIN, request));
                 return;
             } catch (RefusedException refused) {
                 // The request timed out, but the join continues in the background.
@@ -133,8 +137,8 @@ final class SwarmEnrollment {
         var timeout = new ProgressTimeout(MachineEngines.LONG_TIMEOUT, System::nanoTime);
         for (long ready = countReadyNodes(manager); ready < nodes; ready = countReadyNodes(manager)) {
             if (timeout.isOver(ready)) {
-                throw new IOException(
-                        "only %d of %d machines are ready in the swarm %s".formatted(ready, nodes, timeout.describeElapsed()));
+                throw new IOException("only %d of %d machines are ready in the swarm %s"
+                        .formatted(ready, nodes, timeout.describeElapsed()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }

@@ -21,7 +21,8 @@ import java.util.concurrent.Future;
 record ClassRoutes(SessionAccess gate) implements RouteGroup {
     @Override
     public void register(Router router) {
-        router.on("POST", "/api/class/message", this::broadcastMessage).on("POST", "/api/class/exec", this::executeInAllSessions);
+        router.on("POST", "/api/class/message", this::broadcastMessage)
+                .on("POST", "/api/class/exec", this::executeInAllSessions);
         router.on("GET", "/api/class", this::respondWithLockState).on("PUT", "/api/class", this::updateLockState);
     }
 

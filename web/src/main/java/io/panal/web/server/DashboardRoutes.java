@@ -11,9 +11,9 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.web.cluster.EngineProxy;
 import io.panal.web.cluster.PinnedVolumes;
-import io.panal.web.cluster.ServiceDetails;
 import io.panal.web.cluster.ProblemsResponse;
 import io.panal.web.cluster.RoutesResponse;
+import io.panal.web.cluster.ServiceDetails;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.logs.MergedLogs;
 import java.io.IOException;
@@ -117,8 +117,8 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
 
     /// Forwards an Engine API request to a manager. Read-only users may request only logs.
     private void proxyToManager(Call call) throws IOException {
-        String target =
-                EngineProxy.stripSegments(call.exchange().target(), access.path().split("/", -1).length);
+        String target = EngineProxy.stripSegments(
+                call.exchange().target(), access.path().split("/", -1).length);
         if (access.isReader(call)) {
             EngineProxy.requireLogs(call.exchange().method(), target);
         }

@@ -14,9 +14,9 @@ import io.panal.web.cluster.ClusterWatch;
 import io.panal.web.cluster.DockerClient;
 import io.panal.web.cluster.ManagerSelector;
 import io.panal.web.cluster.TaskContainerAddress;
-import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.http.PageFiles;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.VisitorRole;
 import io.panal.web.terminal.SessionTerminals;
 import java.io.Closeable;
@@ -42,7 +42,8 @@ public final class DashboardServer implements Closeable {
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
-    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
+    private final HttpServer server =
+            new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
 
     /// The connection settings of the cluster that the dashboard shows.
     ///

@@ -18,7 +18,8 @@ final class FaultEvents {
     private FaultEvents() {}
 
     static Event injectionEvent(String kind, String machine) {
-        Event.Text text = INJECTION_TEXTS_BY_KIND.getOrDefault(kind, new Event.Text("%s has a fault", "%s tiene un fallo"));
+        Event.Text text =
+                INJECTION_TEXTS_BY_KIND.getOrDefault(kind, new Event.Text("%s has a fault", "%s tiene un fallo"));
         return event(machine, text);
     }
 

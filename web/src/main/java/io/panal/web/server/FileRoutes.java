@@ -16,7 +16,9 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
 
     @Override
     public void register(Router router) {
-        router.on("GET", FILES_PATH, this::read).on("PUT", FILES_PATH, this::write).on("DELETE", FILES_PATH, this::delete);
+        router.on("GET", FILES_PATH, this::read)
+                .on("PUT", FILES_PATH, this::write)
+                .on("DELETE", FILES_PATH, this::delete);
     }
 
     private MachineFiles files(Call call) throws IOException {

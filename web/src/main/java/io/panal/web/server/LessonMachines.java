@@ -26,8 +26,15 @@ public record LessonMachines(PlaySession session) implements MachineShell {
     @Override
     public ScriptResult run(String machine, String script) throws IOException {
         MachineName name = session.machine(machine);
-        List<String> command =
-                List.of("timeout", "--kill-after=5", SCRIPT_TIMEOUT_SECONDS, "/bin/bash", "-c", MERGED_OUTPUT_WRAPPER, "lesson", script);
+        List<String> command = List.of(
+                "timeout",
+                "--kill-after=5",
+                SCRIPT_TIMEOUT_SECONDS,
+                "/bin/bash",
+                "-c",
+                MERGED_OUTPUT_WRAPPER,
+                "lesson",
+                script);
         CommandResult execution = session.shell().run(name, command, InputStream.nullInputStream());
         return new ScriptResult(execution.status(), execution.output());
     }

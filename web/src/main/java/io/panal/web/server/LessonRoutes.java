@@ -4,12 +4,12 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.web.http.JsonRecords;
-import io.panal.web.lesson.InvalidCourseException;
-import io.panal.web.lesson.Courses;
-import io.panal.web.lesson.LessonCourse;
-import io.panal.web.lesson.LocalizedText;
 import io.panal.web.lesson.CourseRunner;
 import io.panal.web.lesson.CourseRunner.Verdict;
+import io.panal.web.lesson.Courses;
+import io.panal.web.lesson.InvalidCourseException;
+import io.panal.web.lesson.LessonCourse;
+import io.panal.web.lesson.LocalizedText;
 import io.panal.web.play.LessonProgress;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.SessionStep;
@@ -76,7 +76,9 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
 
     private void list(Call call) throws IOException {
         JsonRecords.respond(
-                call.exchange(), 200, courses.all().stream().map(LessonSummary::of).toList());
+                call.exchange(),
+                200,
+                courses.all().stream().map(LessonSummary::of).toList());
     }
 
     /// The response to `GET /api/lessons/{name}`: a lesson with all steps in one language.
@@ -102,10 +104,13 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         LessonCourse course = requireCourse(call.name("name"));
         String requestedLanguage = call.query().text("language");
         String language = requestedLanguage.isEmpty() ? "en" : requestedLanguage;
-        List<StepResponse> steps =
-                course.steps().stream().map(step -> StepResponse.of(step, language)).toList();
+        List<StepResponse> steps = course.steps().stream()
+                .map(step -> StepResponse.of(step, language))
+                .toList();
         JsonRecords.respond(
-                call.exchange(), 200, new LessonResponse(course.name(), course.title().inLanguage(language), language, steps));
+                call.exchange(),
+                200,
+                new LessonResponse(course.name(), course.title().inLanguage(language), language, steps));
     }
 
     private void respondWithImage(Call call) throws IOException {
@@ -117,7 +122,11 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         call.exchange()
                 .responseHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox");
         call.exchange().responseHeader("X-Content-Type-Options", "nosniff");
-        call.exchange().respond(200, IMAGE_TYPES_BY_EXTENSION.getOrDefault(extension, "application/octet-stream"), Files.readAllBytes(file));
+        call.exchange()
+                .respond(
+                        200,
+                        IMAGE_TYPES_BY_EXTENSION.getOrDefault(extension, "application/octet-stream"),
+                        Files.readAllBytes(file));
     }
 
     private LessonCourse requireCourse(String name) throws IOException {
@@ -194,7 +203,8 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
             throw new HttpRefusal(409, String.valueOf(problem.getMessage()));
         }
         var check = new LessonProgress.Check(progress.step(), verdict.passed(), verdict.message(), Instant.now());
-        session.updateLessonProgress(now -> now.map(current -> current.name().equals(course.name()) ? current.withCheck(check) : current));
+        session.updateLessonProgress(
+                now -> now.map(current -> current.name().equals(course.name()) ? current.withCheck(check) : current));
         gate.notifyChanged(session);
         JsonRecords.respond(call.exchange(), 200, verdict);
     }

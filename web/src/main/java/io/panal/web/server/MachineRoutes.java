@@ -47,7 +47,8 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     private void create(Call call) throws IOException {
         CreateRequest request = JsonRecords.read(call.exchange(), CreateRequest.class);
         PlaySession session = gate.session(call);
-        String name = session.addMachine(request.name().orElse(""), request.role().orElse(""));
+        String name =
+                session.addMachine(request.name().orElse(""), request.role().orElse(""));
         gate.notifyChanged(session);
         var made = new MachineView(name, "", "making", "", false, List.of(), List.of(), "");
         JsonRecords.respond(call.exchange(), 201, made);
@@ -92,7 +93,9 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
                 call.name("name"),
                 new FaultSetting(
                         String.valueOf(requested.kind()), requested.value().orElse(0)));
-        gate.updatesOf(session).cluster().addEvent(FaultEvents.injectionEvent(String.valueOf(requested.kind()), call.name("name")));
+        gate.updatesOf(session)
+                .cluster()
+                .addEvent(FaultEvents.injectionEvent(String.valueOf(requested.kind()), call.name("name")));
         notifyAndRespondWithMachine(call, session);
     }
 
@@ -148,7 +151,8 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         PlaySession session = gate.session(call);
         PlaySession.TaskLocation place = session.locateTask(call.name("task"));
         var shell = "exec $(command -v bash || command -v sh)";
-        serveTerminal(call, session, place.machine(), List.of("docker", "exec", "-it", place.container(), "sh", "-c", shell));
+        serveTerminal(
+                call, session, place.machine(), List.of("docker", "exec", "-it", place.container(), "sh", "-c", shell));
     }
 
     private static void serveTerminal(Call call, PlaySession session, MachineName machine, List<String> command)

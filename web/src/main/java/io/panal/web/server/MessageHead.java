@@ -42,7 +42,8 @@ record MessageHead(String start, List<String> lines) {
                 return new MessageHead(lines.getFirst(), lines.subList(1, lines.size()));
             }
         }
-        throw new IOException("an HTTP head is longer than %d bytes or %d lines".formatted(HEAD_BYTES_MAX, HEADER_LINES_MAX));
+        throw new IOException(
+                "an HTTP head is longer than %d bytes or %d lines".formatted(HEAD_BYTES_MAX, HEADER_LINES_MAX));
     }
 
     /// Returns a request's target or a response's status code; an empty string if the start line has neither.

@@ -6,8 +6,8 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.HttpServer;
 import io.panal.http.Router;
 import io.panal.http.Tls;
-import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.PageFiles;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.lesson.Courses;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
@@ -32,13 +32,15 @@ public final class PlayServer implements Closeable {
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
-    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
+    private final HttpServer server =
+            new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
     private final MachinePortForwarder forwarder;
     private final SessionAccess gate;
     private final Thread expiry;
     private int port;
 
-    private PlayServer(RequestAuthenticator guard, PageFiles pages, Playground playground, MachinePortForwarder forwarder) {
+    private PlayServer(
+            RequestAuthenticator guard, PageFiles pages, Playground playground, MachinePortForwarder forwarder) {
         this.guard = guard;
         this.pages = pages;
         this.playground = playground;

@@ -49,11 +49,13 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
         MessageHead request = MessageHead.read(in);
         client.setSoTimeout(0);
         String path = request.targetOrStatus();
-        if (path.length() >= accessPath().length() && equalsInConstantTime(path.substring(0, accessPath().length()), accessPath())) {
+        if (path.length() >= accessPath().length()
+                && equalsInConstantTime(path.substring(0, accessPath().length()), accessPath())) {
             String location = "Location: /" + path.substring(accessPath().length());
             String cookie = "Set-Cookie: %s; Path=/; HttpOnly; SameSite=Lax".formatted(accessCookie());
             respond(client, "303 See Other", List.of(location, cookie, "Referrer-Policy: no-referrer"), "");
-        } else if (cookies(request).noneMatch(candidate -> equalsInConstantTime(candidate, accessCookie())) || isCrossOriginWebSocket(request)) {
+        } else if (cookies(request).noneMatch(candidate -> equalsInConstantTime(candidate, accessCookie()))
+                || isCrossOriginWebSocket(request)) {
             respond(client, "403 Forbidden", List.of(), FORBIDDEN_MESSAGE);
         } else {
             try (var server = new Socket()) {
@@ -88,7 +90,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
     }
 
     private static boolean equalsInConstantTime(String actual, String expected) {
-        return MessageDigest.isEqual(actual.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
+        return MessageDigest.isEqual(
+                actual.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void respond(Socket client, String status, List<String> headers, String text) throws IOException {
@@ -134,7 +137,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
                         """.formatted(target.getPort()));
                 return;
             }
-            response = response.withHeader("Set-Cookie", withoutAccessCookies(response.headerValues("Set-Cookie").stream()));
+            response = response.withHeader(
+                    "Set-Cookie", withoutAccessCookies(response.headerValues("Set-Cookie").stream()));
             if (isUpgrade(request) && response.targetOrStatus().equals("101")) {
                 response.write(client.getOutputStream());
                 startForwardingClientBytes(Long.MAX_VALUE);

@@ -116,7 +116,10 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
 
     /// The JSON body of `POST /api/sessions`. Without `template`, the lesson's template is used, if any.
     private record CreateRequest(
-            Optional<String> name, Optional<String> template, Optional<String> lesson, Optional<StudentClaim> student) {}
+            Optional<String> name,
+            Optional<String> template,
+            Optional<String> lesson,
+            Optional<StudentClaim> student) {}
 
     /// The unverified id and name that a student's browser sends.
     private record StudentClaim(Optional<String> id, Optional<String> name) {}
@@ -139,7 +142,8 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         CreateRequest request = JsonRecords.read(call.exchange(), CreateRequest.class);
         Optional<LessonCourse> lesson = request.lesson().isEmpty()
                 ? Optional.empty()
-                : Optional.of(LessonRoutes.requireCourse(courses, request.lesson().orElseThrow()));
+                : Optional.of(
+                        LessonRoutes.requireCourse(courses, request.lesson().orElseThrow()));
         Optional<String> named = request.template().or(() -> lesson.map(LessonCourse::template));
         Optional<SessionTemplate> template = Optional.empty();
         if (named.isPresent()) {
@@ -224,7 +228,8 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
     /// A student's clone counts towards the limit of the student named in the request, or else of the original's
     /// owner.
     private void cloneSession(Call call) throws IOException {
-        Optional<StudentClaim> claim = JsonRecords.read(call.exchange(), CloneRequest.class).student();
+        Optional<StudentClaim> claim =
+                JsonRecords.read(call.exchange(), CloneRequest.class).student();
         PlaySession from = gate.session(call);
         SessionTemplate template = from.exportTemplate("clone", Map.of());
         Optional<Student> owner = from.record().student();

@@ -96,7 +96,8 @@ final class SessionUpdatePublisher {
             do {
                 session.refresh();
                 boolean isBusy = publish();
-                boolean _ = changeSignal.tryAcquire((isBusy ? BUSY_POLL_INTERVAL : POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
+                boolean _ = changeSignal.tryAcquire(
+                        (isBusy ? BUSY_POLL_INTERVAL : POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
                 changeSignal.drainPermits();
             } while (!stopIfNoListeners());
         } catch (IOException failed) {

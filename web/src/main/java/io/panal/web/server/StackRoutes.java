@@ -4,8 +4,8 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.ServerSession;
-import io.panal.client.stack.StackEditing;
 import io.panal.client.stack.EditedComposeFile;
+import io.panal.client.stack.StackEditing;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -58,7 +58,8 @@ final class StackRoutes implements RouteGroup {
                     stack.name(), Objects.requireNonNullElse(text, ""), Objects.requireNonNullElse(variables, ""));
             if (file.text().length() + file.variables().length() > FILE_LENGTH_MAX) {
                 throw new HttpRefusal(
-                        413, "the page takes %d characters at most: use `panal stack deploy`".formatted(FILE_LENGTH_MAX));
+                        413,
+                        "the page takes %d characters at most: use `panal stack deploy`".formatted(FILE_LENGTH_MAX));
             }
             return new StackEditing.Change(file, Objects.equals(prune, true), Objects.equals(pull, true));
         }
@@ -91,7 +92,9 @@ final class StackRoutes implements RouteGroup {
         JsonRecords.respond(
                 call.exchange(),
                 200,
-                run(access.manager(call), stacks -> isGenerated ? stacks.generateSource(name) : stacks.loadSource(name)));
+                run(
+                        access.manager(call),
+                        stacks -> isGenerated ? stacks.generateSource(name) : stacks.loadSource(name)));
     }
 
     private void review(Call call) throws IOException {

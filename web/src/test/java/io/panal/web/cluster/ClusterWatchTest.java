@@ -72,7 +72,8 @@ class ClusterWatchTest {
         JsonNode changes = awaitMessage("changes", _ -> true);
         assertThat(changes.path("tasks").get(0).path("id").asString()).isEqualTo("3");
         assertThat(changes.path("gone").path("tasks").get(0).asString()).isEqualTo("2");
-        assertThat(awaitMessage("event", _ -> true).path("text").path("en").asString()).isEqualTo("web.2 failed on b: exit 1");
+        assertThat(awaitMessage("event", _ -> true).path("text").path("en").asString())
+                .isEqualTo("web.2 failed on b: exit 1");
     }
 
     @Test
@@ -84,7 +85,9 @@ class ClusterWatchTest {
             managers.add(other.endpoint());
             engine.close();
 
-            assertThat(awaitMessage("event", event -> event.path("kind").asString().equals("leader"))
+            assertThat(awaitMessage(
+                                    "event",
+                                    event -> event.path("kind").asString().equals("leader"))
                             .path("subject")
                             .asString())
                     .isEqualTo("b");
@@ -116,7 +119,9 @@ class ClusterWatchTest {
         engine.set("services", List.of(service("db", 1)));
         engine.emitEvent("service", "web");
 
-        assertThat(awaitMessage("changes", changes -> changes.has("gone")).path("gone").toString())
+        assertThat(awaitMessage("changes", changes -> changes.has("gone"))
+                        .path("gone")
+                        .toString())
                 .isEqualTo("{\"services\":[\"id-web\"]}");
         assertThat(engine.listRequests).doesNotContain("nodes", "services", "tasks", "networks");
     }
@@ -146,7 +151,8 @@ class ClusterWatchTest {
             other.set("nodes", List.of(node("a", "down", false), node("b", "ready", true)));
             managers.add(other.endpoint());
 
-            awaitMessage("event", event -> event.path("text").path("en").asString().equals("b is the new leader"));
+            awaitMessage(
+                    "event", event -> event.path("text").path("en").asString().equals("b is the new leader"));
             awaitMessage("fresh", fresh -> fresh.path("age").asLong() < 2000);
         }
     }

@@ -27,7 +27,8 @@ class EngineProxyTest {
         try (var engine = new FakeEngine();
                 var client = HttpClient.newHttpClient()) {
             try (var server = new HttpServer(
-                    exchange -> EngineProxy.forward(exchange, EngineProxy.stripSegments(exchange.target(), 1), engine.endpoint()),
+                    exchange -> EngineProxy.forward(
+                            exchange, EngineProxy.stripSegments(exchange.target(), 1), engine.endpoint()),
                     ClientLimits.standard(),
                     Map.of())) {
                 var address = server.listenTcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -58,8 +58,10 @@ class PictureTest {
 
     @Test
     void theDiffOmitsUnchangedObjects() {
-        Picture before = snapshotOf(List.of(FakeEngine.task("1", 1, "a", "running"), FakeEngine.task("2", 2, "a", "running")));
-        Picture after = snapshotOf(List.of(FakeEngine.task("1", 1, "a", "running"), FakeEngine.task("3", 2, "b", "running")));
+        Picture before =
+                snapshotOf(List.of(FakeEngine.task("1", 1, "a", "running"), FakeEngine.task("2", 2, "a", "running")));
+        Picture after =
+                snapshotOf(List.of(FakeEngine.task("1", 1, "a", "running"), FakeEngine.task("3", 2, "b", "running")));
 
         assertThat(before.changesSince(before, NOW)).isEmpty();
         assertThat(after.changesSince(before, NOW).orElseThrow().path("tasks")).hasSize(1);

@@ -39,7 +39,8 @@ class RefreshScheduleTest {
 
         assertThat(startDueQueries(ofMillis(30_500)))
                 .containsExactly(
-                        new ListQuery.OfServices(SERVICES, Set.of("db")), new ListQuery.OfServices(TASKS, Set.of("web")));
+                        new ListQuery.OfServices(SERVICES, Set.of("db")),
+                        new ListQuery.OfServices(TASKS, Set.of("web")));
     }
 
     @Test
@@ -49,7 +50,8 @@ class RefreshScheduleTest {
         plan.onCrashLoopEvent("web", ofMillis(500));
 
         assertThat(startDueQueries(ofMillis(1900))).isEmpty();
-        assertThat(startDueQueries(ofSeconds(2))).containsExactly(HEARTBEAT_QUERY, new ListQuery.OfServices(TASKS, Set.of("web")));
+        assertThat(startDueQueries(ofSeconds(2)))
+                .containsExactly(HEARTBEAT_QUERY, new ListQuery.OfServices(TASKS, Set.of("web")));
     }
 
     @Test

@@ -58,7 +58,8 @@ class ServiceHealthTest {
             a job between its times      | job schedule | scheduled 0/1          | 0@a complete/complete 9 8
             a job whose last run failed  | job schedule | failed 0/1 1           | 0@a failed/shutdown 3600 3000
             """)
-    void aServicesHealthIsDerivedFromItsTasks(String description, String kind, String expected, @Nullable String tasks) {
+    void aServicesHealthIsDerivedFromItsTasks(
+            String description, String kind, String expected, @Nullable String tasks) {
         List<ListedTask> listed = tasks == null
                 ? List.of()
                 : Stream.of(tasks.split(", ", -1)).map(ServiceHealthTest::task).toList();
@@ -68,7 +69,9 @@ class ServiceHealthTest {
         String failures = health.failures()
                 .map(all -> " " + all.count() + (all.isAtLeast() ? "+" : ""))
                 .orElse("");
-        assertThat("%s %d/%d%s".formatted(health.condition().apiName(), health.runningCount(), health.desiredCount(), failures))
+        assertThat("%s %d/%d%s"
+                        .formatted(
+                                health.condition().apiName(), health.runningCount(), health.desiredCount(), failures))
                 .as(description)
                 .isEqualTo(expected);
     }

@@ -43,7 +43,8 @@ class RequestAuthenticatorTest {
         }
     }
 
-    private static final RequestAuthenticator.Tokens TOKENS = new RequestAuthenticator.Tokens("for-the-teacher", "for-the-class");
+    private static final RequestAuthenticator.Tokens TOKENS =
+            new RequestAuthenticator.Tokens("for-the-teacher", "for-the-class");
 
     @Test
     void aRequestWithAForeignOriginOrHostIsRejected() throws IOException {
@@ -66,7 +67,8 @@ class RequestAuthenticatorTest {
             /?token=for-the-teacher | Accept: */*                           | TEACHER
             """)
     void onlyATokenGivesRightsAlsoOnTheLoopback(String target, String header, String role) throws IOException {
-        assertThat(sendRequest(new RequestAuthenticator(TOKENS, false), target, "Host: 127.0.0.1:PORT\r\n" + header + "\r\n"))
+        assertThat(sendRequest(
+                        new RequestAuthenticator(TOKENS, false), target, "Host: 127.0.0.1:PORT\r\n" + header + "\r\n"))
                 .endsWith(role);
     }
 }

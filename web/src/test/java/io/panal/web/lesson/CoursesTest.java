@@ -134,7 +134,9 @@ class CoursesTest {
         }
         files().write("structure.json", "{\"items\": [{\"path\": \"group\"}, \"b\"]}");
 
-        assertThat(new Courses(List.of(root)).all()).extracting(CatalogEntry::name).containsExactly("group.c", "b", "a");
+        assertThat(new Courses(List.of(root)).all())
+                .extracting(CatalogEntry::name)
+                .containsExactly("group.c", "b", "a");
     }
 
     @Test

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.testing.RequiresRoot;
 import io.panal.machines.model.MachineLimits;
-import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.http.PageFiles;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.lesson.Courses;
-import io.panal.web.play.SessionLimits;
 import io.panal.web.play.Playground;
+import io.panal.web.play.SessionLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -84,19 +84,25 @@ class ClassTest {
     }
 
     private Response createStudentSession(String id, String name) throws Exception {
-        return sendRequest("student", "POST", "/api/sessions", "{'student': {'id': '%s', 'name': '%s'}}".formatted(id, name));
+        return sendRequest(
+                "student", "POST", "/api/sessions", "{'student': {'id': '%s', 'name': '%s'}}".formatted(id, name));
     }
 
     @Test
     void aStudentGivesANameAndTheirIdStaysSecret() throws Exception {
-        assertThat(sendRequest("student", "POST", "/api/sessions", "{}").status()).isEqualTo(400);
+        assertThat(sendRequest("student", "POST", "/api/sessions", "{}").status())
+                .isEqualTo(400);
         assertThat(createStudentSession("secret", " ").status()).isEqualTo(400);
 
         JsonNode session = createStudentSession("secret", " Ana Núñez ").body();
 
         assertThat(session.get("student").asString()).isEqualTo("Ana Núñez");
         assertThat(session.toString()).doesNotContain("secret");
-        assertThat(createStudentSession("secret", "Ana Núñez").body().get("name").asString()).isEqualTo("Ana Núñez (2)");
+        assertThat(createStudentSession("secret", "Ana Núñez")
+                        .body()
+                        .get("name")
+                        .asString())
+                .isEqualTo("Ana Núñez (2)");
     }
 
     @Test
@@ -117,14 +123,16 @@ class ClassTest {
         String sessionPath = sendRequest("teacher", "POST", "/api/sessions", "").path();
 
         assertThat(sendRequest("", "POST", sessionPath + "/clone", "").status()).isEqualTo(401);
-        assertThat(sendRequest("student", "POST", sessionPath + "/clone", "").status()).isEqualTo(400);
+        assertThat(sendRequest("student", "POST", sessionPath + "/clone", "").status())
+                .isEqualTo(400);
     }
 
     @Test
     void aLockedClassAdmitsOnlyKnownStudentsWhoWereNotRemoved() throws Exception {
         String honest = createStudentSession("a", "Ana").path();
         String invented = createStudentSession("b", "Nobody").path();
-        assertThat(sendRequest("student", "PUT", "/api/class", "{'locked': true}").status())
+        assertThat(sendRequest("student", "PUT", "/api/class", "{'locked': true}")
+                        .status())
                 .isEqualTo(401);
 
         sendRequest("teacher", "PUT", "/api/class", "{'locked': true}");
@@ -145,7 +153,11 @@ class ClassTest {
         String before = Files.readString(directory.resolve("templates/exam.yaml"));
 
         assertThat(List.of(
-                        sendRequest("student", "POST", createStudentSession("a", "Ana").path() + "/template", "{'name': 'exam'}"),
+                        sendRequest(
+                                "student",
+                                "POST",
+                                createStudentSession("a", "Ana").path() + "/template",
+                                "{'name': 'exam'}"),
                         sendRequest("student", "POST", "/api/templates", yaml.replace("one", "two")),
                         sendRequest("student", "DELETE", "/api/templates/exam", "")))
                 .extracting(Response::status)

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.web.cluster.DockerClient;
 import io.panal.web.cluster.FakeEngine;
-import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.PageFiles;
+import io.panal.web.http.RequestAuthenticator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -42,8 +42,10 @@ class DashboardServerTest {
         engine = new FakeEngine();
         Files.writeString(page.resolve("index.html"), "the page");
         var cluster = new DashboardServer.Cluster(List.of(engine.endpoint()), readOnly, new DockerClient(""));
-        server =
-                new DashboardServer(cluster, new RequestAuthenticator(new RequestAuthenticator.Tokens("owner", "reader"), false), PageFiles.of(page));
+        server = new DashboardServer(
+                cluster,
+                new RequestAuthenticator(new RequestAuthenticator.Tokens("owner", "reader"), false),
+                PageFiles.of(page));
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         url = "http://127.0.0.1:" + server.listen(address, Optional.empty()).getPort();
     }
@@ -81,7 +83,8 @@ class DashboardServerTest {
         token = "guessed";
 
         assertThat(sendRequest("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(401);
-        assertThat(sendRequest("GET", "/?token=owner").headers().firstValue("Location")).contains("/cluster?token=owner");
+        assertThat(sendRequest("GET", "/?token=owner").headers().firstValue("Location"))
+                .contains("/cluster?token=owner");
     }
 
     @Test
@@ -106,24 +109,28 @@ class DashboardServerTest {
         startServer(readOnly);
         token = bearerToken;
 
-        assertThat(sendRequest("GET", "/api/cluster/engine/services/web/logs").body()).startsWith("GET /services/web/logs");
+        assertThat(sendRequest("GET", "/api/cluster/engine/services/web/logs").body())
+                .startsWith("GET /services/web/logs");
         for (String query : List.of("details=1", "stdout=1&%64etails=1", "tail=1;details=1")) {
             assertThat(sendRequest("GET", "/api/cluster/engine/services/web/logs?" + query)
                             .statusCode())
                     .isEqualTo(403);
         }
         for (String path : List.of("services", "services/web", "tasks", "tasks/a1", "containers/a1/json")) {
-            assertThat(sendRequest("GET", "/api/cluster/engine/" + path).statusCode()).isEqualTo(403);
+            assertThat(sendRequest("GET", "/api/cluster/engine/" + path).statusCode())
+                    .isEqualTo(403);
         }
         assertThat(sendRequest("POST", "/api/cluster/engine/services/create").statusCode())
                 .isEqualTo(403);
         assertThat(sendRequest("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(403);
         for (String call : List.of("POST ", "DELETE ", "GET /file", "POST /review", "GET /deployment")) {
             String[] words = call.split(" ", -1);
-            assertThat(sendRequest(words[0], "/api/cluster/stacks/web" + words[1]).statusCode())
+            assertThat(sendRequest(words[0], "/api/cluster/stacks/web" + words[1])
+                            .statusCode())
                     .isEqualTo(403);
         }
-        assertThat(sendRequest("GET", "/api/cluster/tasks/x/terminals/1").statusCode()).isEqualTo(403);
+        assertThat(sendRequest("GET", "/api/cluster/tasks/x/terminals/1").statusCode())
+                .isEqualTo(403);
     }
 
     @Test

@@ -69,7 +69,10 @@ class MachinePortForwarderTest {
     }
 
     private static String cookie(URI link) throws IOException {
-        return get(link, link.getPath(), "").headerValues("Set-Cookie").getFirst().replaceFirst(";.*", "");
+        return get(link, link.getPath(), "")
+                .headerValues("Set-Cookie")
+                .getFirst()
+                .replaceFirst(";.*", "");
     }
 
     private static String readRemaining(Socket socket) throws IOException {
@@ -113,7 +116,8 @@ class MachinePortForwarderTest {
                     Set-Cookie: own=2
 
                     hello""");
-            assertThat(MessageHead.read(browser.getInputStream()).targetOrStatus()).isEqualTo("100");
+            assertThat(MessageHead.read(browser.getInputStream()).targetOrStatus())
+                    .isEqualTo("100");
             MessageHead response = MessageHead.read(browser.getInputStream());
             write(browser, "GET /second HTTP/1.1\n" + cookies + "\n");
             browser.shutdownOutput();

@@ -50,7 +50,9 @@ public final class AddressCandidates {
         List<String> interfaces = node.addressReport().interfaces();
         Optional<String> near = chooseSourceAddress(
                 interfaces.stream().filter(cidr -> IpAddresses.isHostInSubnet(cidr, address.address())), address, node);
-        return near.isPresent() || address.hook().isEmpty() ? near : chooseSourceAddress(interfaces.stream(), address, node);
+        return near.isPresent() || address.hook().isEmpty()
+                ? near
+                : chooseSourceAddress(interfaces.stream(), address, node);
     }
 
     /// Chooses an interface address in the IP family of the moving address, preferring the address in the node's
@@ -67,7 +69,8 @@ public final class AddressCandidates {
     public static boolean affectsCandidates(Node previous, Node next) {
         return !previous.spec().equals(next.spec())
                 || !previous.description().equals(next.description())
-                || previous.status().hasReason(Node.Reason.LEFT) != next.status().hasReason(Node.Reason.LEFT)
+                || previous.status().hasReason(Node.Reason.LEFT)
+                        != next.status().hasReason(Node.Reason.LEFT)
                 || !previous.addressReport()
                         .interfaces()
                         .equals(next.addressReport().interfaces());

@@ -50,8 +50,10 @@ public record HookTemplate(String text) {
 
     /// Returns true if the node has a valid, single-word value for each placeholder.
     boolean canExpandFor(Node node, String address) {
-        return placeholderNames().allMatch(
-                        name -> VALID_VALUE.matcher(resolvePlaceholder(name, node, address)).matches());
+        return placeholderNames()
+                .allMatch(name -> VALID_VALUE
+                        .matcher(resolvePlaceholder(name, node, address))
+                        .matches());
     }
 
     /// Substitutes the node's values for the placeholders, and parses the request; empty if the result is

@@ -90,8 +90,8 @@ final class AddressAllocator {
         /// auxiliary addresses.
         static AddressSpace of(Id<Network> network, List<Network.Subnet> subnets) {
             List<AddressRange> ranges = subnets.stream()
-                    .flatMap(
-                            config -> Subnet.parse(config.subnet()).stream().map(subnet -> createRange(network, config, subnet)))
+                    .flatMap(config ->
+                            Subnet.parse(config.subnet()).stream().map(subnet -> createRange(network, config, subnet)))
                     .toList();
             List<Ipv6Subnet> ipv6 = subnets.stream()
                     .flatMap(config -> Ipv6Subnet.parse(config.subnet()).stream())
@@ -107,11 +107,13 @@ final class AddressAllocator {
         }
 
         private static AddressRange createRange(Id<Network> network, Network.Subnet config, Subnet subnet) {
-            AddressRange range =
-                    AddressRange.of(network, subnet, Subnet.parse(config.ipRange()).orElse(subnet));
+            AddressRange range = AddressRange.of(
+                    network, subnet, Subnet.parse(config.ipRange()).orElse(subnet));
             range.reserve(subnet.base());
             range.reserve(subnet.base() + subnet.size() - 1);
-            reservedAddresses(config).flatMap(text -> Subnet.parseAddress(text).stream()).forEach(range::reserve);
+            reservedAddresses(config)
+                    .flatMap(text -> Subnet.parseAddress(text).stream())
+                    .forEach(range::reserve);
             return range;
         }
 
@@ -123,7 +125,8 @@ final class AddressAllocator {
         List<String> withIpv6(String ipv4Address) {
             List<String> all = new ArrayList<>(List.of(ipv4Address));
             for (Ipv6Subnet ipv6Subnet : ipv6) {
-                Subnet.parseAddress(ipv4Address).ifPresent(number -> all.add(ipv6Subnet.addressOf(number) + "/" + ipv6Subnet.bits()));
+                Subnet.parseAddress(ipv4Address)
+                        .ifPresent(number -> all.add(ipv6Subnet.addressOf(number) + "/" + ipv6Subnet.bits()));
             }
             return all;
         }

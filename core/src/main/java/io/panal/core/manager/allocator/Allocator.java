@@ -50,7 +50,9 @@ public final class Allocator {
     public void allocateNetworks() {
         for (Network network : turn.view().networks().all()) {
             if (network.allocation().isEmpty() && !network.isNodeLocal()) {
-                SubnetPools.allocate(network, turn.view()).map(network::withAllocation).ifPresent(turn::put);
+                SubnetPools.allocate(network, turn.view())
+                        .map(network::withAllocation)
+                        .ifPresent(turn::put);
             }
         }
     }
@@ -190,7 +192,9 @@ public final class Allocator {
     /// @param requestedAddress the requested IPv4 address; empty for any
     /// @return empty if the requested address, or every address, is in use
     public Optional<List<String>> allocateGuest(Network network, String requestedAddress) {
-        return requestedAddress.isEmpty() ? addresses.allocateDualStack(network.id()) : addresses.allocateRequested(network.id(), requestedAddress);
+        return requestedAddress.isEmpty()
+                ? addresses.allocateDualStack(network.id())
+                : addresses.allocateRequested(network.id(), requestedAddress);
     }
 
     /// Allocates each node's address in the ingress network, for connections to published ports. Nodes need no
@@ -230,8 +234,9 @@ public final class Allocator {
                 .flatMap(id -> node.attachments().stream()
                         .filter(attachment -> attachment.network().equals(id))
                         .findFirst()
-                        .or(() ->
-                                addresses.allocate(id).map(address -> new Task.Attachment(id, List.of(address), List.of())))
+                        .or(() -> addresses
+                                .allocate(id)
+                                .map(address -> new Task.Attachment(id, List.of(address), List.of())))
                         .stream())
                 .toList();
         if (!attachments.equals(node.attachments())) {

@@ -28,17 +28,19 @@ public final class PublishedPorts {
             if (requested.publishedPort() != 0 || requested.publishMode() == PublishMode.HOST) {
                 ports.add(requested);
             } else {
-                ports.add(requested.withPublishedPort(
-                        findPreviouslyAllocated(service, requested, ports).orElseGet(() -> findFreePort(view, requested.protocol(), ports))));
+                ports.add(requested.withPublishedPort(findPreviouslyAllocated(service, requested, ports)
+                        .orElseGet(() -> findFreePort(view, requested.protocol(), ports))));
             }
         }
         return ports;
     }
 
-    private static Optional<Integer> findPreviouslyAllocated(Service service, PortConfig requested, List<PortConfig> used) {
+    private static Optional<Integer> findPreviouslyAllocated(
+            Service service, PortConfig requested, List<PortConfig> used) {
         return service.endpoint().ports().stream()
-                .filter(port ->
-                        port.withPublishedPort(0).equals(requested) && !used.contains(port) && !isExplicitlyRequested(service, port))
+                .filter(port -> port.withPublishedPort(0).equals(requested)
+                        && !used.contains(port)
+                        && !isExplicitlyRequested(service, port))
                 .map(PortConfig::publishedPort)
                 .findFirst();
     }
@@ -46,7 +48,8 @@ public final class PublishedPorts {
     /// Returns true if the service's spec explicitly requests this published port number and protocol.
     private static boolean isExplicitlyRequested(Service service, PortConfig allocated) {
         return service.spec().ports().stream()
-                .anyMatch(port -> port.publishedPort() == allocated.publishedPort() && port.protocol() == allocated.protocol());
+                .anyMatch(port ->
+                        port.publishedPort() == allocated.publishedPort() && port.protocol() == allocated.protocol());
     }
 
     /// Returns the lowest unused port of the dynamic range.

@@ -31,9 +31,10 @@ public final class SubnetPools {
     /// @return empty if no IPv4 subnet is requested or free
     static Optional<Allocation> allocate(Network network, View view) {
         int vxlanId = chooseVxlanId(network, view);
-        List<Network.Subnet> requestedSubnets = network.spec().ipam().map(Network.Ipam::config).orElse(List.of()).stream()
-                .filter(subnet -> !subnet.subnet().isEmpty())
-                .toList();
+        List<Network.Subnet> requestedSubnets =
+                network.spec().ipam().map(Network.Ipam::config).orElse(List.of()).stream()
+                        .filter(subnet -> !subnet.subnet().isEmpty())
+                        .toList();
         List<Network.Subnet> ipv4 = requestedSubnets.stream()
                 .filter(subnet -> Subnet.parse(subnet.subnet()).isPresent())
                 .map(SubnetPools::withGateway)
@@ -53,7 +54,8 @@ public final class SubnetPools {
                     .toList();
             subnets.addAll(
                     ipv6.isEmpty()
-                            ? List.of(Network.Subnet.of(generateUlaSubnet(vxlanId, view).toString(), "", ""))
+                            ? List.of(Network.Subnet.of(
+                                    generateUlaSubnet(vxlanId, view).toString(), "", ""))
                             : ipv6);
         }
         return Optional.of(new Allocation(vxlanId, subnets));
@@ -99,7 +101,8 @@ public final class SubnetPools {
         while (auxiliary.contains(gateway)) {
             gateway++;
         }
-        return new Network.Subnet(config.subnet(), config.ipRange(), Subnet.formatAddress(gateway), config.auxiliaryAddresses());
+        return new Network.Subnet(
+                config.subnet(), config.ipRange(), Subnet.formatAddress(gateway), config.auxiliaryAddresses());
     }
 
     private static int chooseVxlanId(Network network, View view) {
@@ -150,14 +153,15 @@ public final class SubnetPools {
     /// and node addresses are avoided.
     private static Optional<Subnet> findFreeSubnet(View view, int bits) {
         List<Subnet> taken = new ArrayList<>(parseIpv4Subnets(subnets(view, true).stream()));
-        taken.addAll(
-                parseIpv4Subnets(view.nodes().all().stream().map(node -> node.status().addr())));
+        taken.addAll(parseIpv4Subnets(
+                view.nodes().all().stream().map(node -> node.status().addr())));
         List<Subnet> routed = new ArrayList<>(taken);
         routed.addAll(parseIpv4Subnets(view.nodes().all().stream()
                 .flatMap(node -> node.description().stream())
                 .map(Node.Description::hostSubnets)
                 .flatMap(List::stream)));
-        return findFreeInPools(addressPools(view), bits, routed).or(() -> findFreeInPools(addressPools(view), bits, taken));
+        return findFreeInPools(addressPools(view), bits, routed)
+                .or(() -> findFreeInPools(addressPools(view), bits, taken));
     }
 
     private static List<Subnet> parseIpv4Subnets(Stream<String> texts) {
@@ -202,7 +206,8 @@ public final class SubnetPools {
                 view.cluster().map(cluster -> cluster.id().value()).orElse("").hashCode() & 0xFFFF_FFFFL;
         long number = vxlanId;
         while (true) {
-            Ipv6Subnet candidate = new Ipv6Subnet(ULA_PREFIX | swarm << 24 | (number & 0xFF_FFFFL), 0, ULA_PREFIX_LENGTH);
+            Ipv6Subnet candidate =
+                    new Ipv6Subnet(ULA_PREFIX | swarm << 24 | (number & 0xFF_FFFFL), 0, ULA_PREFIX_LENGTH);
             if (taken.stream().noneMatch(candidate::overlaps)) {
                 return candidate;
             }

@@ -41,7 +41,8 @@ public final class AddressControl {
         if (!IpAddresses.normalizeUnicast(address).equals(Optional.of(address))) {
             return Optional.of(new Response.Refused(IpAddresses.invalidAddressMessage(address)));
         }
-        if (view.movingAddresses().stream().anyMatch(existing -> existing.address().equals(address))) {
+        if (view.movingAddresses().stream()
+                .anyMatch(existing -> existing.address().equals(address))) {
             return Optional.of(new Response.Conflict(
                     "address %1$s exists already: to change it, run `panal address rm %1$s` first".formatted(address)));
         }
@@ -122,7 +123,8 @@ public final class AddressControl {
     /// Returns an error message if no node that is up could hold the address.
     private static Optional<String> checkCandidatesExist(MovingAddress requested, View view) {
         if (view.nodes().all().stream()
-                .allMatch(node -> AddressCandidates.findSourceAddress(requested, node).isEmpty())) {
+                .allMatch(node ->
+                        AddressCandidates.findSourceAddress(requested, node).isEmpty())) {
             String nodeSubnets = view.nodes().all().stream()
                     .flatMap(node -> node.addressReport().interfaces().stream())
                     .flatMap(cidr -> Subnet.parse(cidr)

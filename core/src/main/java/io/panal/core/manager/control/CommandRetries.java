@@ -85,7 +85,9 @@ public final class CommandRetries {
             case Command.CreateConfig created -> view.isRemoved(Kind.CONFIG, created.id());
             default -> false;
         };
-        return isRemoved ? Optional.of(Responses.alreadyExists("it was created before, and then removed")) : Optional.empty();
+        return isRemoved
+                ? Optional.of(Responses.alreadyExists("it was created before, and then removed"))
+                : Optional.empty();
     }
 
     /// Returns the response for a command that was sent more than once. Converts the retry's error to a success if
@@ -119,7 +121,8 @@ public final class CommandRetries {
                                         .equals(changed.spec()
                                                 .withScaledCount(found.spec().replicas())));
             case Command.UpdateNode changed ->
-                resolveUpdate(last, view.nodes(), changed.id(), found -> found.spec().equals(changed.spec()));
+                resolveUpdate(
+                        last, view.nodes(), changed.id(), found -> found.spec().equals(changed.spec()));
             case Command.UpdateSecret changed ->
                 resolveUpdate(
                         last,
@@ -168,7 +171,7 @@ public final class CommandRetries {
         }
         Optional<T> found = view.table(kind).find(id);
         boolean exists = last instanceof Response.Conflict || last instanceof Response.NameTaken;
- return exists && found.isPresent()
+        return exists && found.isPresent()
                 ? Responses.success(id, found.get().meta().version().index())
                 : last;
     }

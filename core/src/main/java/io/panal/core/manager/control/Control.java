@@ -51,7 +51,8 @@ public final class Control {
     }
 
     /// Rejects a repeated command or invalid labels, and otherwise passes the command to the matching handler.
-    private static Response validateAndDispatch(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
+    private static Response validateAndDispatch(
+            Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         return CommandRetries.checkNotRemoved(command, turn.view())
                 .or(() -> LabelChecks.validate(command, turn.view()))
                 .orElseGet(() -> dispatch(command, turn, members, unclaimed));
@@ -82,7 +83,8 @@ public final class Control {
             case Command.PutUser put -> UserControl.put(put, turn);
             case Command.PutUserAuthority put -> UserControl.put(put, turn);
             case Command.RollBackStack back ->
-                ReleaseRestore.apply(back, turn, unclaimed, (step, trial) -> validateAndDispatch(step, trial, members, unclaimed));
+                ReleaseRestore.apply(
+                        back, turn, unclaimed, (step, trial) -> validateAndDispatch(step, trial, members, unclaimed));
             case Command.OfUser userCommand
             when userCommand.command() instanceof Command.RollBackStack back ->
                 UserControl.authorize(userCommand, turn, unclaimed)
@@ -91,13 +93,15 @@ public final class Control {
                                 back,
                                 turn,
                                 unclaimed,
-                                (step, trial) ->
-                                        validateAndDispatch(new Command.OfUser(userCommand.user(), step), trial, members, unclaimed)));
+                                (step, trial) -> validateAndDispatch(
+                                        new Command.OfUser(userCommand.user(), step), trial, members, unclaimed)));
             case Command.OfUser userCommand ->
                 UserControl.authorize(userCommand, turn, unclaimed)
                         .<Response>map(Response.Denied::new)
-                        .orElseGet(() ->
-                                UserControl.markDeployerSecret(userCommand, validateAndDispatch(userCommand.command(), turn, members, unclaimed), turn));
+                        .orElseGet(() -> UserControl.markDeployerSecret(
+                                userCommand,
+                                validateAndDispatch(userCommand.command(), turn, members, unclaimed),
+                                turn));
             case Command.AddAddress add -> AddressControl.add(add, turn);
             case Command.RemoveAddress remove -> AddressControl.remove(remove, turn);
             case Command.CreateIssuer create -> RouteControl.create(create, turn);

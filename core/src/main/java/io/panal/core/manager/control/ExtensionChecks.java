@@ -2,11 +2,11 @@ package io.panal.core.manager.control;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.ServiceExtensions.Hooks;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.TaskExtensions;
@@ -60,7 +60,8 @@ final class ExtensionChecks {
         while (!open.isEmpty()) {
             String next = open.remove();
             if (next.equals(name)) {
-                return Optional.of("services that wait for each other never start: " + describeCycle(name, reachedFrom));
+                return Optional.of(
+                        "services that wait for each other never start: " + describeCycle(name, reachedFrom));
             }
             for (String other : view.serviceNamed(next)
                     .map(Service::spec)

@@ -71,7 +71,9 @@ final class FileControl {
             return Optional.of(
                     Responses.invalid("%s data must be larger than 0 and less than %d bytes".formatted(kind, limit)));
         }
-        return exists ? Optional.of(Responses.alreadyExists("%s %s already exists".formatted(kind, name))) : Optional.empty();
+        return exists
+                ? Optional.of(Responses.alreadyExists("%s %s already exists".formatted(kind, name)))
+                : Optional.empty();
     }
 
     private static long decodedBytes(String base64) {

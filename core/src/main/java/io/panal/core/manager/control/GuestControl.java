@@ -78,8 +78,8 @@ public final class GuestControl {
         }
         long othersBytes = turn.view().guestsOn(command.node()).stream()
                 .filter(guest -> !before.equals(Optional.of(guest)))
-                .mapToLong(guest ->
-                        estimateHeapBytes(guest.id(), guest.container(), guest.attachment().aliases()))
+                .mapToLong(guest -> estimateHeapBytes(
+                        guest.id(), guest.container(), guest.attachment().aliases()))
                 .sum();
         if (othersBytes + estimateHeapBytes(command.id(), command.container(), command.names()) > BYTES_PER_NODE) {
             return new Response.Denied(
@@ -98,7 +98,9 @@ public final class GuestControl {
                 command.node(),
                 command.container(),
                 new Task.Attachment(
-                        network.id(), Allocator.usableAddresses(addresses.get(), command.disablesIpv6()), command.names())));
+                        network.id(),
+                        Allocator.usableAddresses(addresses.get(), command.disablesIpv6()),
+                        command.names())));
         return Responses.success(command.id());
     }
 

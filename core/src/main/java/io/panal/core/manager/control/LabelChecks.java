@@ -55,9 +55,11 @@ final class LabelChecks {
                                 ? Optional.empty()
                                 : view.services().find(update.id()));
             case Command.UpdateSecret update ->
-                excludeStoredErrors(LabelErrors.of(update.labels(), SECRET), view.secrets().find(update.id()));
+                excludeStoredErrors(
+                        LabelErrors.of(update.labels(), SECRET), view.secrets().find(update.id()));
             case Command.UpdateConfig update ->
-                excludeStoredErrors(LabelErrors.of(update.labels(), CONFIG), view.configs().find(update.id()));
+                excludeStoredErrors(
+                        LabelErrors.of(update.labels(), CONFIG), view.configs().find(update.id()));
             case Command.UpdateNode update ->
                 excludeStoredErrors(
                         LabelErrors.of(update.spec().labels(), OTHER),

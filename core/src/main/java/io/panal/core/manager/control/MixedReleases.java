@@ -43,7 +43,9 @@ public final class MixedReleases {
     public static Optional<Response> checkSupported(Object command, View view) {
         return (limitsCopyNodes(command) ? Optional.of(CopyNodes.RELEASE) : Release.neededBy(command))
                 .or(() -> findServiceSpec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
-                .or(() -> findServiceSpec(command).filter(MixedReleases::hasNewLabel).map(_ -> Fences.RELEASE))
+                .or(() -> findServiceSpec(command)
+                        .filter(MixedReleases::hasNewLabel)
+                        .map(_ -> Fences.RELEASE))
                 .or(() -> enablesTraefikFiles(command, view) ? Optional.of(TraefikFiles.RELEASE) : Optional.empty())
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(node.release(), needed))
@@ -78,7 +80,9 @@ public final class MixedReleases {
     private static boolean limitsCopyNodes(Object command) {
         Stream<Map<String, String>> labels = command instanceof Command.UpdateCluster update
                 ? Stream.of(update.spec().labels())
-                : findServiceSpec(command).stream().flatMap(spec -> spec.mounts().stream()).map(ContainerSpec.Mount::volumeLabels);
+                : findServiceSpec(command).stream()
+                        .flatMap(spec -> spec.mounts().stream())
+                        .map(ContainerSpec.Mount::volumeLabels);
         return labels.anyMatch(
                 map -> !map.getOrDefault(Label.VOLUME_COPY_NODES.key(), "").isEmpty());
     }

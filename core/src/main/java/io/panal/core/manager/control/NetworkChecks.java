@@ -1,8 +1,8 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.manager.allocator.Attachments;
-import io.panal.core.manager.allocator.SubnetPools;
 import io.panal.core.manager.allocator.Subnet;
+import io.panal.core.manager.allocator.SubnetPools;
 import io.panal.core.model.Id;
 import io.panal.core.model.Ipv6Subnet;
 import io.panal.core.model.Network;
@@ -139,7 +139,8 @@ final class NetworkChecks {
     /// the tunnel overhead.
     private static Optional<Response> validateMtu(String text, NetworkSpec spec) {
         boolean encrypted = spec.options().containsKey(Network.ENCRYPTED);
-        int smallest = (encrypted ? ENCRYPTED_TUNNEL_OVERHEAD_BYTES : TUNNEL_OVERHEAD_BYTES) + (spec.enableIpv6() ? IPV6_MTU_MIN : MTU_MIN);
+        int smallest = (encrypted ? ENCRYPTED_TUNNEL_OVERHEAD_BYTES : TUNNEL_OVERHEAD_BYTES)
+                + (spec.enableIpv6() ? IPV6_MTU_MIN : MTU_MIN);
         int largest = encrypted ? ENCRYPTED_MTU_MAX : MTU_MAX;
         boolean fits =
                 text.matches("[0-9]{1,5}") && Integer.parseInt(text) >= smallest && Integer.parseInt(text) <= largest;
@@ -152,8 +153,7 @@ final class NetworkChecks {
         boolean fits =
                 text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= VXLAN_ID_MAX;
         if (!fits) {
-            return invalid(
-                    "invalid vxlan id value \"%s\": use one number from 1 to %d".formatted(text, VXLAN_ID_MAX));
+            return invalid("invalid vxlan id value \"%s\": use one number from 1 to %d".formatted(text, VXLAN_ID_MAX));
         }
         return Optional.ofNullable(SubnetPools.vxlanIds(view).get(Integer.parseInt(text)))
                 .map(other -> new Response.Conflict("vxlan id %s is in use by network %s%s"
@@ -166,11 +166,13 @@ final class NetworkChecks {
     /// Validates the requested subnets. Each subnet must have an allocatable size, must not overlap another
     /// subnet, and must contain the IP range, gateway and auxiliary addresses.
     private static Optional<Response> validateSubnets(NetworkSpec spec, View view) {
-        List<Network.Subnet> requestedSubnets = spec.ipam().map(Network.Ipam::config).orElse(List.of());
+        List<Network.Subnet> requestedSubnets =
+                spec.ipam().map(Network.Ipam::config).orElse(List.of());
         List<String> others = new ArrayList<>(SubnetPools.subnets(view, false));
         int ipv4Count = 0;
         for (Network.Subnet subnet : requestedSubnets) {
-            Optional<Response> refusal = validateSubnet(subnet, spec.enableIpv6()).or(() -> checkNoOverlap(subnet.subnet(), others));
+            Optional<Response> refusal =
+                    validateSubnet(subnet, spec.enableIpv6()).or(() -> checkNoOverlap(subnet.subnet(), others));
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -207,7 +209,9 @@ final class NetworkChecks {
             boolean hasNoOtherSettings = config.gateway().isEmpty()
                     && config.ipRange().isEmpty()
                     && config.auxiliaryAddresses().isEmpty();
-            return hasNoOtherSettings ? Optional.empty() : invalid("ipam configuration: invalid subnet %s".formatted(text));
+            return hasNoOtherSettings
+                    ? Optional.empty()
+                    : invalid("ipam configuration: invalid subnet %s".formatted(text));
         }
         boolean prefixed = text.contains("/");
         Optional<Subnet> ipv4Subnet = prefixed ? Subnet.parse(text) : Optional.empty();
@@ -246,7 +250,9 @@ final class NetworkChecks {
                         "ipam configuration: subnet %s does not contain range %s".formatted(text, config.ipRange()));
             }
         }
-        return validateGateway(config, subnet).or(() -> validateAuxiliaryAddresses(config, subnet)).or(() -> checkPoolHasRoom(config, range.orElse(subnet)));
+        return validateGateway(config, subnet)
+                .or(() -> validateAuxiliaryAddresses(config, subnet))
+                .or(() -> checkPoolHasRoom(config, range.orElse(subnet)));
     }
 
     private static Optional<Response> validateGateway(Network.Subnet config, Subnet subnet) {
@@ -271,13 +277,16 @@ final class NetworkChecks {
     private static Optional<Response> validateAuxiliaryAddresses(Network.Subnet config, Subnet subnet) {
         for (Map.Entry<String, String> auxiliary : config.auxiliaryAddresses().entrySet()) {
             boolean within = !auxiliary.getValue().contains("/")
-                    && Subnet.parseAddress(auxiliary.getValue()).filter(subnet::contains).isPresent();
+                    && Subnet.parseAddress(auxiliary.getValue())
+                            .filter(subnet::contains)
+                            .isPresent();
             if (!within) {
                 return invalid("auxiliary address: (%s:%s) must belong to the master pool: %s"
                         .formatted(auxiliary.getKey(), auxiliary.getValue(), subnet));
             }
             if (auxiliary.getValue().equals(config.gateway())) {
-                return invalid("auxiliary address: (%s:%s) is the gateway".formatted(auxiliary.getKey(), auxiliary.getValue()));
+                return invalid("auxiliary address: (%s:%s) is the gateway"
+                        .formatted(auxiliary.getKey(), auxiliary.getValue()));
             }
         }
         return Optional.empty();

@@ -15,7 +15,8 @@ final class PortAddressChecks {
     static Optional<String> validateUpdate(ServiceSpec previous, ServiceSpec next) {
         return previous.ports().stream()
                 .filter(port -> !port.address().isEmpty()
-                        && next.ports().stream().anyMatch(published -> removesAddressLimit(published, port, previous, next)))
+                        && next.ports().stream()
+                                .anyMatch(published -> removesAddressLimit(published, port, previous, next)))
                 .findFirst()
                 .map(port -> ("port %s is published only on %s, and this update would open it on all addresses: to keep"
                                 + " the address, use `panal stack deploy` or `panal service update`; to open the port,"
@@ -25,7 +26,8 @@ final class PortAddressChecks {
 
     /// Returns true if `port` has no host address and replaces the address-bound port `limited`. A replacement has
     /// the same number, or the same target port while `limited` is removed.
-    private static boolean removesAddressLimit(PortConfig port, PortConfig limited, ServiceSpec previous, ServiceSpec next) {
+    private static boolean removesAddressLimit(
+            PortConfig port, PortConfig limited, ServiceSpec previous, ServiceSpec next) {
         boolean isMoved = port.targetPort() == limited.targetPort()
                 && port.protocol() == limited.protocol()
                 && !next.ports().contains(limited);

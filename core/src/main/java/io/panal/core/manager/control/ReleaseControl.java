@@ -20,7 +20,8 @@ final class ReleaseControl {
         switch (command) {
             case Command.OfUser userCommand when !mayWriteHistory(userCommand, before) -> {}
             case Command.OfUser userCommand -> record(userCommand.command(), response, before, turn);
-            case Command.CreateService create -> recordServiceWrite(create.spec(), create.deployment(), response, before, turn);
+            case Command.CreateService create ->
+                recordServiceWrite(create.spec(), create.deployment(), response, before, turn);
             case Command.UpdateService update
             when !update.rollback() -> recordServiceWrite(update.spec(), update.deployment(), response, before, turn);
             case Command.RemoveService remove
@@ -50,7 +51,8 @@ final class ReleaseControl {
 
     /// Records a deployment's successful or rejected change of a service. Erases the history when the stack's last
     /// service is removed outside a deployment.
-    private static void recordServiceWrite(ServiceSpec spec, Optional<Deployment> origin, Response response, View before, Turn turn) {
+    private static void recordServiceWrite(
+            ServiceSpec spec, Optional<Deployment> origin, Response response, View before, Turn turn) {
         var writer = new HistoryWriter(Stacks.of(spec.labels()), turn);
         // Another deployment has won a race, or a retry conflicts with the first attempt.
         boolean isOvertaken = response instanceof Response.OutOfSequence

@@ -62,7 +62,8 @@ final class ReleaseRestore {
 
     private long workLeft;
 
-    private ReleaseRestore(Command.RollBackStack command, Turn turn, BiFunction<Command, Turn, Response> commandHandler) {
+    private ReleaseRestore(
+            Command.RollBackStack command, Turn turn, BiFunction<Command, Turn, Response> commandHandler) {
         this.history = new StackHistory(command.stack(), turn.view());
         this.deployment = command.deployment();
         this.trial = turn.trial();
@@ -79,7 +80,8 @@ final class ReleaseRestore {
             UnclaimedVolumes unclaimed,
             BiFunction<Command, Turn, Response> commandHandler) {
         var restore = new ReleaseRestore(command, turn, commandHandler);
-        Optional<Response> refusal = restore.restoreRelease(command.release()).or(() -> restore.validateVolumes(unclaimed));
+        Optional<Response> refusal =
+                restore.restoreRelease(command.release()).or(() -> restore.validateVolumes(unclaimed));
         if (refusal.isPresent()) {
             String reason = "stack %s cannot return to release %d, and nothing was changed: %s"
                     .formatted(command.stack(), command.release(), reason(refusal.get()));
@@ -92,7 +94,8 @@ final class ReleaseRestore {
                 RollbackChecks.warnings(before.servicesOfStack(command.stack()), before, restore.trial.view()));
         turn.draft().adopt(restore.trial.draft());
         turn.decide(new Decision.StackRollback(command.stack(), command.release()));
-        new HistoryWriter(command.stack(), turn).beginRelease(command.deployment(), command.release(), restore.history.view());
+        new HistoryWriter(command.stack(), turn)
+                .beginRelease(command.deployment(), command.release(), restore.history.view());
         return new Response.Done(command.stack(), 0, restore.warnings);
     }
 
@@ -224,7 +227,8 @@ final class ReleaseRestore {
         }
         return switch (kept.get().object()) {
             case Network network ->
-                execute(new Command.CreateNetwork(trial.newId(), network.spec())).or(() -> restoreDependency(need));
+                execute(new Command.CreateNetwork(trial.newId(), network.spec()))
+                        .or(() -> restoreDependency(need));
             case Secret secret ->
                 restore(secret, need.name(), secret.spec().labels())
                         .flatMap(_ -> restore(

@@ -51,7 +51,8 @@ final class RouteControl {
     static Optional<String> validateService(ServiceSpec spec, Id<Service> self, View view) {
         List<Route> routes = Routes.of(spec, view);
         if (routes.isEmpty()) {
-            return Routes.certificateSecretName(spec, view).isPresent() && spec.routeClaim().equals(RouteClaim.NONE)
+            return Routes.certificateSecretName(spec, view).isPresent()
+                            && spec.routeClaim().equals(RouteClaim.NONE)
                     ? Optional.of("the label %s needs the label %s".formatted(Label.HTTPS_CERTIFICATE, Label.HTTPS))
                     : checkPortNotUsedByRoutes(spec, self, view);
         }
@@ -188,8 +189,9 @@ final class RouteControl {
         neighbours.remove(self);
         Set<String> keys =
                 routes.stream().flatMap(route -> route.keys().stream()).collect(Collectors.toCollection(TreeSet::new));
-        for (ServiceSpec other :
-                neighbours.values().stream().flatMap(RouteControl::currentAndFallbackSpecs).toList()) {
+        for (ServiceSpec other : neighbours.values().stream()
+                .flatMap(RouteControl::currentAndFallbackSpecs)
+                .toList()) {
             boolean hasOtherSecret = Routes.certificateSecretName(spec, view).isPresent()
                     && Routes.certificateSecretName(other, view).isPresent()
                     && !Routes.certificateSecretName(spec, view).equals(Routes.certificateSecretName(other, view));
@@ -232,7 +234,8 @@ final class RouteControl {
                 .filter(name -> turn.view().secretNamed(name).isEmpty())
                 .findFirst()
                 .map("secret not found: %s"::formatted);
-        if (missingSecretError.isEmpty() && Routes.traefikFiles(settings, turn.view()).isEmpty()) {
+        if (missingSecretError.isEmpty()
+                && Routes.traefikFiles(settings, turn.view()).isEmpty()) {
             return Optional.of("the label %s takes only a secret of `panal route settings --traefik-file`"
                     .formatted(Label.HTTPS_TRAEFIK_FILES));
         }

@@ -44,7 +44,8 @@ final class ScaleChecks {
                 return Optional.of(cannotWakeMessage(spec.name(), name));
             }
         }
-        if (!mayScaleToZero(spec) || previous.filter(ScaleChecks::mayScaleToZero).isPresent()) {
+        if (!mayScaleToZero(spec)
+                || previous.filter(ScaleChecks::mayScaleToZero).isPresent()) {
             return Optional.empty();
         }
         return view.services().all().stream()
@@ -94,7 +95,9 @@ final class ScaleChecks {
 
     private static Optional<String> validateVolumes(Service service, ScalePolicy policy) {
         for (VolumeUse use : VolumeUse.of(
-                service.withAutoscaledCount(policy.max(), Scaling.NONE), service.spec().taskTemplate(), 1)) {
+                service.withAutoscaledCount(policy.max(), Scaling.NONE),
+                service.spec().taskTemplate(),
+                1)) {
             if (use.isScattered()) {
                 return Optional.of(
                         "volume %s has one writer, and the service would have up to %d tasks. Set %s to 1, or mount the volume read-only, or give it a label: %s=many if they can share its files, or %s=false if each node may have its own"

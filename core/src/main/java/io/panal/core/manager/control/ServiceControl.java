@@ -37,8 +37,8 @@ final class ServiceControl {
 
     static Response create(Command.CreateService command, Turn turn, UnclaimedVolumes unclaimed) {
         ServiceSpec spec = command.spec();
-        Optional<Response> refusal =
-                ServiceChecks.validate(spec, turn.view(), turn.limits()).or(() -> validatePortsAndRoutes(spec, command.id(), turn));
+        Optional<Response> refusal = ServiceChecks.validate(spec, turn.view(), turn.limits())
+                .or(() -> validatePortsAndRoutes(spec, command.id(), turn));
         if (refusal.isPresent()) {
             return refusal.get();
         }
@@ -51,13 +51,16 @@ final class ServiceControl {
         Revisions.Choice revision = Revisions.forSpec(command.id(), spec, access, turn);
         Service service = Service.create(command.id(), spec, revision.id(), turn.now());
         service = spec.extensions().schedule().isPresent() ? service.withFirstRunPending(turn.wallTime()) : service;
-        return validateAndStore(attachDeployment(service, command.deployment(), false, turn), revision, turn, unclaimed);
+        return validateAndStore(
+                attachDeployment(service, command.deployment(), false, turn), revision, turn, unclaimed);
     }
 
     /// Returns the service with a record of the deployment that writes the service; unchanged if there is no
     /// deployment.
-    private static Service attachDeployment(Service service, Optional<Deployment> origin, boolean isRollback, Turn turn) {
-        return origin.map(deployment -> ServiceBindings.withUpdatedBindings(service, deployment, isRollback, turn.view()))
+    private static Service attachDeployment(
+            Service service, Optional<Deployment> origin, boolean isRollback, Turn turn) {
+        return origin.map(
+                        deployment -> ServiceBindings.withUpdatedBindings(service, deployment, isRollback, turn.view()))
                 .map(deployment -> VolumeWriters.applyDeployment(service, deployment, turn.view()))
                 .orElse(service);
     }
@@ -66,7 +69,8 @@ final class ServiceControl {
     /// response with warnings.
     ///
     /// Volumes are validated last, because volume names may contain the service's ID.
-    private static Response validateAndStore(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
+    private static Response validateAndStore(
+            Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
         View before = turn.view();
         Optional<String> reason = ScaleChecks.validate(service, before)
                 .or(() -> VolumeChecks.validate(service, before, unclaimed))
@@ -159,7 +163,9 @@ final class ServiceControl {
                 ? new Response.Done(
                         id,
                         version,
-                        Stream.concat(warnings.stream(), ScaleChecks.replicaCountWarning(service, command, next).stream())
+                        Stream.concat(
+                                        warnings.stream(),
+                                        ScaleChecks.replicaCountWarning(service, command, next).stream())
                                 .toList())
                 : response;
     }
@@ -181,7 +187,8 @@ final class ServiceControl {
         }
         JobStatus settled = previous.withSettledUntil(turn.wallTime());
         boolean isRunning = turn.view().tasksOf(service.id()).stream().anyMatch(Task::isLive);
-        return service.withJobStatus(isForced ? settled.withNextIteration(turn.now()) : isRunning ? settled : settled.withRunPending());
+        return service.withJobStatus(
+                isForced ? settled.withNextIteration(turn.now()) : isRunning ? settled : settled.withRunPending());
     }
 
     private static Optional<Response> validateImmutableFields(Service service, ServiceSpec spec) {
@@ -205,12 +212,15 @@ final class ServiceControl {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Revisions.Choice revision =
-                Revisions.forSpec(service.id(), previous.get(), new Revisions.ImageAccess(command.registryAuth(), ""), turn);
+        Revisions.Choice revision = Revisions.forSpec(
+                service.id(), previous.get(), new Revisions.ImageAccess(command.registryAuth(), ""), turn);
         UpdateStatus status = new UpdateStatus(
                 UpdateState.ROLLBACK_STARTED, Optional.of(turn.now()), Optional.empty(), "manually requested rollback");
         Service reverted = attachDeployment(
-                rescheduleJob(service.withManualRollback(previous.get(), revision.id(), status), turn), command.deployment(), true, turn);
+                rescheduleJob(service.withManualRollback(previous.get(), revision.id(), status), turn),
+                command.deployment(),
+                true,
+                turn);
         Optional<String> reason = ScaleChecks.validate(reverted, turn.view())
                 .or(() -> VolumeWriters.refusal(reverted, turn.view()))
                 .or(() -> RollbackChecks.refusal(reverted, turn.view(), unclaimed));

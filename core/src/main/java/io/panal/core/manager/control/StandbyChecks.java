@@ -45,7 +45,8 @@ final class StandbyChecks {
             return Optional.empty();
         }
         Optional<Service> previous = turn.view().services().find(service.id());
-        boolean placementChanged = !previous.map(StandbyChecks::placementRequirements).equals(Optional.of(placementRequirements(service)));
+        boolean placementChanged =
+                !previous.map(StandbyChecks::placementRequirements).equals(Optional.of(placementRequirements(service)));
         Turn trial = turn.trial();
         revision.ifPresent(trial::put);
         trial.put(service);
@@ -99,7 +100,8 @@ final class StandbyChecks {
 
     /// Returns an error message if the request shortens the standby interval below the duration of the last
     /// replication round.
-    private static Optional<String> validateInterval(String name, VolumeSettings requested, VolumeSettings stored, View view) {
+    private static Optional<String> validateInterval(
+            String name, VolumeSettings requested, VolumeSettings stored, View view) {
         Duration interval = requested.standbyInterval().orElseThrow();
         if (stored.standbyInterval()
                 .filter(before -> before.compareTo(interval) <= 0)

@@ -131,7 +131,11 @@ final class UserControl {
     /// unchanged.
     static Response markDeployerSecret(Command.OfUser userCommand, Response response, Turn turn) {
         if (userCommand.command() instanceof Command.CreateSecret create && response instanceof Response.Done) {
-            turn.view().secrets().find(create.id()).map(Secret::markCreatedByDeployer).ifPresent(turn::put);
+            turn.view()
+                    .secrets()
+                    .find(create.id())
+                    .map(Secret::markCreatedByDeployer)
+                    .ifPresent(turn::put);
         }
         return response;
     }

@@ -12,10 +12,10 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.RollbackChecks;
 import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
-import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.VolumeWaits;
 import io.panal.core.volume.VolumeWriters;
 import java.util.ArrayList;
@@ -97,7 +97,8 @@ final class VolumeChecks {
             String secret = VolumeSettings.of(mount.volumeLabels()).repository();
             if (!secret.isEmpty()
                     && view.repositoryNamed(secret, mount.volumeLabels()).isEmpty()) {
-                return Optional.of("volume %s: %s".formatted(mount.source(), BackupRuns.missingRepositoryMessage(secret)));
+                return Optional.of(
+                        "volume %s: %s".formatted(mount.source(), BackupRuns.missingRepositoryMessage(secret)));
             }
         }
         return LabelChecks.findConflicts(service, view).stream()
@@ -109,11 +110,15 @@ final class VolumeChecks {
     /// Returns the client warnings about the volumes of a created or updated service.
     static List<String> warnings(Service service, View view) {
         List<String> warnings = new ArrayList<>(StandbyChecks.warnings(service));
-        LabelChecks.findConflicts(service, view).stream().limit(1).forEach(conflict -> warnings.add(conflict.message()));
+        LabelChecks.findConflicts(service, view).stream()
+                .limit(1)
+                .forEach(conflict -> warnings.add(conflict.message()));
         VolumeWriters.warning(service, view).ifPresent(warnings::add);
         StandbyChecks.warnOfCopyNodes(service, view).ifPresent(warnings::add);
         warnOfTiedStacks(service, view).ifPresent(warnings::add);
-        view.services().find(service.id()).ifPresent(previous -> warnings.addAll(warnOfAbandonedData(previous, service, view)));
+        view.services()
+                .find(service.id())
+                .ifPresent(previous -> warnings.addAll(warnOfAbandonedData(previous, service, view)));
         boolean isStartFirst = service.spec()
                 .updateConfig()
                 .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
@@ -201,7 +206,8 @@ final class VolumeChecks {
         }
         Stream.concat(
                         VolumeUse.movedMountWarnings(volumesByTargetPath(previous), volumesByTargetPath(next)).stream(),
-                        VolumeUse.changedOptionsWarnings(driverOptionsBySource(previous), driverOptionsBySource(next)).stream())
+                        VolumeUse.changedOptionsWarnings(driverOptionsBySource(previous), driverOptionsBySource(next))
+                                .stream())
                 .forEach(what ->
                         warnings.add("service %s %s".formatted(next.spec().name(), what)));
         return warnings;

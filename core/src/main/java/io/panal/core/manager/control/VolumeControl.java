@@ -3,8 +3,8 @@ package io.panal.core.manager.control;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.Stacks;
 import io.panal.core.access.VolumeRights;
-import io.panal.core.manager.scheduler.VolumeDestinations;
 import io.panal.core.manager.scheduler.Filters;
+import io.panal.core.manager.scheduler.VolumeDestinations;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.manager.volumes.Failovers;
@@ -20,11 +20,11 @@ import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.AffectedVolumes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,7 +167,8 @@ final class VolumeControl {
         for (VolumeRequest.Restore part : parts) {
             Response response = restore(findOrCreate(part.source(), turn), part, together, turn);
             if (!(response instanceof Response.Done)) {
-                parts.forEach(begun -> Transfers.abort(Volume.Outcome.ofCancellation(begun.id(), turn.now(), ""), turn));
+                parts.forEach(
+                        begun -> Transfers.abort(Volume.Outcome.ofCancellation(begun.id(), turn.now(), ""), turn));
                 return response;
             }
         }
@@ -262,19 +263,22 @@ final class VolumeControl {
         }
         // The task that is to be replaced holds the resources that its successor needs.
         boolean isHome = volume.isOwnedBy(target.get().id()) && !target.get().isDown();
-        Optional<String> reason = isHome ? Optional.empty() : VolumeDestinations.validateTarget(group, target.get(), view);
+        Optional<String> reason =
+                isHome ? Optional.empty() : VolumeDestinations.validateTarget(group, target.get(), view);
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
         }
-        replacement.sources()
+        replacement
+                .sources()
                 .forEach((name, source) -> turn.put(findOrCreate(name, turn)
-                        .withTransfer(
-                                Volume.Transfer.start(replacement.id(), target.get().id(), Optional.of(source)))));
+                        .withTransfer(Volume.Transfer.start(
+                                replacement.id(), target.get().id(), Optional.of(source)))));
         return startedResponse(replacement.id());
     }
 
     private static Response backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
-        var request = new BackupRuns.RunRequest(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
+        var request =
+                new BackupRuns.RunRequest(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
         return startBackupRun(volume, request, turn);
     }
 
@@ -289,8 +293,8 @@ final class VolumeControl {
             return startedResponse(request.id());
         }
         if (BackupRuns.findRepository(request.repository(), volume, turn.view()).isEmpty()) {
-            return new Response.Refused(
-                    BackupRuns.missingRepositoryMessage(request.repository(), volume, request.check().isEmpty() ? "--to" : "--from"));
+            return new Response.Refused(BackupRuns.missingRepositoryMessage(
+                    request.repository(), volume, request.check().isEmpty() ? "--to" : "--from"));
         }
         return BackupRuns.begin(volume, request, turn)
                 .<Response>map(Response.Conflict::new)

@@ -87,7 +87,9 @@ final class AgentSession {
     /// Returns the state version that the sent orders reflect. Orders that no change has marked as stale also
     /// reflect the `latest` version.
     private long ordersVersion(long latest) {
-        return lastSent.isPresent() && staleAt.filter(Instant.EPOCH::equals).isEmpty() ? Math.max(version, latest) : version;
+        return lastSent.isPresent() && staleAt.filter(Instant.EPOCH::equals).isEmpty()
+                ? Math.max(version, latest)
+                : version;
     }
 
     /// Records that the node has applied the network orders up to and including this generation.
@@ -140,9 +142,12 @@ final class AgentSession {
         postponements = 0;
         drainedSince.keySet().retainAll(tasks.drainingTasks());
         // The network can contain thousands of services, so it is compared only once.
-        boolean isSameNetwork =
-                lastSent.map(Assignments::network).filter(desired.network()::equals).isPresent();
-        if (isSameNetwork && lastSent.filter(previous -> equalsExceptNetwork(previous, desired)).isPresent()) {
+        boolean isSameNetwork = lastSent.map(Assignments::network)
+                .filter(desired.network()::equals)
+                .isPresent();
+        if (isSameNetwork
+                && lastSent.filter(previous -> equalsExceptNetwork(previous, desired))
+                        .isPresent()) {
             version = stateVersion;
             return Optional.empty();
         }

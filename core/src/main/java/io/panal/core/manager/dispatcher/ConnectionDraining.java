@@ -54,8 +54,8 @@ final class ConnectionDraining {
         return task.networksAttachments().stream()
                 .flatMap(attachment -> view.networks().find(attachment.network()).stream())
                 .filter(network -> !network.isNodeLocal())
-                .allMatch(
-                        network -> appliedVersion(network) >= task.meta().version().index());
+                .allMatch(network ->
+                        appliedVersion(network) >= task.meta().version().index());
     }
 
     /// Returns the state version that the kernels of all ready nodes in a network have applied.

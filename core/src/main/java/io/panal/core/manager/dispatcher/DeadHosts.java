@@ -28,7 +28,8 @@ final class DeadHosts {
                         .filter(node -> node.status().state() != Node.State.DOWN)
                         .isEmpty());
         Duration recently = timeout.dividedBy(2);
-        boolean isLeaderConnected = probed.size() == 1 || probed.values().stream().anyMatch(age -> age.compareTo(recently) < 0);
+        boolean isLeaderConnected =
+                probed.size() == 1 || probed.values().stream().anyMatch(age -> age.compareTo(recently) < 0);
         return probed.entrySet().stream()
                 .filter(entry -> isLeaderConnected && entry.getValue().compareTo(timeout) >= 0)
                 .map(Map.Entry::getKey)

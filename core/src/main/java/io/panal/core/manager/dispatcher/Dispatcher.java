@@ -367,11 +367,13 @@ public final class Dispatcher {
             } else if (node.isDown()) {
                 orphanTasksIfDue(node, turn, draftSizeMax);
                 recordCertificateExpiry(node, turn);
-            } else if (dead.contains(node.id()) || !heartbeatDeadline(node, grace, view).isAfter(turn.now())) {
+            } else if (dead.contains(node.id())
+                    || !heartbeatDeadline(node, grace, view).isAfter(turn.now())) {
                 if (creditQueuedHeartbeat(node.id(), grace, turn.now())) {
                     continue;
                 }
-                Node down = node.withState(Node.State.DOWN, node.isInPlannedStop() ? DAEMON_STOPPED_MESSAGE : HEARTBEAT_FAILURE_MESSAGE);
+                Node down = node.withState(
+                        Node.State.DOWN, node.isInPlannedStop() ? DAEMON_STOPPED_MESSAGE : HEARTBEAT_FAILURE_MESSAGE);
                 boolean mayHaveStopped = followsPlannedStop.orElse(false)
                         && !lastContact.containsKey(node.id())
                         && !dead.contains(node.id());
@@ -532,7 +534,8 @@ public final class Dispatcher {
     /// Marks the orders that a committed change affects for recomputation.
     public void invalidateOrders(Invalidation invalidation, View view) {
         markOrdersStale(endpoints.applyChanges(invalidation.networks(), view));
-        invalidation.nodes()
+        invalidation
+                .nodes()
                 .forEach((node, tasks) -> Optional.ofNullable(sessions.get(node))
                         .ifPresent(session -> {
                             session.tasks().invalidate(tasks);
@@ -615,8 +618,8 @@ public final class Dispatcher {
         Optional<Node> node = view.nodes().find(id);
         if (node.isEmpty()) {
             sessions.remove(id);
-            return Optional.of(
-                    new ManagerEffect.EndSession(id, session.sessionId(), "node %s is not in this swarm".formatted(id)));
+            return Optional.of(new ManagerEffect.EndSession(
+                    id, session.sessionId(), "node %s is not in this swarm".formatted(id)));
         }
         // The node's registration is not committed yet. The commit marks the node again.
         if (node.get().status().state() != Node.State.READY) {
@@ -639,13 +642,14 @@ public final class Dispatcher {
         if (mustPause.getAsBoolean()) {
             return Optional.empty();
         }
-        Assignments desired =
-                Orders.of(node.get(), common, endpoints, session.tasks(), volumes, checklists.checklistFor(node.get(), view));
+        Assignments desired = Orders.of(
+                node.get(), common, endpoints, session.tasks(), volumes, checklists.checklistFor(node.get(), view));
         if (mustPause.getAsBoolean()) {
             return Optional.empty();
         }
         Optional<Assignments> next = session.nextOrders(desired, view.version());
-        next.ifPresent(orders -> session.throttleUntil(queue.recordSend(moment.now(), spacingAfter(orders), sessions.size())));
+        next.ifPresent(
+                orders -> session.throttleUntil(queue.recordSend(moment.now(), spacingAfter(orders), sessions.size())));
         return next.map(orders -> new ManagerEffect.Assign(id, session.sessionId(), orders));
     }
 

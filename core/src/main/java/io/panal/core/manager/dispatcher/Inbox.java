@@ -9,11 +9,11 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeReportHandler;
 import io.panal.core.model.AddressReport;
 import io.panal.core.model.Condition;
-import io.panal.core.model.Remedy;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.Remedy;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
@@ -153,7 +153,8 @@ final class Inbox {
     Optional<Id<Node>> dropLargestBacklog() {
         NavigableMap<Id<Node>, Integer> weightByNode = new TreeMap<>();
         reports.forEach(event -> weightByNode.merge(event.node(), weight(event), Integer::sum));
-        Optional<Map.Entry<Id<Node>, Integer>> largest = weightByNode.entrySet().stream().max(Map.Entry.comparingByValue());
+        Optional<Map.Entry<Id<Node>, Integer>> largest =
+                weightByNode.entrySet().stream().max(Map.Entry.comparingByValue());
         largest.ifPresent(dropped -> {
             reports.removeIf(event -> event.node().equals(dropped.getKey()));
             queuedWeight -= dropped.getValue();
@@ -180,7 +181,8 @@ final class Inbox {
                     .withStopAnnouncedAt(announcedAt)
                     .withReport(arrival.report()
                             .map(report -> makeReadableByAll(report, turn.view()))
-                            .map(report -> node.actsAsManager() ? report : sanitizeWorkerReport(report, node, turn.view())));
+                            .map(report ->
+                                    node.actsAsManager() ? report : sanitizeWorkerReport(report, node, turn.view())));
             if (!registered.equals(node)) {
                 turn.put(registered);
             }
@@ -231,7 +233,8 @@ final class Inbox {
                 .filter(stored -> stored.nodeId().filter(node::equals).isPresent() && stored.isAssigned());
         task.ifPresent(previous -> {
             TaskStatus status = withKnownImage(limitReportedPorts(report.status(), previous, tasks.before()), previous);
-            Task updated = previous.withReportedStatus(clampTimestamp(failIfNotRestartable(status, previous, tasks.before()), previous, turn.now()));
+            Task updated = previous.withReportedStatus(
+                    clampTimestamp(failIfNotRestartable(status, previous, tasks.before()), previous, turn.now()));
             if (!equalsIgnoringTime(updated.status(), previous.status())) {
                 tasks.changed().put(updated.id(), updated);
                 turn.put(updated);

@@ -210,7 +210,8 @@ public final class LeaseGrants {
     /// Ends each fenced task whose lease has certainly expired, and schedules the next check.
     private void expireLeases(Turn turn) {
         View view = turn.view();
-        leaseEnds.keySet()
+        leaseEnds
+                .keySet()
                 .removeIf(id -> turn.draft()
                         .base()
                         .tasks()
@@ -230,7 +231,8 @@ public final class LeaseGrants {
                 nextExpiryCheck = end.certain().isBefore(nextExpiryCheck) ? end.certain() : nextExpiryCheck;
                 continue;
             }
-            endExpiredTask(task.withFence(task.fence().map(fence -> fence.withLeaseExpired(end.expected()))), view, turn);
+            endExpiredTask(
+                    task.withFence(task.fence().map(fence -> fence.withLeaseExpired(end.expected()))), view, turn);
         }
     }
 

@@ -104,13 +104,13 @@ final class Orders {
 
     /// Returns the CA certificate and the desired issuer key that nodes must trust.
     private static Assignments.Trust trust(Cluster.RootCa ca) {
-        return new Assignments.Trust(
-                ca.caCertificate(), ca.desiredTlsInfo().certIssuerPublicKey());
+        return new Assignments.Trust(ca.caCertificate(), ca.desiredTlsInfo().certIssuerPublicKey());
     }
 
     /// Returns the order for one task. After an exception, quarantines the task's service and returns empty.
     static Optional<Assignment> assignment(Task task, TaskState desired, SharedInputs common) {
-        return common.quarantine().attempt(task.serviceId(), () -> Optional.of(computeAssignment(task, desired, common)));
+        return common.quarantine()
+                .attempt(task.serviceId(), () -> Optional.of(computeAssignment(task, desired, common)));
     }
 
     private static Assignment computeAssignment(Task task, TaskState desired, SharedInputs common) {

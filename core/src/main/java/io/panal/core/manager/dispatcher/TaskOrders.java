@@ -73,13 +73,17 @@ final class TaskOrders {
             staleTasks.addAll(drainingTasks);
             for (Id<Task> id : staleTasks) {
                 attachmentsByTask.remove(id);
-                view.tasks().find(id).filter(TaskOrders::belongsInOrders).ifPresentOrElse(present::add, () -> gone.add(id));
+                view.tasks()
+                        .find(id)
+                        .filter(TaskOrders::belongsInOrders)
+                        .ifPresentOrElse(present::add, () -> gone.add(id));
             }
         } else {
             assignments = List.of();
             attachmentsByTask.clear();
-            present.addAll(
-                    view.tasksOn(node).stream().filter(TaskOrders::belongsInOrders).toList());
+            present.addAll(view.tasksOn(node).stream()
+                    .filter(TaskOrders::belongsInOrders)
+                    .toList());
         }
         isCacheValid = true;
         staleTasks.clear();

@@ -108,7 +108,9 @@ final class TrialPartners {
                             .orElse(run.repository());
                     return new VolumeOrder.Copy(
                             new VolumeOrder.FromBackup(
-                                    VolumeOrders.repositorySettings(repository, use.name(), view), use.name(), last.result()),
+                                    VolumeOrders.repositorySettings(repository, use.name(), view),
+                                    use.name(),
+                                    last.result()),
                             VolumeSettings.of(use.labels()).stringValue(Label.BACKUP_LOAD));
                 }));
     }

@@ -140,8 +140,13 @@ final class VolumeOrders {
                                         .isEmpty())
                         .map(move -> new VolumeOrder.Send(
                                 move.id(), move.target(), move.phase() == Volume.Phase.FINISHING, move.isFailback())),
-                volume.backups().current().filter(run -> run.check().isEmpty()).map(run -> backupOrder(volume, run, view)),
-                volume.backups().current().flatMap(run -> run.check().map(check -> backupCheckOrder(volume, run, check, common))),
+                volume.backups()
+                        .current()
+                        .filter(run -> run.check().isEmpty())
+                        .map(run -> backupOrder(volume, run, view)),
+                volume.backups()
+                        .current()
+                        .flatMap(run -> run.check().map(check -> backupCheckOrder(volume, run, check, common))),
                 volume.standby()
                         .map(standby -> new VolumeOrder.ServeStandby(
                                 standby.id(), standby.node(), runningRoundNumber(volume), findHandoverRound(volume))));
@@ -185,11 +190,12 @@ final class VolumeOrders {
                         .map(standby -> new VolumeOrder.DeleteStandby(standby.id())));
     }
 
-    private static VolumeOrder.Check backupCheckOrder(Volume volume, Volume.Run run, Volume.Check check, Orders.SharedInputs common) {
+    private static VolumeOrder.Check backupCheckOrder(
+            Volume volume, Volume.Run run, Volume.Check check, Orders.SharedInputs common) {
         View view = common.view();
         Id<Node> node = volume.owner().orElseThrow();
-        List<Assignment> writers =
-                trialAssignments(volume.name(), service -> check.admits(service) && mayLoad(service, run, view), node, common);
+        List<Assignment> writers = trialAssignments(
+                volume.name(), service -> check.admits(service) && mayLoad(service, run, view), node, common);
         var partners = new TrialPartners(run, node, common);
         check.partners().stream()
                 .flatMap(id -> view.revisions().find(id).stream())
@@ -316,7 +322,9 @@ final class VolumeOrders {
         return backup.repository().isEmpty()
                 ? new VolumeOrder.FromCopy(backup.volume())
                 : new VolumeOrder.FromBackup(
-                        repositorySettings(backup.repository().get(), backup.volume(), view), backup.volume(), backup.snapshot());
+                        repositorySettings(backup.repository().get(), backup.volume(), view),
+                        backup.volume(),
+                        backup.snapshot());
     }
 
     private static List<TaskImage> imagesOfMountingServices(Volume volume, View view) {

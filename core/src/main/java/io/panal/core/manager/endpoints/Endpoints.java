@@ -136,11 +136,13 @@ public final class Endpoints {
         List<Network> known = new ArrayList<>();
         for (Id<Network> id : networks(node, taskNetworks, guests)) {
             Optional<Network> network = view.networks().find(id).filter(stored -> !stored.isPredefined());
-            Optional<Mesh> mesh = network.filter(stored -> !stored.isNodeLocal()).map(stored -> mesh(stored, view));
+            Optional<Mesh> mesh =
+                    network.filter(stored -> !stored.isNodeLocal()).map(stored -> mesh(stored, view));
             mesh.filter(built -> hasKeysIfEncrypted(built.network()))
                     .ifPresent(built -> overlays.add(built.overlay(node)));
             network.filter(stored -> !stored.departing())
-                    .ifPresent(stored -> known.add(mesh.map(Mesh::networkWithoutKeys).orElseGet(stored::withoutEncryptionKeys)));
+                    .ifPresent(stored ->
+                            known.add(mesh.map(Mesh::networkWithoutKeys).orElseGet(stored::withoutEncryptionKeys)));
         }
         if (movingAddressOrders.isEmpty()) {
             movingAddressOrders = Optional.of(AddressCandidates.orders(view));

@@ -85,12 +85,14 @@ final class Mesh {
     private final Map<Id<Service>, Backends> backends = new LinkedHashMap<>();
 
     private final Map<Id<Task>, Id<Service>> serviceByTask = new LinkedHashMap<>();
-    private PagedList<AddressLocation> locations = PagedList.empty(place -> place.peer().ip());
+    private PagedList<AddressLocation> locations =
+            PagedList.empty(place -> place.peer().ip());
 
     /// The competing locations of each IP address that several tasks of a slot may share.
     private final Map<String, List<AddressLocation>> claims = new LinkedHashMap<>();
 
-    private PagedList<BalancedService> services = PagedList.empty(service -> service.id().value());
+    private PagedList<BalancedService> services =
+            PagedList.empty(service -> service.id().value());
     /// The DNS names of standalone containers, and of tasks that are not load balancer backends.
     private List<NamedAddress> dnsRecords = List.of();
     /// The DNS names of tasks that have started but are not ready yet, or are stopping.
@@ -188,14 +190,16 @@ final class Mesh {
                         id,
                         view.tasks()
                                 .find(id)
-                                .map(task -> quarantine.attempt(task.serviceId(), () -> updateTask(id, view, affectedServices)))
+                                .map(task -> quarantine.attempt(
+                                        task.serviceId(), () -> updateTask(id, view, affectedServices)))
                                 .orElseGet(() -> updateTask(id, view, affectedServices))));
         PagedList<AddressLocation> previousPlaces = locations;
         PagedList<BalancedService> previousServices = services;
         List<NamedAddress> previousNamed = dnsRecords;
         List<Id<Node>> affectedNodes = replaceMembers(next);
         NavigableMap<String, Optional<BalancedService>> balanced = new TreeMap<>();
-        affectedServices.forEach(id -> balanced.put(id.value(), quarantine.attempt(id, () -> findServiceEntry(id, view))));
+        affectedServices.forEach(id ->
+                balanced.put(id.value(), quarantine.attempt(id, () -> findServiceEntry(id, view))));
         services = services.withChanges(balanced);
         dnsRecords = touched.guests().isEmpty() && !hasUnreadyChanged ? dnsRecords : collectDnsRecords(view);
         hasUnreadyChanged = false;
@@ -324,7 +328,8 @@ final class Mesh {
         Attachments.aliases(service.spec(), network).forEach(alias -> names.add(NetworkOrders.ALL_TASKS + alias));
         // Without a chosen host name, most tasks are ready with their next report, so that is awaited.
         if (task.status().hasProcess() || expandHostname(service, task, view).isPresent()) {
-            unready.put(task.id(), new NamedAddress(address(attachment), names, lacksIpv6(attachment), nameScope(service)));
+            unready.put(
+                    task.id(), new NamedAddress(address(attachment), names, lacksIpv6(attachment), nameScope(service)));
             hasUnreadyChanged = true;
         }
     }
@@ -347,8 +352,8 @@ final class Mesh {
             });
         });
         Optional<Task> found = view.tasks().find(id).filter(task -> task.isAssigned() && !task.isReleased());
-        Optional<String> address =
-                found.flatMap(task -> findAttachment(task.networksAttachments())).map(Mesh::address);
+        Optional<String> address = found.flatMap(task -> findAttachment(task.networksAttachments()))
+                .map(Mesh::address);
         Optional<Node> node = found.flatMap(Task::nodeId).flatMap(view.nodes()::find);
         if (found.isEmpty() || address.isEmpty() || node.isEmpty()) {
             return Optional.empty();
@@ -386,7 +391,9 @@ final class Mesh {
         }
         return Optional.of(new Member(
                 node.get().id(),
-                isReplacedOnDownNode(task, node.get()) ? List.of() : List.of(locationOf(task, node.get(), address.get(), view))));
+                isReplacedOnDownNode(task, node.get())
+                        ? List.of()
+                        : List.of(locationOf(task, node.get(), address.get(), view))));
     }
 
     /// Returns true if a stopping task keeps the DNS names, because peers may still need the task: the task has a
@@ -470,7 +477,8 @@ final class Mesh {
                         : service.spec()
                                 .scalePolicy()
                                 .filter(ScalePolicy::countsRequests)
-                                .map(policy -> new NetworkOrders.RequestCounting(policy.maySleep() && !service.isStopped())),
+                                .map(policy ->
+                                        new NetworkOrders.RequestCounting(policy.maySleep() && !service.isStopped())),
                 nameScope(service),
                 network.spec().ingress() ? List.of() : SlotNames.of(service, view));
     }
@@ -509,7 +517,8 @@ final class Mesh {
                 .map(ContainerSpec::hostname)
                 .filter(name -> !name.isEmpty())
                 .flatMap(name -> node.flatMap(at -> at.description()
-                        .flatMap(description -> new TaskTemplate(service, task, at.id(), description).expandHostname(name))));
+                        .flatMap(description ->
+                                new TaskTemplate(service, task, at.id(), description).expandHostname(name))));
     }
 
     private Optional<Task.Attachment> findAttachment(List<Task.Attachment> all) {
@@ -524,7 +533,10 @@ final class Mesh {
     /// Returns the attachment's IPv4 address without the prefix length, or an empty string. The IPv6 addresses are
     /// derived from this address.
     private static String address(Task.Attachment attachment) {
-        return attachment.addresses().stream().findFirst().map(Mesh::stripPrefixLength).orElse("");
+        return attachment.addresses().stream()
+                .findFirst()
+                .map(Mesh::stripPrefixLength)
+                .orElse("");
     }
 
     private static String stripPrefixLength(String cidr) {

@@ -13,7 +13,8 @@ import java.util.Set;
 ///
 /// A changed node must come with the node's tasks and guests (standalone containers), and a changed service with
 /// the service's tasks.
-public record NetworkChanges(Set<Id<Node>> nodes, Set<Id<Task>> tasks, Set<Id<Guest>> guests, Set<Id<Service>> services) {
+public record NetworkChanges(
+        Set<Id<Node>> nodes, Set<Id<Task>> tasks, Set<Id<Guest>> guests, Set<Id<Service>> services) {
     public NetworkChanges() {
         this(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     }

@@ -75,15 +75,18 @@ public final class BudgetWaits {
         var outdated = new OutdatedTasks(view, service);
         Map<String, Wait> waits = new LinkedHashMap<>();
         for (Task task : view.tasksOf(service.id())) {
-            Optional<UnavailableMember> awaited = waits.size() < LISTED_MAX ? budget.findBlockingMember(task) : Optional.empty();
+            Optional<UnavailableMember> awaited =
+                    waits.size() < LISTED_MAX ? budget.findBlockingMember(task) : Optional.empty();
             List<Wait> found = new ArrayList<>();
             if (awaited.isPresent()) {
                 found.addAll(volumeWaits(task, awaited.get(), view));
                 drainWait(task, awaited.get(), placement, view).ifPresent(found::add);
                 rebalanceWait(task, awaited.get(), service, view).ifPresent(found::add);
-                if (Updater.isUnderWay(service) && outdated.isOutdated(task) && !UpdatePrePulls.isPending(task, service, view)) {
-                    found.add(
-                            updateWait(task, awaited.get(), service.updateStatus().orElseThrow()));
+                if (Updater.isUnderWay(service)
+                        && outdated.isOutdated(task)
+                        && !UpdatePrePulls.isPending(task, service, view)) {
+                    found.add(updateWait(
+                            task, awaited.get(), service.updateStatus().orElseThrow()));
                 }
             } else if (VolumeClaims.of(task, view).stream().anyMatch(volume -> stopsSeveral(volume, task, view))) {
                 boolean _ = budget.tryDisrupt(task);
@@ -102,7 +105,8 @@ public final class BudgetWaits {
         List<Task> tasks = VolumeClaims.tasksMounting(volume, view);
         return view.servicesMounting(volume.name()).stream()
                 .flatMap(service -> of(service, view).stream())
-                .filter(wait -> (wait.kind() == DisruptionKind.MOVE || wait.kind() == DisruptionKind.BACKUP) && tasks.contains(wait.task()))
+                .filter(wait -> (wait.kind() == DisruptionKind.MOVE || wait.kind() == DisruptionKind.BACKUP)
+                        && tasks.contains(wait.task()))
                 .map(wait -> wait.awaited().phrase())
                 .findFirst();
     }
@@ -132,11 +136,16 @@ public final class BudgetWaits {
         List<Wait> waits = new ArrayList<>();
         for (Volume volume : VolumeClaims.of(task, view)) {
             if (isReadyForCutover(volume)) {
-                waits.add(new Wait(DisruptionKind.MOVE, task, "the move of volume " + volume.name(), Instant.EPOCH, awaited));
+                waits.add(new Wait(
+                        DisruptionKind.MOVE, task, "the move of volume " + volume.name(), Instant.EPOCH, awaited));
             }
             waitingBackup(volume)
                     .ifPresent(run -> waits.add(new Wait(
-                            DisruptionKind.BACKUP, task, "the backup of volume " + volume.name(), run.startedAt(), awaited)));
+                            DisruptionKind.BACKUP,
+                            task,
+                            "the backup of volume " + volume.name(),
+                            run.startedAt(),
+                            awaited)));
         }
         return waits;
     }
@@ -156,7 +165,8 @@ public final class BudgetWaits {
                 .filter(rebalance -> VolumeClaims.of(task, view).isEmpty()
                         && rebalance.moves().stream()
                                 .anyMatch(move -> move.task().equals(task.id())))
-                .map(rebalance -> new Wait(DisruptionKind.REBALANCE, task, "the rebalance", rebalance.startedAt(), awaited));
+                .map(rebalance ->
+                        new Wait(DisruptionKind.REBALANCE, task, "the rebalance", rebalance.startedAt(), awaited));
     }
 
     private static Wait updateWait(Task task, UnavailableMember awaited, Service.UpdateStatus status) {

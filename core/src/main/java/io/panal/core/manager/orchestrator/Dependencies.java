@@ -120,7 +120,8 @@ public final class Dependencies {
                         .isPresent();
     }
 
-    private static Optional<UnmetDependency> checkDependency(Service dependent, String name, Dependency required, View view) {
+    private static Optional<UnmetDependency> checkDependency(
+            Service dependent, String name, Dependency required, View view) {
         Optional<Service> service = ServiceBindings.find(dependent, name, view);
         if (service.isEmpty()) {
             return required.isRequired() ? Optional.of(new UnmetDependency(name, "to be created")) : Optional.empty();

@@ -43,7 +43,10 @@ record DependencyProgress(
             case Mode.Replicated replicated -> replicated.count();
             // No node may take it yet: one task is awaited all the same.
             case Mode.Global _ ->
-                Math.max(1, GlobalOrchestrator.eligibleNodes(service, view.nodes().all(), view).size());
+                Math.max(
+                        1,
+                        GlobalOrchestrator.eligibleNodes(service, view.nodes().all(), view)
+                                .size());
             case Mode.ReplicatedJob job -> Jobs.totalCompletions(job);
             case Mode.GlobalJob _ -> Math.max(1, slots.size());
         };

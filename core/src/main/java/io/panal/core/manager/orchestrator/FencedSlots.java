@@ -94,8 +94,11 @@ public final class FencedSlots {
         if (!new Placement(view).isLost(predecessor)) {
             return "";
         }
-        String node =
-                predecessor.nodeId().flatMap(view.nodes()::find).map(Node::hostname).orElse("a removed node");
+        String node = predecessor
+                .nodeId()
+                .flatMap(view.nodes()::find)
+                .map(Node::hostname)
+                .orElse("a removed node");
         return predecessor.isLeased()
                 ? "waits for the fence to end the previous task on " + node
                 : "waits for %s, which was lost before it confirmed the fence of the previous task".formatted(node);

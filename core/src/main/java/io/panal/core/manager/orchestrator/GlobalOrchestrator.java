@@ -40,7 +40,8 @@ final class GlobalOrchestrator {
         return plan.build();
     }
 
-    private static void stopTasksOnExcludedNodes(Service service, Collection<Slot> slots, Turn turn, Plan.Builder plan) {
+    private static void stopTasksOnExcludedNodes(
+            Service service, Collection<Slot> slots, Turn turn, Plan.Builder plan) {
         View view = turn.view();
         var budget = DisruptionBudget.of(service, turn);
         Revision revision = view.revisions().require(service.revision());
@@ -48,7 +49,8 @@ final class GlobalOrchestrator {
         for (Slot slot : slots) {
             boolean isExcluded = slot.nodeId()
                     .flatMap(at -> view.nodes().find(at))
-                    .filter(node -> !Constraint.allMatch(constraints, node) || !Filters.supportsPlatform(revision.spec(), node))
+                    .filter(node ->
+                            !Constraint.allMatch(constraints, node) || !Filters.supportsPlatform(revision.spec(), node))
                     .isPresent();
             if (isExcluded && !slot.desired().stream().allMatch(budget::tryDisrupt)) {
                 plan.recheckAt(DisruptionBudget.retryAt(turn));
@@ -59,7 +61,8 @@ final class GlobalOrchestrator {
     }
 
     /// Returns the slots that a rolling update may fill: the slots on eligible nodes.
-    static List<Slot> updatableSlots(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, View view) {
+    static List<Slot> updatableSlots(
+            Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, View view) {
         return eligibleNodes(service, nodes, view).stream()
                 .flatMap(node -> Optional.ofNullable(slots.get(Slot.Key.on(node))).stream())
                 .toList();

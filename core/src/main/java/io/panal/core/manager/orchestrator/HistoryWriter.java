@@ -11,9 +11,9 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Settings;
 import io.panal.core.model.StackRecord;
-import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.Member;
 import io.panal.core.model.StackRecord.Need;
+import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.StackRelease;
 import io.panal.core.model.Stored;
 import io.panal.core.model.TaskSpec;
@@ -62,7 +62,8 @@ public record HistoryWriter(String stack, Turn turn) {
         }
         Map<String, Id<Revision>> services = new TreeMap<>(release.get().services());
         services.remove(service);
-        services.putAll(storeServiceSnapshots(turn.view().serviceNamed(service).stream().toList()));
+        services.putAll(
+                storeServiceSnapshots(turn.view().serviceNamed(service).stream().toList()));
         put(release.get()
                 .withServices(
                         services,
@@ -91,7 +92,9 @@ public record HistoryWriter(String stack, Turn turn) {
         boolean isKnown = all.stream()
                 .map(StackRelease::origin)
                 .anyMatch(origin -> origin.deployment().equals(deployment.id())
-                        && turn.adjustForClockJumps(origin.at()).plus(DEPLOYMENT_TIMEOUT).isAfter(turn.now()));
+                        && turn.adjustForClockJumps(origin.at())
+                                .plus(DEPLOYMENT_TIMEOUT)
+                                .isAfter(turn.now()));
         return isKnown ? Optional.of(all.getFirst()) : Optional.empty();
     }
 
@@ -105,8 +108,8 @@ public record HistoryWriter(String stack, Turn turn) {
         }
         Optional<StackRelease> last = history().releases().stream().findFirst();
         last.filter(release -> release.judgement().isOpen())
-                .ifPresent(release -> put(
-                        release.withOutcome(ReleaseVerdicts.evaluate(release, before, turn).asFinal())));
+                .ifPresent(release -> put(release.withOutcome(
+                        ReleaseVerdicts.evaluate(release, before, turn).asFinal())));
         put(new StackRelease(
                 last.map(StackRelease::number).orElse(0) + 1,
                 new StackRecord.Origin(stack, deployment.id(), deployment.caller(), turn.now(), returnsTo),

@@ -112,7 +112,8 @@ final class Jobs {
     private static boolean shouldContinueIteration(NavigableMap<Slot.Key, Slot> slots, Service service) {
         return !slots.isEmpty()
                 && slots.firstKey().number() == 0
-                && slots.values().stream().noneMatch(slot -> slot.desired().isEmpty() || !hasCurrentRevision(slot, service));
+                && slots.values().stream()
+                        .noneMatch(slot -> slot.desired().isEmpty() || !hasCurrentRevision(slot, service));
     }
 
     private static boolean hasCurrentRevision(Slot slot, Service service) {
@@ -122,7 +123,8 @@ final class Jobs {
     /// One numbered run of a replicated job.
     private record Iteration(Service service, Mode.ReplicatedJob job, long number) {}
 
-    private static void createMissingTasks(Iteration iteration, NavigableMap<Slot.Key, Slot> slots, Turn turn, Plan.Builder plan) {
+    private static void createMissingTasks(
+            Iteration iteration, NavigableMap<Slot.Key, Slot> slots, Turn turn, Plan.Builder plan) {
         long total = totalCompletions(iteration.job());
         long atOnce = iteration.job().maxConcurrent().orElse(total);
         long running = slots.values().stream()
@@ -145,7 +147,8 @@ final class Jobs {
         Restarts restarts = new Restarts(turn.view(), turn);
         Plan.Builder plan = turn.newPlan();
         long current = iteration(service);
-        NavigableMap<Slot.Key, Slot> slots = retainActiveIterations(service, tasks, plan).getOrDefault(current, new TreeMap<>());
+        NavigableMap<Slot.Key, Slot> slots =
+                retainActiveIterations(service, tasks, plan).getOrDefault(current, new TreeMap<>());
         Optional<Instant> began = service.jobStatus().flatMap(Service.JobStatus::lastExecution);
         if (began.isEmpty()) {
             return plan.build();
@@ -153,8 +156,8 @@ final class Jobs {
         for (Node node : GlobalOrchestrator.eligibleNodes(service, nodes, turn.view())) {
             Slot.Key key = Slot.Key.on(node, current);
             Optional<Slot> slot = Optional.ofNullable(slots.get(key));
-            boolean isServed =
-                    slot.filter(known -> GlobalOrchestrator.isSatisfied(known, restarts)).isPresent();
+            boolean isServed = slot.filter(known -> GlobalOrchestrator.isSatisfied(known, restarts))
+                    .isPresent();
             if (!isServed && !node.meta().createdAt().isAfter(began.get()) && plan.hasRoom()) {
                 plan.put(Tasks.inSlot(turn, service, key, slot.isEmpty() ? TaskState.COMPLETE : TaskState.READY));
             }

@@ -64,7 +64,8 @@ public final class OutdatedTasks {
         return hasOutdatedSpec(task)
                 || isOnOtherNetworks(task)
                 || (!rebalancedTasks.isEmpty() && rebalancedTasks.contains(task.id()))
-                || restartCutoff.filter(since -> task.pace()
+                || restartCutoff
+                        .filter(since -> task.pace()
                                 .runningSince()
                                 .filter(began -> began.isBefore(since))
                                 .isPresent())

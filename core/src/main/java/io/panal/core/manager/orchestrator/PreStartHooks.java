@@ -36,7 +36,8 @@ public final class PreStartHooks {
     /// Returns a status message if the task must not be scheduled before another task has run the `pre_start`
     /// commands; otherwise empty.
     Optional<String> findWaitReason(Task task) {
-        return firstTasks.computeIfAbsent(task.origin(), this::chooseFirstTask)
+        return firstTasks
+                .computeIfAbsent(task.origin(), this::chooseFirstTask)
                 .filter(first -> !first.equals(task.id()))
                 .map(_ -> WAIT_MESSAGE);
     }
@@ -78,7 +79,8 @@ public final class PreStartHooks {
                         .filter(Task::isLive)
                         // If there is no suitable node for a task, another one may be the first.
                         .min(Comparator.comparing((Task task) -> !task.isAssigned())
-                                .thenComparing(task -> !task.status().err().isEmpty() && !Dependencies.isWaitingForDependency(task))
+                                .thenComparing(task ->
+                                        !task.status().err().isEmpty() && !Dependencies.isWaitingForDependency(task))
                                 .thenComparing(Task::id))
                         .map(Task::id);
     }

@@ -89,12 +89,16 @@ final class Reaper {
                 live.add(task.origin().jobIteration());
             }
         }
-        iterations.descendingSet().stream().limit(Math.max(1, historyLimit)).toList().forEach(iterations::remove);
+        iterations.descendingSet().stream()
+                .limit(Math.max(1, historyLimit))
+                .toList()
+                .forEach(iterations::remove);
         iterations.removeAll(live);
         return iterations;
     }
 
-    private static void pruneSlotHistory(Slot slot, long historyLimit, Optional<Instant> updateStart, Plan.Builder plan, View view) {
+    private static void pruneSlotHistory(
+            Slot slot, long historyLimit, Optional<Instant> updateStart, Plan.Builder plan, View view) {
         if (slot.tasks().size() == 1 && slot.desired().size() == 1) {
             return;
         }

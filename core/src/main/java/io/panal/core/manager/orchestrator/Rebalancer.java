@@ -1,8 +1,8 @@
 package io.panal.core.manager.orchestrator;
 
 import io.panal.core.decision.Decision;
-import io.panal.core.manager.scheduler.RebalancePlanner;
 import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.scheduler.RebalancePlanner;
 import io.panal.core.manager.scheduler.Scheduler;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
@@ -160,7 +160,8 @@ public final class Rebalancer {
     private static boolean canMoveAutomatically(Task task, View view) {
         List<Volume> volumes = VolumeClaims.of(task, view);
         long written = view.revisionOf(task).spec().mounts().stream()
-                .filter(mount -> !mount.readOnly() && !mount.source().isEmpty() && !SystemPaths.isSystemPath(mount.source()))
+                .filter(mount ->
+                        !mount.readOnly() && !mount.source().isEmpty() && !SystemPaths.isSystemPath(mount.source()))
                 .count();
         return !isPinned(task, view)
                 && written <= VolumeClaims.pinningUses(task, view).size()
@@ -176,7 +177,9 @@ public final class Rebalancer {
     private static boolean isInRetryDelay(Id<Node> target, Service service, Turn turn) {
         Meta changed = turn.view().nodes().require(target).meta();
         return service.rebalance()
-                .filter(last -> turn.adjustForClockJumps(last.startedAt()).plus(RETRY_DELAY).isAfter(turn.now()))
+                .filter(last -> turn.adjustForClockJumps(last.startedAt())
+                        .plus(RETRY_DELAY)
+                        .isAfter(turn.now()))
                 .filter(last -> causedTaskFailure(last, service, turn.view())
                         || (changed.updatedAt().isBefore(last.startedAt())
                                 && last.moves().stream()
@@ -273,7 +276,8 @@ public final class Rebalancer {
         slots.stream().filter(slot -> slot.desired().size() > 1).forEach(this::finishStartFirst);
         long atOnce = rules.parallelism() == 0 ? Long.MAX_VALUE : rules.parallelism();
         long free = atOnce - updater.countBusySlots(tried, rules.delay().orElse(Duration.ZERO));
-        if (remaining.stream().anyMatch(slot -> !VolumeClaims.of(slot.newest(), view).isEmpty())) {
+        if (remaining.stream()
+                .anyMatch(slot -> !VolumeClaims.of(slot.newest(), view).isEmpty())) {
             // A transfer would outlive a failed rebalance, so the previous member must first prove itself.
             free = Math.min(free, 1 - updater.countBusySlots(tried, monitor));
         }

@@ -7,8 +7,8 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.Member;
+import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.StackRelease;
 import io.panal.core.model.StackRecord.Verdict;
 import io.panal.core.model.Task;
@@ -72,8 +72,8 @@ public final class ReleaseVerdicts {
         }
         Set<String> ended = examined.stream()
                 .flatMap(id -> view.services().find(id).stream())
-                .filter(service ->
-                        turn.draft().hasChangeFor(service) && service.updateStatus().isPresent())
+                .filter(service -> turn.draft().hasChangeFor(service)
+                        && service.updateStatus().isPresent())
                 .filter(service -> service.isRolledBack() || !Updater.isUnderWay(service))
                 .map(service -> Stacks.of(service, view))
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -133,7 +133,8 @@ public final class ReleaseVerdicts {
         release.services()
                 .forEach((name, id) -> all.add(view.serviceNamed(name)
                         .filter(service -> Stacks.of(service, view).equals(history.stack()))
-                        .flatMap(service -> evaluateService(service, history.find(id, Member.class), release, view, turn))
+                        .flatMap(service ->
+                                evaluateService(service, history.find(id, Member.class), release, view, turn))
                         .orElseGet(() -> supersededVerdict(release, name))));
         suspect.ifPresentOrElse(turn::setSuspect, turn::clearSuspect);
         return all.stream().min(Comparator.comparing(Outcome::verdict)).orElse(Outcome.PENDING);
@@ -169,7 +170,10 @@ public final class ReleaseVerdicts {
                 .isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(service.isPaused() ? failure(name, updateFailureReason(service, view)) : evaluateTasks(service, view, turn));
+        return Optional.of(
+                service.isPaused()
+                        ? failure(name, updateFailureReason(service, view))
+                        : evaluateTasks(service, view, turn));
     }
 
     private static Outcome evaluateTasks(Service service, View view, Turn turn) {
@@ -185,7 +189,8 @@ public final class ReleaseVerdicts {
                 .map(slot -> evaluateSlot(service, slot, turn))
                 .toList();
         long desired = service.spec().mode() instanceof ServiceSpec.Mode.Global
-                ? GlobalOrchestrator.eligibleNodes(service, view.nodes().all(), view).size()
+                ? GlobalOrchestrator.eligibleNodes(service, view.nodes().all(), view)
+                        .size()
                 : DependencyProgress.of(service, view).desired();
         if (!Updater.isUnderWay(service)
                 && slots.stream().filter(SUCCESS::equals).count() >= desired) {
@@ -227,7 +232,9 @@ public final class ReleaseVerdicts {
         }
         String name = service.spec().name();
         if (task.pace().crashes() >= CRASH_LOOP_THRESHOLD || state == TaskState.FAILED || state == TaskState.REJECTED) {
-            return failure(name, "its tasks end" + ended.map(ReleaseVerdicts::errorSuffix).orElse(""));
+            return failure(
+                    name,
+                    "its tasks end" + ended.map(ReleaseVerdicts::errorSuffix).orElse(""));
         }
         return task.isDesired()
                         && state != TaskState.RUNNING

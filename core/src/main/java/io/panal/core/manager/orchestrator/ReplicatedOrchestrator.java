@@ -41,7 +41,8 @@ final class ReplicatedOrchestrator {
             boolean ownVolumes = VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
                     .anyMatch(use -> use.isOfSlot() || use.isExclusive());
             // Slots with data of their own are removed from the end, so that no load decides whose data stays in use.
-            List<Slot> surplus = ownVolumes ? slots.stream().skip(replicas).toList() : chooseSlotsToRemove(slots, replicas);
+            List<Slot> surplus =
+                    ownVolumes ? slots.stream().skip(replicas).toList() : chooseSlotsToRemove(slots, replicas);
             PreStartHooks.markRevisionPrepared(service, turn.view(), plan);
             surplus.forEach(slot -> removeTasks(slot.tasks(), plan));
         }
@@ -69,7 +70,11 @@ final class ReplicatedOrchestrator {
                     .orElse(Integer.MAX_VALUE);
             ranked.add(new RankedSlot(slot, !slot.isRunning(), copy));
         }
-        return ranked.stream().sorted(KEEP_ORDER).skip(replicas).map(RankedSlot::slot).toList();
+        return ranked.stream()
+                .sorted(KEEP_ORDER)
+                .skip(replicas)
+                .map(RankedSlot::slot)
+                .toList();
     }
 
     /// Plans the permanent removal of tasks. Ended and unassigned tasks are deleted at once, and the others get

@@ -57,7 +57,8 @@ final class Restarts {
     void replaceEndedTasks(Service service, Slot slot, DisruptionBudget budget, Plan.Builder plan) {
         List<Task> toStop = new ArrayList<>();
         for (Task task : slot.desired()) {
-            if (!isCompletedJobTask(service, task) && (mustLeave(task, budget, plan) || isDueForReplacement(task, plan))) {
+            if (!isCompletedJobTask(service, task)
+                    && (mustLeave(task, budget, plan) || isDueForReplacement(task, plan))) {
                 toStop.add(task);
             }
         }
@@ -217,7 +218,9 @@ final class Restarts {
         Instant end = lost.isEnded() ? turn.adjustForClockJumps(lost.status().timestamp()) : turn.now();
         boolean wasStable = lost.pace()
                 .runningSince()
-                .filter(begin -> !turn.adjustForClockJumps(begin).plus(Task.Timing.STABLE_RUN).isAfter(end))
+                .filter(begin -> !turn.adjustForClockJumps(begin)
+                        .plus(Task.Timing.STABLE_RUN)
+                        .isAfter(end))
                 .isPresent();
         if (wasStable || !lost.origin().revision().equals(service.revision())) {
             return 0;

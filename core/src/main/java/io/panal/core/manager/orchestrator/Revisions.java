@@ -54,7 +54,8 @@ public final class Revisions {
         Optional<Revision> ofSameRegistry = current.filter(revision ->
                         ImageNames.domain(revision.imageName()).equals(ImageNames.domain(plain.imageName())))
                 .or(() -> matching);
-        Revision chosen = plain.withRegistryAuth(sentOrStored(access.registryAuth(), ofSameRegistry.map(Revision::registryAuth)))
+        Revision chosen = plain.withRegistryAuth(
+                        sentOrStored(access.registryAuth(), ofSameRegistry.map(Revision::registryAuth)))
                 .withManagerDigest(sentOrStored(
                         access.managerDigest(), matching.or(() -> ofSameTag).map(Revision::managerDigest)));
         return new Choice(chosen.id(), matching.equals(Optional.of(chosen)) ? Optional.empty() : Optional.of(chosen));

@@ -36,7 +36,8 @@ final class Rollout {
         pending.remove(slot);
         watched.remove(slot);
         Optional.ofNullable(updated.remove(slot))
-                .ifPresent(since -> slotCountByStart.computeIfPresent(since, (_, count) -> count == 1 ? null : count - 1));
+                .ifPresent(
+                        since -> slotCountByStart.computeIfPresent(since, (_, count) -> count == 1 ? null : count - 1));
         previouslyDown.remove(slot);
     }
 

@@ -42,7 +42,8 @@ final class Schedules {
         Instant handledUntil = status.settledUntil()
                 .filter(until -> !until.isAfter(wallTime.plus(CLOCK_CORRECTION)))
                 .orElse(wallTime);
-        boolean isDue = cron.next(handledUntil).filter(time -> !time.isAfter(wallTime)).isPresent();
+        boolean isDue =
+                cron.next(handledUntil).filter(time -> !time.isAfter(wallTime)).isPresent();
         boolean isUnsettled = !status.settledUntil().equals(Optional.of(handledUntil));
         if ((isDue || isUnsettled) && plan.hasRoom()) {
             boolean isLate = cron.next(wallTime.minus(START_TOLERANCE))

@@ -52,8 +52,10 @@ public final class ServiceReconciler {
                 && service.spec().extensions().schedule().isEmpty();
         // Tasks that follow another service become outdated without a change of their own.
         var taken = rollouts.take(id);
-        boolean continues =
-                taken.isPresent() && isInParts && Updater.isUnderWay(service) && !Dependencies.restartsWithDependency(service);
+        boolean continues = taken.isPresent()
+                && isInParts
+                && Updater.isUnderWay(service)
+                && !Dependencies.restartsWithDependency(service);
         this.rollout = continues ? taken : Optional.empty();
         this.scope = isInParts && (rollout.isPresent() || !Updater.isUnderWay(service)) ? scope : scope.withAllSlots();
         this.groupedView = turn.view();
@@ -94,7 +96,8 @@ public final class ServiceReconciler {
         runStep((service, _) -> Schedules.reconcile(service, turn));
         runStep((service, present) -> {
             var budget = DisruptionBudget.of(service, turn);
-            return planEachSlot(present, (restarts, slot, plan) -> restarts.replaceEndedTasks(service, slot, budget, plan));
+            return planEachSlot(
+                    present, (restarts, slot, plan) -> restarts.replaceEndedTasks(service, slot, budget, plan));
         });
         runStep(this::reconcileTaskCount);
         widenScopeIfUpdateDue();
@@ -103,8 +106,10 @@ public final class ServiceReconciler {
         }
         runStep(this::reconcileUpdate);
         runStep((service, _) -> Rebalancer.spreadMembers(service, turn));
-        Dependencies.dependentsToRestart(turn.view().services().require(id), turn).forEach(agenda::wake);
-        runStep((service, present) -> planEachSlot(present, (restarts, slot, plan) -> restarts.promote(service, slot, plan)));
+        Dependencies.dependentsToRestart(turn.view().services().require(id), turn)
+                .forEach(agenda::wake);
+        runStep((service, present) ->
+                planEachSlot(present, (restarts, slot, plan) -> restarts.promote(service, slot, plan)));
         runStep((service, now) -> retainScopeForRecheck(Reaper.reconcile(service.id(), tasks, now.values(), turn)));
         runStep((service, _) -> Reaper.deleteUnusedRevisions(service.id(), turn));
     }
@@ -175,7 +180,9 @@ public final class ServiceReconciler {
         Table<Node> all = turn.view().nodes();
         return scope.whole()
                 ? all.all()
-                : scope.nodes().stream().flatMap(node -> all.find(node).stream()).toList();
+                : scope.nodes().stream()
+                        .flatMap(node -> all.find(node).stream())
+                        .toList();
     }
 
     /// Extends the examination to all slots if any slot is outdated, because starting an update needs all slots.
@@ -219,9 +226,13 @@ public final class ServiceReconciler {
     private Plan reconcileTaskCount(Service service, NavigableMap<Slot.Key, Slot> present) {
         return switch (service.spec().mode()) {
             case Mode.Replicated replicated -> ReplicatedOrchestrator.reconcile(service, replicated.count(), turn);
-            case Mode.Global _ -> retainScopeForRecheck(GlobalOrchestrator.reconcile(service, present, nodesInScope(), turn));
+            case Mode.Global _ ->
+                retainScopeForRecheck(GlobalOrchestrator.reconcile(service, present, nodesInScope(), turn));
             case Mode.ReplicatedJob job ->
-                retainScopeForRecheck(scope.whole() ? Jobs.reconcileReplicated(service, job, turn) : Jobs.reconcileReplicatedByCounts(service, job, turn));
+                retainScopeForRecheck(
+                        scope.whole()
+                                ? Jobs.reconcileReplicated(service, job, turn)
+                                : Jobs.reconcileReplicatedByCounts(service, job, turn));
             case Mode.GlobalJob _ -> retainScopeForRecheck(Jobs.reconcileGlobal(service, tasks, nodesInScope(), turn));
         };
     }
@@ -232,7 +243,8 @@ public final class ServiceReconciler {
             return Plan.NOTHING;
         }
         if (!Updater.isUnderWay(service)) {
-            return retainScopeForRecheck(Updater.reconcile(service, updatableSlots(service, present), new Rollout(), turn));
+            return retainScopeForRecheck(
+                    Updater.reconcile(service, updatableSlots(service, present), new Rollout(), turn));
         }
         Rollout others = rollout.orElseGet(Rollout::new);
         if (rollout.isPresent()) {

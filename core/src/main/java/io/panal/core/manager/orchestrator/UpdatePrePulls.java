@@ -57,13 +57,15 @@ public final class UpdatePrePulls {
 
     /// Returns true if the update is waiting for the node of a running task to report the result of an image pull.
     public static boolean isPending(Task task, Service service, View view) {
-        return requiresPull(task, service, view) && findReportedResult(task, service).isEmpty();
+        return requiresPull(task, service, view)
+                && findReportedResult(task, service).isEmpty();
     }
 
     /// Returns the failed pull of the new image that prevents replacing a running task.
     static Optional<TaskStatus.Pull> findFailure(Task task, Service service, View view) {
         return requiresPull(task, service, view)
-                ? findReportedResult(task, service).filter(pull -> pull.failure().isPresent())
+                ? findReportedResult(task, service)
+                        .filter(pull -> pull.failure().isPresent())
                 : Optional.empty();
     }
 

@@ -89,7 +89,8 @@ final class Updater {
 
     /// Returns how many pending slots a step must read: one more than the step can replace.
     static long pendingSlotsToRead(Service service, Turn turn) {
-        long atOnce = effectiveConfig(service, updateState(service), turn.view()).parallelism();
+        long atOnce =
+                effectiveConfig(service, updateState(service), turn.view()).parallelism();
         int most = turn.limits().batchChanges();
         return 1 + (atOnce <= 0 ? most : Math.min(atOnce, most));
     }
@@ -162,7 +163,8 @@ final class Updater {
     private static UpdateConfig effectiveConfig(Service service, UpdateState state, View view) {
         ServiceSpec spec = service.spec();
         boolean isRollback = state == UpdateState.ROLLBACK_STARTED;
-        UpdateConfig configured = (isRollback ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
+        UpdateConfig configured =
+                (isRollback ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
         return isRollback ? configured : ErrorGate.withMinimumMonitorTime(configured, service, view);
     }
 
@@ -173,7 +175,9 @@ final class Updater {
         if (!isServed || !plan.hasRoom()) {
             return;
         }
-        desired.stream().filter(outdated::isOutdated).forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
+        desired.stream()
+                .filter(outdated::isOutdated)
+                .forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
     }
 
     /// Stops a slot's old task despite the order start-first, if both tasks cannot coexist. An example is a new
@@ -230,7 +234,8 @@ final class Updater {
         }
         return desired.stream().anyMatch(outdated::isOutdated)
                 && desired.stream()
-                        .noneMatch(task -> !outdated.isOutdated(task) && task.status().state() == TaskState.RUNNING);
+                        .noneMatch(task ->
+                                !outdated.isOutdated(task) && task.status().state() == TaskState.RUNNING);
     }
 
     /// Derives from a slot's tasks how far the update that started at `since` has progressed in the slot.
@@ -261,7 +266,8 @@ final class Updater {
     private boolean isPullStillFailing(Slot slot, Task rejection) {
         return rejection.origin().revision().equals(service.revision())
                 && slot.desired().stream()
-                        .anyMatch(old -> UpdatePrePulls.findFailure(old, service, view).isPresent());
+                        .anyMatch(old ->
+                                UpdatePrePulls.findFailure(old, service, view).isPresent());
     }
 
     /// Advances a running update: applies the failure action, replaces the next slots, or completes the update.
@@ -270,7 +276,8 @@ final class Updater {
         UpdateConfig configuration = effectiveConfig(service, status.state(), view);
         List<SlotProgress> tried = new ArrayList<>();
         List<SlotProgress> remaining = new ArrayList<>();
-        List<SlotProgress> all = slots.stream().map(slot -> progressOf(slot, since)).toList();
+        List<SlotProgress> all =
+                slots.stream().map(slot -> progressOf(slot, since)).toList();
         for (SlotProgress progress : all) {
             if (progress.attempt().isPresent()) {
                 tried.add(progress);
@@ -278,7 +285,8 @@ final class Updater {
                 remaining.add(progress);
             }
         }
-        Optional<Task> failed = decisiveFailure(configuration, tried, tried.size() + remaining.size() + cachedSlots.size());
+        Optional<Task> failed =
+                decisiveFailure(configuration, tried, tried.size() + remaining.size() + cachedSlots.size());
         if (failed.isPresent() && shouldDelayFailureAction(failed.get())) {
             all.forEach(progress -> cacheSlot(progress, configuration));
             return;
@@ -370,7 +378,8 @@ final class Updater {
                         .isEmpty();
     }
 
-    private void replaceNextSlots(UpdateConfig configuration, UpdateStatus status, List<SlotProgress> tried, List<SlotProgress> remaining) {
+    private void replaceNextSlots(
+            UpdateConfig configuration, UpdateStatus status, List<SlotProgress> tried, List<SlotProgress> remaining) {
         long atOnce = configuration.parallelism() == 0 ? Long.MAX_VALUE : configuration.parallelism();
         Duration delay = configuration.delay().orElse(Duration.ZERO);
         long busy = countBusySlots(tried, delay);
@@ -381,7 +390,9 @@ final class Updater {
                 .reversed());
         boolean isHeld = !remaining.isEmpty() && holdForDependencies(status);
         for (SlotProgress progress : remaining) {
-            if (!plan.hasRoom() || (busy >= atOnce && !isMissingMember(progress)) || (isHeld && !progress.isUnscheduled())) {
+            if (!plan.hasRoom()
+                    || (busy >= atOnce && !isMissingMember(progress))
+                    || (isHeld && !progress.isUnscheduled())) {
                 return;
             }
             if (lacksImages(progress.slot(), service.withUpdateStatus(status))) {
@@ -460,7 +471,8 @@ final class Updater {
 
     /// Returns when the task began to run, or the time of the last status if the task never ran.
     private Instant startOrStatusTime(Task attempt) {
-        return turn.adjustForClockJumps(attempt.pace().runningSince().orElse(attempt.status().timestamp()));
+        return turn.adjustForClockJumps(
+                attempt.pace().runningSince().orElse(attempt.status().timestamp()));
     }
 
     /// Plans a new task for the slot, and the stop of outdated tasks as the update order requires.
@@ -502,7 +514,8 @@ final class Updater {
         if (monitored.isAfter(turn.now())) {
             plan.recheckAt(monitored);
         }
-        boolean isUnderWay = countBusySlots(tried, monitor) > 0 || monitored.isAfter(turn.now()) || isRoomAwaited(tried);
+        boolean isUnderWay =
+                countBusySlots(tried, monitor) > 0 || monitored.isAfter(turn.now()) || isRoomAwaited(tried);
         // If a new task failed and will be replaced, the slot is still outdated only in start-first order.
         if (isUnderWay || tried.stream().anyMatch(progress -> progress.dirty() && mayStillBeUpdated(progress))) {
             return;
@@ -520,7 +533,8 @@ final class Updater {
     private boolean isRoomAwaited(List<SlotProgress> tried) {
         return service.spec().hostPorts().isEmpty()
                 && tried.stream()
-                        .anyMatch(progress -> isWaitingForNode(progress.attempt().orElseThrow()));
+                        .anyMatch(
+                                progress -> isWaitingForNode(progress.attempt().orElseThrow()));
     }
 
     /// Returns true if an attempted slot has a pull that the node retries, or a desired task of the new spec.
@@ -544,7 +558,8 @@ final class Updater {
 
     /// Rolls a failed update back if the failure action requests a rollback and the rollback is safe. Otherwise
     /// pauses the update.
-    private void applyFailureAction(ServiceSpec.FailureAction action, UpdateStatus status, String reason, String error) {
+    private void applyFailureAction(
+            ServiceSpec.FailureAction action, UpdateStatus status, String reason, String error) {
         boolean isRollback = status.state() == UpdateState.ROLLBACK_STARTED;
         Optional<Service> target = action == ServiceSpec.FailureAction.ROLLBACK && !isRollback
                 ? service.previousSpec()

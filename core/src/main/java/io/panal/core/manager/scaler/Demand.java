@@ -28,7 +28,9 @@ record Demand(double load, Optional<Double> peak, Duration idleTime, boolean may
             return Optional.of(new Scaling.Step(
                     now,
                     up,
-                    "%s: %d%s".formatted(policy.describe(load), up, up < policy.tasksForLoad(load) ? ", the maximum" : "")));
+                    "%s: %d%s"
+                            .formatted(
+                                    policy.describe(load), up, up < policy.tasksForLoad(load) ? ", the maximum" : "")));
         }
         if (!mayShrink) {
             return Optional.empty();

@@ -78,7 +78,8 @@ final class LoadWindow {
     /// Returns the next value of [Scaling#overload], which is present while the load persistently needs more
     /// replicas than the policy allows.
     Optional<Scaling.Step> nextOverload(Optional<Scaling.Step> current, double load, Instant now) {
-        if (current.isPresent() == isOverloaded || overloadChangedAt.plus(OVERLOAD_REPORT_DELAY).isAfter(now)) {
+        if (current.isPresent() == isOverloaded
+                || overloadChangedAt.plus(OVERLOAD_REPORT_DELAY).isAfter(now)) {
             return current;
         }
         long needed = policy.tasksForLoad(load);

@@ -92,7 +92,8 @@ public final class Scaler {
             view.services()
                     .find(id)
                     .filter(Service::isAsleep)
-                    .ifPresent(service -> applyStep(new Scaling.Step(turn.now(), 1, "a request waits: 1"), service, turn));
+                    .ifPresent(
+                            service -> applyStep(new Scaling.Step(turn.now(), 1, "a request waits: 1"), service, turn));
         }
         servicesToWake.clear();
         if (tickAt.isAfter(turn.now())) {
@@ -107,7 +108,8 @@ public final class Scaler {
     /// Samples the load of each autoscaled service, applies the resulting replica count, and extends the load
     /// history.
     private void tick(View view, Turn turn) {
-        lastReports.keySet()
+        lastReports
+                .keySet()
                 .removeIf(node -> view.nodes()
                         .find(node)
                         .filter(stored -> !stored.isDown())
@@ -147,8 +149,9 @@ public final class Scaler {
             if (staysAwake || unsettled.isPresent()) {
                 window.markActive(turn.now());
             }
-            Optional<String> hold = unsettled.or(() ->
-                    window.policy().countsRequests() ? silentProxy : describeUnreportingNode(nodesRunning(service, view), view, turn.now()));
+            Optional<String> hold = unsettled.or(() -> window.policy().countsRequests()
+                    ? silentProxy
+                    : describeUnreportingNode(nodesRunning(service, view), view, turn.now()));
             double load = switch (window.policy().measure()) {
                 case REQUESTS -> requestLoad(requests.getOrDefault(service.id().value(), Map.of()), service, view);
                 case CPU -> cpuLoad(millicores.getOrDefault(service.id().value(), Map.of()), service, view);
@@ -162,7 +165,10 @@ public final class Scaler {
                             .withSample(
                                     new LoadHistory.Point(
                                             demand.load(), service.spec().replicas()),
-                                    hold.orElse(staysAwake && service.spec().replicas() == 1 ? ANONYMOUS_VOLUME_MESSAGE : ""),
+                                    hold.orElse(
+                                            staysAwake && service.spec().replicas() == 1
+                                                    ? ANONYMOUS_VOLUME_MESSAGE
+                                                    : ""),
                                     turn.wallTime()));
         }
     }
@@ -258,7 +264,8 @@ public final class Scaler {
                         () -> store(
                                 service,
                                 count,
-                                current.withOverload(window.nextOverload(current.overload(), demand.load(), turn.now())),
+                                current.withOverload(
+                                        window.nextOverload(current.overload(), demand.load(), turn.now())),
                                 turn));
     }
 

@@ -73,7 +73,8 @@ final class Candidate {
         if (!Filters.supportsPlatform(need.revision().spec(), node)) {
             return Optional.of(NodeRejection.PLATFORM);
         }
-        if (!load.ports().isEmpty() && need.reserved().hasPortConflictWith(load.ports().keySet())) {
+        if (!load.ports().isEmpty()
+                && need.reserved().hasPortConflictWith(load.ports().keySet())) {
             return Optional.of(NodeRejection.HOST_PORT);
         }
         if (need.maxReplicas() > 0 && replicas >= need.maxReplicas()) {

@@ -88,8 +88,11 @@ public record Constraint(String key, boolean equal, String value) {
             return matchesValue(label(node.spec().labels(), NODE_LABEL));
         }
         if (lower.startsWith(ENGINE_LABEL)) {
-            return matchesValue(
-                    label(node.description().map(description -> description.engine().labels()).orElse(Map.of()), ENGINE_LABEL));
+            return matchesValue(label(
+                    node.description()
+                            .map(description -> description.engine().labels())
+                            .orElse(Map.of()),
+                    ENGINE_LABEL));
         }
         Optional<TaskSpec.Platform> platform = node.description().map(Node.Description::platform);
         return switch (lower) {
@@ -97,7 +100,8 @@ public record Constraint(String key, boolean equal, String value) {
             case "node.hostname" -> matchesValue(node.hostname());
             case "node.role" -> matchesValue(node.spec().role().word());
             case "node.ip" -> containsAddress(node.status().addr()) == equal;
-            case "node.platform.os" -> matchesValue(platform.map(TaskSpec.Platform::os).orElse(""));
+            case "node.platform.os" ->
+                matchesValue(platform.map(TaskSpec.Platform::os).orElse(""));
             case "node.platform.arch" ->
                 matchesValue(platform.map(TaskSpec.Platform::architecture).orElse(""));
             // No node matches an unknown key, as in Docker.

@@ -45,7 +45,8 @@ public final class DisruptionBudget {
     /// @param node the node on which the member runs or belongs
     public record UnavailableMember(String phrase, Instant since, boolean isTransient, Optional<Node> node) {}
 
-    private DisruptionBudget(Service service, View view, Predicate<Id<Node>> isNodeResponsive, Predicate<Instant> isInMonitorPeriod) {
+    private DisruptionBudget(
+            Service service, View view, Predicate<Id<Node>> isNodeResponsive, Predicate<Instant> isInMonitorPeriod) {
         this.service = service;
         this.view = view;
         this.isNodeResponsive = isNodeResponsive;
@@ -59,7 +60,9 @@ public final class DisruptionBudget {
                 service,
                 turn.view(),
                 turn::isReachable,
-                start -> turn.adjustForClockJumps(start).plus(monitorPeriod(service)).isAfter(turn.now()));
+                start -> turn.adjustForClockJumps(start)
+                        .plus(monitorPeriod(service))
+                        .isAfter(turn.now()));
     }
 
     /// Creates a service's budget from the cluster state alone, for callers outside a turn.
@@ -67,7 +70,10 @@ public final class DisruptionBudget {
     /// @param now the current time, on the clock of the state's timestamps
     public static DisruptionBudget at(Instant now, Service service, View view) {
         return new DisruptionBudget(
-                service, view, _ -> true, start -> start.plus(monitorPeriod(service)).isAfter(now));
+                service,
+                view,
+                _ -> true,
+                start -> start.plus(monitorPeriod(service)).isAfter(now));
     }
 
     /// Returns when to retry after the budget has denied a disruption.
@@ -123,7 +129,8 @@ public final class DisruptionBudget {
             return false;
         }
         if (protects(task)) {
-            unavailableMembers().put(task.slotName(), unavailableMember(task, "which would have to stop with it", false));
+            unavailableMembers()
+                    .put(task.slotName(), unavailableMember(task, "which would have to stop with it", false));
         }
         return true;
     }
@@ -137,12 +144,15 @@ public final class DisruptionBudget {
         if (!isCounted) {
             isCounted = true;
             Map<String, Task> members = Members.of(service, view);
-            members.forEach((place, task) -> findUnavailability(task).ifPresent(found -> unavailable.put(place, found)));
+            members.forEach(
+                    (place, task) -> findUnavailability(task).ifPresent(found -> unavailable.put(place, found)));
             long uncreated = Math.min(
                     service.spec().replicas() - members.size(),
                     service.spec().maxUnavailable().orElse(0));
             for (int i = 0; i < uncreated; i++) {
-                unavailable.put("+" + i, new UnavailableMember("a new task", service.meta().updatedAt(), true, Optional.empty()));
+                unavailable.put(
+                        "+" + i,
+                        new UnavailableMember("a new task", service.meta().updatedAt(), true, Optional.empty()));
             }
         }
         return unavailable;
@@ -156,7 +166,8 @@ public final class DisruptionBudget {
             return Optional.of(unavailableMember(task, "whose node does not respond", true));
         }
         for (VolumeUse use : VolumeClaims.uses(task, view)) {
-            Optional<UnavailableMember> busy = view.volumeNamed(use.name()).flatMap(volume -> findVolumeDisruption(task, volume));
+            Optional<UnavailableMember> busy =
+                    view.volumeNamed(use.name()).flatMap(volume -> findVolumeDisruption(task, volume));
             if (busy.isPresent()) {
                 return busy;
             }
@@ -182,7 +193,8 @@ public final class DisruptionBudget {
             return Optional.empty();
         }
         Optional<Instant> round = volume.runningRound().map(Standby.Round::startedAt);
-        UnavailableMember paused = unavailableMember(task, "which a %s may pause".formatted(round.isEmpty() ? "backup" : "standby"), true);
+        UnavailableMember paused =
+                unavailableMember(task, "which a %s may pause".formatted(round.isEmpty() ? "backup" : "standby"), true);
         return round.or(() -> volume.backups().current().map(Volume.Run::startedAt))
                 .map(since -> new UnavailableMember(paused.phrase(), since, true, paused.node()));
     }
@@ -191,7 +203,8 @@ public final class DisruptionBudget {
         Optional<Node> away = nodeOf(task).filter(node -> !Filters.acceptsTasks(node));
         if (away.isPresent()) {
             String state = NodeSuitability.unavailabilityClause(away.get());
-            return unavailableMember(task, "whose node %s %s".formatted(away.get().hostname(), state), false);
+            return unavailableMember(
+                    task, "whose node %s %s".formatted(away.get().hostname(), state), false);
         }
         if (task.pace().crashes() > 1 || !task.isDesired()) {
             return new UnavailableMember(memberName(task) + ", which has failed", Instant.EPOCH, false, nodeOf(task));
@@ -209,7 +222,8 @@ public final class DisruptionBudget {
     }
 
     private UnavailableMember unavailableMember(Task task, String clause, boolean isTransient) {
-        return new UnavailableMember(memberName(task) + ", " + clause, task.meta().updatedAt(), isTransient, nodeOf(task));
+        return new UnavailableMember(
+                memberName(task) + ", " + clause, task.meta().updatedAt(), isTransient, nodeOf(task));
     }
 
     /// Returns a member's display name, such as `etcd.3`, or `etcd.server-2` for a global service.

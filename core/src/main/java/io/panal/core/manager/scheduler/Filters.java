@@ -22,7 +22,8 @@ public final class Filters {
                 spec.placement().map(TaskSpec.Placement::platforms).orElse(List.of());
         return platforms.isEmpty()
                 || node.description()
-                        .filter(description -> platforms.stream().anyMatch(requested -> fits(requested, description.platform())))
+                        .filter(description ->
+                                platforms.stream().anyMatch(requested -> fits(requested, description.platform())))
                         .isPresent();
     }
 
@@ -56,7 +57,9 @@ public final class Filters {
 
     private static boolean fits(TaskSpec.Platform requested, TaskSpec.Platform actual) {
         return fits(requested.os(), actual.os())
-                && fits(Architectures.toGoName(requested.architecture()), Architectures.toGoName(actual.architecture()));
+                && fits(
+                        Architectures.toGoName(requested.architecture()),
+                        Architectures.toGoName(actual.architecture()));
     }
 
     private static boolean fits(String requested, String actual) {

@@ -3,11 +3,11 @@ package io.panal.core.manager.scheduler;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.HostRequirement;
-import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Service;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskExtensions;
 import io.panal.core.model.TaskSpec;
@@ -75,7 +75,8 @@ public record HostRequirements(
                                     ? new HostRequirement.BindSource(path)
                                     : new HostRequirement.VolumeDirectory(mount.source(), path)));
         }
-        ServiceHostOptions host = spec.extensions().taskExtensions().map(TaskExtensions::host).orElse(ServiceHostOptions.NONE);
+        ServiceHostOptions host =
+                spec.extensions().taskExtensions().map(TaskExtensions::host).orElse(ServiceHostOptions.NONE);
         host.devices().forEach(device -> requirements.add(new HostRequirement.Device(device.pathOnHost())));
         host.deviceRequests().forEach(request -> requirements.add(new HostRequirement.VendorDevices(request)));
         for (PortConfig port : spec.hostPorts()) {

@@ -36,7 +36,8 @@ public final class NodeSuitability {
         this.need = placementRequirements;
         this.requirements = view.services()
                 .find(placementRequirements.service())
-                .filter(service -> service.revision().equals(placementRequirements.revision().id()))
+                .filter(service -> service.revision()
+                        .equals(placementRequirements.revision().id()))
                 .flatMap(service -> HostRequirements.of(service, view));
     }
 
@@ -46,7 +47,8 @@ public final class NodeSuitability {
     public record NodeVerdict(Id<Node> node, Optional<String> reason) {}
 
     static NodeSuitability forService(Service service, View view) {
-        return new NodeSuitability(view, PlacementRequirements.of(view.revisions().require(service.revision())));
+        return new NodeSuitability(
+                view, PlacementRequirements.of(view.revisions().require(service.revision())));
     }
 
     /// Returns, for each node in ID order, whether the node would accept another task of the service.
@@ -201,11 +203,16 @@ public final class NodeSuitability {
         long free = Math.max(0, shortage.free());
         return switch (shortage.kind()) {
             case ResourceShortage.CPU ->
-                "needs %s CPU, has %s of %s free".formatted(formatCpus(shortage.requested()), formatCpus(free), formatCpus(shortage.capacity()));
+                "needs %s CPU, has %s of %s free"
+                        .formatted(formatCpus(shortage.requested()), formatCpus(free), formatCpus(shortage.capacity()));
             case ResourceShortage.MEMORY ->
                 "needs %s of memory, has %s of %s free"
-                        .formatted(formatMemory(shortage.requested()), formatMemory(free), formatMemory(shortage.capacity()));
-            case String kind -> "needs %d %s, has %d of %d free".formatted(shortage.requested(), kind, free, shortage.capacity());
+                        .formatted(
+                                formatMemory(shortage.requested()),
+                                formatMemory(free),
+                                formatMemory(shortage.capacity()));
+            case String kind ->
+                "needs %d %s, has %d of %d free".formatted(shortage.requested(), kind, free, shortage.capacity());
         };
     }
 
@@ -236,7 +243,9 @@ public final class NodeSuitability {
     }
 
     private String describePlatformMismatch(Node node) {
-        String platform = node.description().map(description -> formatPlatform(description.platform())).orElse("of an unknown platform");
+        String platform = node.description()
+                .map(description -> formatPlatform(description.platform()))
+                .orElse("of an unknown platform");
         String requested =
                 need.revision().spec().placement().map(TaskSpec.Placement::platforms).orElse(List.of()).stream()
                         .map(NodeSuitability::formatPlatform)

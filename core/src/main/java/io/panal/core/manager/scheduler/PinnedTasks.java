@@ -86,7 +86,8 @@ final class PinnedTasks {
         List<String> names = bindingVolumeNames(task, turn.view());
         Optional<Volume> bound =
                 volumes(names).stream().filter(PinnedTasks::hasOwnerOrTransfer).findFirst();
-        Optional<String> unsettled = checkCarriedFromDocker(task).or(() -> bound.isEmpty() ? checkAmbiguousCopies(names) : Optional.empty());
+        Optional<String> unsettled =
+                checkCarriedFromDocker(task).or(() -> bound.isEmpty() ? checkAmbiguousCopies(names) : Optional.empty());
         if (unsettled.isPresent()) {
             recordWaitReason(task, unsettled.get());
             return true;
@@ -192,7 +193,8 @@ final class PinnedTasks {
         return group.volumes(view).stream()
                 .flatMap(volume -> volume.owner().flatMap(view.nodes()::find).stream())
                 .findFirst()
-                .or(() -> VolumeDestinations.chooseAmong(unclaimed.holders(names, Volume.Content.EMPTY, view), group, "", view))
+                .or(() -> VolumeDestinations.chooseAmong(
+                        unclaimed.holders(names, Volume.Content.EMPTY, view), group, "", view))
                 .or(() -> group.services().size() > 1 ? VolumeDestinations.forGroup(group, "", view) : Optional.empty())
                 .or(() -> chooseNode.get().flatMap(view.nodes()::find));
     }

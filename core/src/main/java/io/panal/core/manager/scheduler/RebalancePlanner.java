@@ -141,15 +141,16 @@ public final class RebalancePlanner {
         List<Node> nodes =
                 view.nodes().all().stream().filter(Filters::acceptsTasks).toList();
         List<ServiceLayout> layouts = new ArrayList<>();
-        movable.forEach(
-                (id, tasks) -> layouts.add(balance.new ServiceLayout(view.services().require(id), tasks)));
+        movable.forEach((id, tasks) ->
+                layouts.add(balance.new ServiceLayout(view.services().require(id), tasks)));
         // A service with several tasks keeps serving while one moves, so it is asked first.
         layouts.sort(Comparator.comparingInt(
                 layout -> -view.countOf(layout.need.service()).running()));
         layouts.stream()
                 .filter(layout -> view.countOf(layout.need.service()).live() > 1)
                 .forEach(layout -> balance.spread(layout, nodes, 0));
-        balance.equalizeTaskCounts(layouts.stream().filter(layout -> !layout.hasVolumes).toList(), nodes);
+        balance.equalizeTaskCounts(
+                layouts.stream().filter(layout -> !layout.hasVolumes).toList(), nodes);
         return new Moves(balance.moves, balance.isFull());
     }
 
@@ -171,8 +172,8 @@ public final class RebalancePlanner {
                 rebalance.moves().stream().filter(move -> move.slot() == slot).findFirst();
         boolean isFirstTry = planned.isPresent()
                 && view.tasksIn(task.serviceId(), slot, "").stream()
-                        .noneMatch(
-                                other -> rebalance.isCreatedSinceStart(other) && !other.id().equals(task.id()));
+                        .noneMatch(other -> rebalance.isCreatedSinceStart(other)
+                                && !other.id().equals(task.id()));
         return isFirstTry ? view.nodes().find(planned.get().to()) : Optional.empty();
     }
 
@@ -182,8 +183,8 @@ public final class RebalancePlanner {
                 .ifPresent(rebalance -> rebalance.moves().stream()
                         .filter(move -> view.tasksIn(service.id(), move.slot(), "").stream()
                                 .noneMatch(rebalance::isCreatedSinceStart))
-                        .forEach(move ->
-                                applyToLoads(move, Reservation.of(view.revisions().require(service.revision())))));
+                        .forEach(move -> applyToLoads(
+                                move, Reservation.of(view.revisions().require(service.revision())))));
     }
 
     private boolean isFull() {

@@ -57,7 +57,9 @@ public final class Scheduler {
     /// Returns true if an unschedulable task would get a node now, or would fail for different reasons.
     public static boolean wouldRetryDiffer(Task task, View view) {
         NavigableMap<NodeRejection, Integer> counts = countRejections(
-                PlacementRequirements.forScheduling(view.revisionOf(task), view), view.nodes().all(), view);
+                PlacementRequirements.forScheduling(view.revisionOf(task), view),
+                view.nodes().all(),
+                view);
         return counts.values().stream().mapToInt(Integer::intValue).sum()
                         < view.nodes().size()
                 || !NodeRejection.summarize(counts).equals(task.status().err());
@@ -72,8 +74,10 @@ public final class Scheduler {
 
     private void schedule(NavigableMap<Id<Revision>, List<Task>> waiting) {
         for (var group : waiting.entrySet()) {
-            turn.setSuspect(new Turn.Suspect.OfService(group.getValue().getFirst().serviceId()));
-            PlacementRequirements need = PlacementRequirements.forScheduling(turn.view().revisions().require(group.getKey()), turn.view());
+            turn.setSuspect(
+                    new Turn.Suspect.OfService(group.getValue().getFirst().serviceId()));
+            PlacementRequirements need =
+                    PlacementRequirements.forScheduling(turn.view().revisions().require(group.getKey()), turn.view());
             group.getValue().stream()
                     .filter(task -> task.nodeId().isPresent())
                     .forEach(task -> assignToFixedNode(task, task.nodeId(), need));
@@ -113,13 +117,15 @@ public final class Scheduler {
         for (Task task : tasks) {
             List<String> names = pinned.bindingVolumeNames(task, view);
             if (names.isEmpty()) {
-                LocalData.of(task, view).ifPresentOrElse(data -> placeOnDataNode(data, task, need), () -> free.add(task));
+                LocalData.of(task, view)
+                        .ifPresentOrElse(data -> placeOnDataNode(data, task, need), () -> free.add(task));
             } else if (pinned.isUnbound(task, names, view)) {
                 unbound.add(task);
             } else if (turn.hasRoomFor(task) && !pinned.place(task, need, () -> findBestNode(need))) {
                 recordUnschedulable(
                         task,
-                        NodeRejection.summarize(countRejections(need, turn.view().nodes().all(), turn.view())));
+                        NodeRejection.summarize(
+                                countRejections(need, turn.view().nodes().all(), turn.view())));
             }
         }
         if (!unbound.isEmpty()) {
@@ -140,7 +146,8 @@ public final class Scheduler {
     }
 
     private Optional<Id<Node>> findBestNode(PlacementRequirements need) {
-        return new Spread(need, turn.view(), recentFailuresByNode(need.revision().id()))
+        return new Spread(
+                        need, turn.view(), recentFailuresByNode(need.revision().id()))
                 .placeTask()
                 .map(Candidate::id);
     }
@@ -211,7 +218,8 @@ public final class Scheduler {
 
     /// Assigns tasks by the spread strategy, and records the reason for each task that fits on no node.
     private void spread(List<Task> tasks, PlacementRequirements need, BiConsumer<Task, Id<Node>> onPlaced) {
-        Spread spread = new Spread(need, turn.view(), recentFailuresByNode(need.revision().id()));
+        Spread spread = new Spread(
+                need, turn.view(), recentFailuresByNode(need.revision().id()));
         Optional<String> reason = Optional.empty();
         for (Task task : tasks) {
             if (!turn.hasRoomFor(task)) {
@@ -222,15 +230,16 @@ public final class Scheduler {
                 turn.put(task.assignedTo(taken.get().id(), turn.now()));
                 onPlaced.accept(task, taken.get().id());
             } else {
-                reason = reason.or(() -> Optional.of(
-                        NodeRejection.summarize(countRejections(need, turn.view().nodes().all(), turn.view()))));
+                reason = reason.or(() -> Optional.of(NodeRejection.summarize(
+                        countRejections(need, turn.view().nodes().all(), turn.view()))));
                 recordUnschedulable(task, reason.get());
             }
         }
     }
 
     /// Counts the nodes that cannot accept a task, by reason.
-    private static NavigableMap<NodeRejection, Integer> countRejections(PlacementRequirements need, Collection<Node> nodes, View view) {
+    private static NavigableMap<NodeRejection, Integer> countRejections(
+            PlacementRequirements need, Collection<Node> nodes, View view) {
         NavigableMap<NodeRejection, Integer> counts = new TreeMap<>();
         for (Node node : nodes) {
             Candidate.of(node, need, view).refusal(need).ifPresent(refusal -> counts.merge(refusal, 1, Integer::sum));

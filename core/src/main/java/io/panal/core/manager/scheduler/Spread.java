@@ -69,7 +69,9 @@ final class Spread {
             // Of the nodes with no task of the service, or the fewest, the queue reads only as many as it needs.
             this.root = new Branch(new CandidateQueue(
                     need,
-                    Stream.concat(candidatesWithReplicaCount(0, shares, apart), candidatesWithReplicaCount(least, shares, apart))
+                    Stream.concat(
+                                    candidatesWithReplicaCount(0, shares, apart),
+                                    candidatesWithReplicaCount(least, shares, apart))
                             .iterator()));
             Stream.concat(
                             apart.stream(),
@@ -89,7 +91,8 @@ final class Spread {
     }
 
     /// Returns the suitable nodes that run exactly `replicas` tasks of the service, best first.
-    private Stream<Candidate> candidatesWithReplicaCount(int replicas, Map<Id<Node>, Integer> shares, Set<Id<Node>> excluded) {
+    private Stream<Candidate> candidatesWithReplicaCount(
+            int replicas, Map<Id<Node>, Integer> shares, Set<Id<Node>> excluded) {
         return view.loads().ranking().stream()
                 .filter(load -> shares.getOrDefault(load.node(), 0) == replicas && !excluded.contains(load.node()))
                 .flatMap(load -> view.nodes().find(load.node()).stream()
@@ -123,8 +126,9 @@ final class Spread {
     static String labelValue(Node node, String label) {
         String lower = label.toLowerCase(Locale.ROOT);
         Map<String, String> nodeLabels = node.spec().labels();
-        Map<String, String> engineLabels =
-                node.description().map(description -> description.engine().labels()).orElse(Map.of());
+        Map<String, String> engineLabels = node.description()
+                .map(description -> description.engine().labels())
+                .orElse(Map.of());
         if (lower.startsWith("node.labels.")) {
             return nodeLabels.getOrDefault(label.substring("node.labels.".length()), "");
         }

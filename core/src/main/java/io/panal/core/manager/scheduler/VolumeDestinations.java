@@ -80,7 +80,8 @@ public final class VolumeDestinations {
         }
         Load load = view.loads().of(node.id());
         for (Service service : group.services()) {
-            PlacementRequirements need = PlacementRequirements.of(view.revisions().require(service.revision()));
+            PlacementRequirements need =
+                    PlacementRequirements.of(view.revisions().require(service.revision()));
             Optional<String> reason = NodeSuitability.rejectionClause(
                     need, node, new Candidate(node, load, 0, view.loads().taskCount(service.id(), node.id())), view);
             if (reason.isPresent()) {
@@ -114,8 +115,8 @@ public final class VolumeDestinations {
     public static Optional<Node> forStandby(VolumeClaims.Group group, Predicate<Id<Node>> isAdmitted, View view) {
         Map<Id<Node>, Integer> members = countMembersByNode(group, view);
         return view.nodes().all().stream()
-                .filter(node ->
-                        isAdmitted.test(node.id()) && validateTarget(group, node, view).isEmpty())
+                .filter(node -> isAdmitted.test(node.id())
+                        && validateTarget(group, node, view).isEmpty())
                 .min(Comparator.comparing(Node::isImpaired)
                         .thenComparing(node -> pendingCheck(group, node, view).isPresent())
                         .thenComparing(node -> members.getOrDefault(node.id(), 0))
@@ -142,7 +143,8 @@ public final class VolumeDestinations {
                         .thenComparing(node -> members.getOrDefault(node.id(), 0))
                         .thenComparing(Node::isImpaired)
                         .thenComparing(node -> node.id().value().equals(avoided))
-                        .thenComparingLong(node -> view.loads().of(node.id()).tasks() + countIncomingVolumes(node, view)));
+                        .thenComparingLong(
+                                node -> view.loads().of(node.id()).tasks() + countIncomingVolumes(node, view)));
     }
 
     private static long countIncomingVolumes(Node node, View view) {

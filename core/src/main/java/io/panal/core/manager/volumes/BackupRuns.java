@@ -13,8 +13,8 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
-import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.AffectedVolumes;
+import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +46,8 @@ public final class BackupRuns {
     ///
     /// @param secretName the secret's name; if empty, the name in the volume's labels
     public static Optional<Secret> findRepository(String secretName, Volume volume, View view) {
-        return view.repositoryNamed(secretName.isEmpty() ? VolumeSettings.of(volume).repository() : secretName, volume.labels());
+        return view.repositoryNamed(
+                secretName.isEmpty() ? VolumeSettings.of(volume).repository() : secretName, volume.labels());
     }
 
     /// Returns the error message for a volume for which [#findRepository] has found no secret.
@@ -103,7 +104,8 @@ public final class BackupRuns {
                     request.acceptsSize(),
                     check.isEmpty() && VolumeDisruptions.hasBudget(member, view));
             turn.put(member.withBackups(
-                    (request.repository().isEmpty() ? markScheduleHandled(member, request, turn) : member.backups()).withRun(run)));
+                    (request.repository().isEmpty() ? markScheduleHandled(member, request, turn) : member.backups())
+                            .withRun(run)));
         }
         return Optional.empty();
     }
@@ -121,7 +123,9 @@ public final class BackupRuns {
     }
 
     private static List<Volume> volumesInRun(Volume volume, RunRequest request, View view) {
-        return (request.check().isEmpty() ? AffectedVolumes.ofBackup(volume, view) : AffectedVolumes.ofCheck(volume, view))
+        return (request.check().isEmpty()
+                        ? AffectedVolumes.ofBackup(volume, view)
+                        : AffectedVolumes.ofCheck(volume, view))
                 .volumes(view);
     }
 
@@ -155,7 +159,8 @@ public final class BackupRuns {
     private static Optional<String> obstacle(Volume volume, View view) {
         return VolumeWaits.explainUnreachable(volume, view)
                 .or(() -> Transfers.explainNotReady(volume))
-                .or(() -> volume.transfer().map(_ -> VolumeWaits.describeTransfer(volume, view) + ": try again afterwards"))
+                .or(() -> volume.transfer()
+                        .map(_ -> VolumeWaits.describeTransfer(volume, view) + ": try again afterwards"))
                 .or(() -> volume.backups()
                         .current()
                         .map(run ->
@@ -177,7 +182,8 @@ public final class BackupRuns {
 
     /// Ends the running backup or check of a volume, and of the other volumes in the same run, with `outcome`.
     public static void abort(Volume volume, Volume.Outcome outcome, Turn turn) {
-        for (Volume member : AffectedVolumes.ofRun(volume, outcome.id(), turn.view()).volumes(turn.view())) {
+        for (Volume member :
+                AffectedVolumes.ofRun(volume, outcome.id(), turn.view()).volumes(turn.view())) {
             turn.put(member.withBackups(member.backups().withRunEnded(outcome)));
         }
     }
@@ -195,8 +201,8 @@ public final class BackupRuns {
         VolumeSettings settings = VolumeSettings.of(volume);
         boolean isUsed = !turn.view().mounts().usersOf(volume.name()).isEmpty();
         Volume.Backups current = volume.backups();
-        Volume.Backups next = current.withSettledUntil(
-                        normalizeHandledUntil(isUsed ? settings.schedule() : Optional.empty(), current.settledUntil(), turn))
+        Volume.Backups next = current.withSettledUntil(normalizeHandledUntil(
+                        isUsed ? settings.schedule() : Optional.empty(), current.settledUntil(), turn))
                 .withChecksSettledUntil(normalizeHandledUntil(
                         isUsed ? settings.verification() : Optional.empty(),
                         current.checks().flatMap(Volume.Checks::settledUntil),
@@ -226,18 +232,21 @@ public final class BackupRuns {
         if (findRepository("", volume, turn.view()).isPresent()) {
             Optional<String> _ = begin(volume, volumesInScheduledRun(volume, request, turn.view()), request, turn);
         } else {
-            var failure = new Volume.Outcome(request.id(), turn.now(), missingRepositoryMessage("", volume, "--to"), "");
+            var failure =
+                    new Volume.Outcome(request.id(), turn.now(), missingRepositoryMessage("", volume, "--to"), "");
             Volume.Backups settled = markScheduleHandled(volume, request, turn);
-            turn.put(volume.withBackups(check.isEmpty() ? settled.withRunEnded(failure) : settled.withCheckEnded(failure)));
+            turn.put(volume.withBackups(
+                    check.isEmpty() ? settled.withRunEnded(failure) : settled.withCheckEnded(failure)));
         }
     }
 
     /// Returns the time up to which a schedule counts as handled: the stored time, or the current time for a new
     /// schedule or after a clock correction. Returns empty without a schedule.
-    private static Optional<Instant> normalizeHandledUntil(Optional<Cron> schedule, Optional<Instant> handledUntil, Turn turn) {
-        return schedule.map(
-                _ -> handledUntil.filter(until -> !until.isAfter(turn.wallTime().plus(CLOCK_CORRECTION)))
-                        .orElse(turn.wallTime()));
+    private static Optional<Instant> normalizeHandledUntil(
+            Optional<Cron> schedule, Optional<Instant> handledUntil, Turn turn) {
+        return schedule.map(_ -> handledUntil
+                .filter(until -> !until.isAfter(turn.wallTime().plus(CLOCK_CORRECTION)))
+                .orElse(turn.wallTime()));
     }
 
     private static boolean isDue(Optional<Cron> schedule, Optional<Instant> handledUntil, Turn turn) {

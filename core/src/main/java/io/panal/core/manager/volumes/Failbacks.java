@@ -131,8 +131,8 @@ final class Failbacks {
         if (!bothNodesAreUp
                 || !allAreOffered
                 || Transfers.revalidateMove(volumes, transfer, view).isPresent()) {
-            volumes.forEach(
-                    volume -> turn.put(volume.withFailbackEnded(volume.standbys().failback())));
+            volumes.forEach(volume ->
+                    turn.put(volume.withFailbackEnded(volume.standbys().failback())));
             return;
         }
         switch (transfer.phase()) {

@@ -89,9 +89,7 @@ public final class Failovers {
     /// may still force a failover, because without replication rounds the leader never learns that the image has
     /// arrived.
     private static Optional<String> findImagePullFailure(StandbyGroup group) {
-        return group.copy()
-                .flatMap(Standby.Copy::imagePullFailure)
-                .map(notice -> notice.replace("`", ""));
+        return group.copy().flatMap(Standby.Copy::imagePullFailure).map(notice -> notice.replace("`", ""));
     }
 
     /// Describes a service that writes to the volumes without a fence, and so would keep writing on a node that is
@@ -199,7 +197,8 @@ public final class Failovers {
     }
 
     private static boolean isGraceOver(StandbyGroup group, Standby.Outage outage, Turn turn) {
-        boolean hasLasted = !turn.adjustForClockJumps(outage.since()).plus(graceOf(outage)).isAfter(turn.now());
+        boolean hasLasted =
+                !turn.adjustForClockJumps(outage.since()).plus(graceOf(outage)).isAfter(turn.now());
         // A lease counts from the last contact, so its end shows a long silence before the outage's age does.
         boolean leaseHasExpired = outage.fault() == Standby.Fault.DOWN
                 && !outage.followsBlackout()
@@ -222,13 +221,19 @@ public final class Failovers {
                 if (!canHandOver(group, view) || !isNeededByTask(group, view)) {
                     yield false;
                 }
-                boolean standbyIsHealthy = !view.nodes().require(group.standby().orElseThrow().node()).isImpaired();
-                boolean volumesCanMove = group.volumes().stream().allMatch(volume -> Transfers.obstacle(volume, view).isEmpty());
+                boolean standbyIsHealthy = !view.nodes()
+                        .require(group.standby().orElseThrow().node())
+                        .isImpaired();
+                boolean volumesCanMove = group.volumes().stream()
+                        .allMatch(volume -> Transfers.obstacle(volume, view).isEmpty());
                 Duration retryDelay = hasReadyTask(group, view) ? EVACUATION_RETRY_DELAY : HANDOVER_RETRY_DELAY;
                 // The last term takes from the disruption budget.
-                yield standbyIsHealthy && volumesCanMove && !hasTransferFailedWithin(retryDelay, group, turn) && new VolumeDisruptions(turn).tryDisrupt(group.volumes());
+                yield standbyIsHealthy
+                        && volumesCanMove
+                        && !hasTransferFailedWithin(retryDelay, group, turn)
+                        && new VolumeDisruptions(turn).tryDisrupt(group.volumes());
             }
-};
+        };
     }
 
     private static boolean hasReadyTask(StandbyGroup group, View view) {
@@ -239,8 +244,8 @@ public final class Failovers {
         return group.origin()
                 .transfers()
                 .last()
-                .filter(last ->
-                        !last.isGood() && turn.adjustForClockJumps(last.at()).plus(period).isAfter(turn.now()))
+                .filter(last -> !last.isGood()
+                        && turn.adjustForClockJumps(last.at()).plus(period).isAfter(turn.now()))
                 .isPresent();
     }
 
@@ -320,7 +325,8 @@ public final class Failovers {
         for (Volume volume : group.volumes()) {
             Volume next = volume.failOverTo(target, requestId, loss, turn.now());
             turn.put(next.withStandbys(next.standbys().withFailback(failback)));
-            turn.decide(new Decision.Failover(volume, volume.home().hostname(), target.hostname(), reason, loss, initiator));
+            turn.decide(new Decision.Failover(
+                    volume, volume.home().hostname(), target.hostname(), reason, loss, initiator));
         }
     }
 

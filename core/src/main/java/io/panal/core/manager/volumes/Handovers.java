@@ -131,7 +131,11 @@ final class Handovers {
             beginRound(transfer, handover);
         } else if (group.volumes().stream()
                 .allMatch(volume -> volume.backups().current().isEmpty())) {
-            store(group, transfer.withPhase(Volume.Phase.STOPPING).withHandover(newPhaseProgress()), Standby::withRoundCancelled, turn);
+            store(
+                    group,
+                    transfer.withPhase(Volume.Phase.STOPPING).withHandover(newPhaseProgress()),
+                    Standby::withRoundCancelled,
+                    turn);
         }
     }
 
@@ -141,7 +145,9 @@ final class Handovers {
         if (group.writers(view).isEmpty()
                 && group.volumes().stream().allMatch(volume -> Transfers.isStopped(volume, view))) {
             findLastingReadFailure()
-                    .ifPresentOrElse(this::fail, () -> beginRound(transfer.withPhase(Volume.Phase.FINISHING), newPhaseProgress()));
+                    .ifPresentOrElse(
+                            this::fail,
+                            () -> beginRound(transfer.withPhase(Volume.Phase.FINISHING), newPhaseProgress()));
         } else if (handover.isRescue() && hasLasted(RESCUE_TIMEOUT)) {
             fail("its tasks do not stop");
         }
@@ -207,7 +213,11 @@ final class Handovers {
 
     private void beginRound(Volume.Transfer next, Handover progress) {
         long number = StandbySteps.nextRoundNumber(group, turn);
-        store(group, next.withHandover(progress.withNextRound()), known -> known.withRoundStarted(number, turn.now()), turn);
+        store(
+                group,
+                next.withHandover(progress.withNextRound()),
+                known -> known.withRoundStarted(number, turn.now()),
+                turn);
     }
 
     /// Makes the standby's node the owner after a successful final round, and records a move or a lossless

@@ -40,8 +40,11 @@ final class StandbyPlacement {
         }
         boolean stays = current.isPresent()
                 && current.flatMap(Standby::unfitSince).stream()
-                        .allMatch(since -> turn.adjustForClockJumps(since).plus(UNFIT_TIMEOUT).isAfter(turn.now()));
-        return applyCommonStandby(group, stays ? current : chooseNewStandby(group, turn, disks).or(() -> current), turn);
+                        .allMatch(since -> turn.adjustForClockJumps(since)
+                                .plus(UNFIT_TIMEOUT)
+                                .isAfter(turn.now()));
+        return applyCommonStandby(
+                group, stays ? current : chooseNewStandby(group, turn, disks).or(() -> current), turn);
     }
 
     /// Retires the standbys on nodes that [CopyNodes] no longer allows. These nodes then delete the copies.
@@ -51,8 +54,8 @@ final class StandbyPlacement {
             return group;
         }
         return group.withVolumes(group.volumes().stream()
-                .map(volume -> volume.withStandbys(
-                        volume.standbys().retire(standby -> !allowed.allows(standby.node(), view))))
+                .map(volume ->
+                        volume.withStandbys(volume.standbys().retire(standby -> !allowed.allows(standby.node(), view))))
                 .toList());
     }
 
@@ -110,8 +113,8 @@ final class StandbyPlacement {
         boolean isFit = standby.failure().filter(Standby.Failure::isFull).isEmpty()
                 && view.nodes()
                         .find(standby.node())
-                        .filter(node ->
-                                VolumeDestinations.obstacle(group.group(), node, view).isEmpty())
+                        .filter(node -> VolumeDestinations.obstacle(group.group(), node, view)
+                                .isEmpty())
                         .isPresent();
         Optional<Standby.Outage> outage = detectOwnerOutage(group, turn);
         return group.volumes().stream()
@@ -150,7 +153,8 @@ final class StandbyPlacement {
                         condition.kind() == Condition.Kind.DISK || condition.kind() == Condition.Kind.PEERS);
         boolean blocksStart = group.desiredTasks(view).anyMatch(StandbyPlacement::awaitsStart)
                 && (owner.isImpaired()
-                        || VolumeDestinations.hostObstacle(group.group(), owner, view).isPresent());
+                        || VolumeDestinations.hostObstacle(group.group(), owner, view)
+                                .isPresent());
         return harmsRunningTasks || blocksStart;
     }
 

@@ -68,7 +68,8 @@ final class StandbySteps {
 
     private void recheckAt(StandbyGroup group, Instant at) {
         String name = group.origin().name();
-        Optional.ofNullable(recheckTimes.put(name, at)).ifPresent(previous -> byTime.remove(new Recheck(previous, name)));
+        Optional.ofNullable(recheckTimes.put(name, at))
+                .ifPresent(previous -> byTime.remove(new Recheck(previous, name)));
         byTime.add(new Recheck(at, name));
     }
 
@@ -102,8 +103,8 @@ final class StandbySteps {
             }
             return;
         }
-        StandbyGroup group =
-                LastWrites.update(found.get().withVolumes(StandbyPlacement.assignStandby(found.get(), turn, disks)), turn);
+        StandbyGroup group = LastWrites.update(
+                found.get().withVolumes(StandbyPlacement.assignStandby(found.get(), turn, disks)), turn);
         storeIfStandbysChanged(group.volumes(), turn);
         if (group.volumes().stream().anyMatch(member -> member.handover().isPresent())
                 || Failovers.reconcile(group, turn)) {
@@ -217,10 +218,17 @@ final class StandbySteps {
     }
 
     private static boolean canReplicate(StandbyGroup group, View view) {
-        boolean standbyIsUp = group.standby().map(Standby::node).flatMap(view.nodes()::find).filter(node -> !node.isDown()).isPresent();
-boolean volumesAreIdle = group.volumes().stream().allMatch(volume -> !volume.isHeld() && volume.handover().isEmpty() && Transfers.explainNotReady(volume).isEmpty());
-return !group.isLost(view) && standbyIsUp && volumesAreIdle;
-}
+        boolean standbyIsUp = group.standby()
+                .map(Standby::node)
+                .flatMap(view.nodes()::find)
+                .filter(node -> !node.isDown())
+                .isPresent();
+        boolean volumesAreIdle = group.volumes().stream()
+                .allMatch(volume -> !volume.isHeld()
+                        && volume.handover().isEmpty()
+                        && Transfers.explainNotReady(volume).isEmpty());
+        return !group.isLost(view) && standbyIsUp && volumesAreIdle;
+    }
 
     /// Returns the regular start of the next replication round. Failed rounds are retried with a backoff of up to
     /// the standby interval. After a round has paused the tasks, the tasks run at least as long as the pause.

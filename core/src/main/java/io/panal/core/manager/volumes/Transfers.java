@@ -2,8 +2,8 @@ package io.panal.core.manager.volumes;
 
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.scheduler.CopyNodes;
-import io.panal.core.manager.scheduler.VolumeDestinations;
 import io.panal.core.manager.scheduler.Members;
+import io.panal.core.manager.scheduler.VolumeDestinations;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Handover;
@@ -15,10 +15,10 @@ import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
+import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.SystemPaths;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
@@ -122,17 +122,19 @@ public final class Transfers {
         if (isBetterLeft(group, target, view)) {
             return;
         }
-        List<Volume> moving = target.map(node -> volumesToMove(group, node.id(), view)).orElse(List.of());
-        Optional<String> refusal =
-                target.isEmpty()
-                        ? Optional.of(explainNoTarget(volume, group, view))
-                        : moving.stream()
-                                .flatMap(member -> obstacle(member, view)
-                                        .or(() -> standby.isPresent() ? Optional.empty() : checkCompanionMovesAtDrain(member, volume))
-                                        .stream())
-                                .findFirst()
-                                // The label that allows a failover has accepted that bind mounts stay behind.
-                                .or(() -> isAutomatic ? Optional.empty() : checkWritableBindMounts(group, volume));
+        List<Volume> moving =
+                target.map(node -> volumesToMove(group, node.id(), view)).orElse(List.of());
+        Optional<String> refusal = target.isEmpty()
+                ? Optional.of(explainNoTarget(volume, group, view))
+                : moving.stream()
+                        .flatMap(member -> obstacle(member, view)
+                                .or(() -> standby.isPresent()
+                                        ? Optional.empty()
+                                        : checkCompanionMovesAtDrain(member, volume))
+                                .stream())
+                        .findFirst()
+                        // The label that allows a failover has accepted that bind mounts stay behind.
+                        .or(() -> isAutomatic ? Optional.empty() : checkWritableBindMounts(group, volume));
         if (refusal.isEmpty() && standbyNode.isPresent()) {
             Handovers.begin(standby.orElseThrow(), turn.newId().value(), Handover.Cause.DRAIN, turn);
         } else if (refusal.isEmpty()) {
@@ -167,7 +169,8 @@ public final class Transfers {
         if (volume.transfers().standbys().isEmpty() || !last.isFailed()) {
             return end.plus(RETRY_DELAY);
         }
-        boolean hasJustReturned = VolumeClaims.tasksMounting(volume, view).stream().anyMatch(Task::hasExtendedLease);
+        boolean hasJustReturned =
+                VolumeClaims.tasksMounting(volume, view).stream().anyMatch(Task::hasExtendedLease);
         boolean targetIsUnfit = view.nodes().find(new Id<>(last.result())).stream()
                 .allMatch(target -> VolumeDestinations.obstacle(VolumeClaims.group(volume.name(), view), target, view)
                         .isPresent());
@@ -320,7 +323,8 @@ public final class Transfers {
 
     /// Returns the outcome for a restore that must end because another volume of the same joint restore has failed
     /// or was cancelled.
-    private static Volume.Outcome outcomeAfterCompanionEnded(Optional<Volume> droppedOut, Volume.Transfer transfer, Turn turn) {
+    private static Volume.Outcome outcomeAfterCompanionEnded(
+            Optional<Volume> droppedOut, Volume.Transfer transfer, Turn turn) {
         Optional<Volume.Outcome> cause =
                 droppedOut.flatMap(volume -> volume.transfers().last());
         String target = transfer.target().value();

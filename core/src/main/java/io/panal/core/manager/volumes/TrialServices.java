@@ -8,8 +8,8 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
-import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.AffectedVolumes;
+import io.panal.core.volume.VolumeClaims;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,8 +49,9 @@ public final class TrialServices {
         String labelled = requested.isEmpty() ? VolumeSettings.of(volume).stringValue(Label.BACKUP_CHECK) : "";
         var trial = new TrialServices(volume, requested.isEmpty() ? labelled : requested, view);
         // A command is meant for the services of this volume, and not for those of its companions.
-        AffectedVolumes reach =
-                trial.command.isEmpty() ? AffectedVolumes.ofCheck(volume, view) : new AffectedVolumes(List.of(volume.name()));
+        AffectedVolumes reach = trial.command.isEmpty()
+                ? AffectedVolumes.ofCheck(volume, view)
+                : new AffectedVolumes(List.of(volume.name()));
         reach.services(view).stream()
                 .filter(service -> !VolumeClaims.lacksCommand(service, volume.name(), Label.BACKUP_CHECK, labelled))
                 .sorted(Comparator.comparing((Service service) -> !trial.isWriter(service))

@@ -59,9 +59,11 @@ final class VolumeDisruptions {
     /// @param volumes the volumes, each of which must have a running backup
     void admitBackupPauses(List<Volume> volumes) {
         Map<String, List<Volume>> byRun = volumes.stream()
-                .sorted(Comparator.comparing((Volume volume) -> currentRun(volume).awaitsBudget())
+                .sorted(Comparator.comparing(
+                                (Volume volume) -> currentRun(volume).awaitsBudget())
                         .thenComparing(volume -> currentRun(volume).startedAt()))
-                .collect(Collectors.groupingBy(volume -> currentRun(volume).id(), LinkedHashMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(
+                        volume -> currentRun(volume).id(), LinkedHashMap::new, Collectors.toList()));
         for (List<Volume> together : byRun.values()) {
             boolean awaits = !tryDisrupt(together.stream()
                     .filter(volume -> volume.pausingBackup().isPresent())

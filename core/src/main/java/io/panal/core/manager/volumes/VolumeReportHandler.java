@@ -116,7 +116,8 @@ public final class VolumeReportHandler {
                         .map(standby -> volume.withStandby(standby.withRoundFailed(failed.reason(), failed.isFull())))
                         .orElse(volume);
             case VolumeReports.NoStandby(String id) -> applyMissingStandby(node, id, volume);
-            case VolumeReports.OrderStatus other -> volume.isOwnedBy(node) ? applyOwnerEvent(volume, node, other, now) : volume;
+            case VolumeReports.OrderStatus other ->
+                volume.isOwnedBy(node) ? applyOwnerEvent(volume, node, other, now) : volume;
         };
     }
 

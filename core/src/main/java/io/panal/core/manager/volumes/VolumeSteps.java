@@ -88,7 +88,8 @@ public final class VolumeSteps {
         if (!nextSweepAt.isAfter(turn.now())) {
             turn.view().volumes().all().forEach(volume -> queued.add(volume.name()));
             turn.view().volumesMounted().forEach(queued::add);
-            nextSweepAt = turn.wakeTimeFor(turn.wallTime().truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1)));
+            nextSweepAt = turn.wakeTimeFor(
+                    turn.wallTime().truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1)));
         }
         queued.addAll(standbys.takeDue(turn.now()));
         if (queued.isEmpty()
@@ -128,8 +129,9 @@ public final class VolumeSteps {
     }
 
     private void advanceTransfer(String transfer, Turn turn) {
-        List<String> names =
-                turn.view().volumesInTransfer(transfer).stream().map(Volume::name).toList();
+        List<String> names = turn.view().volumesInTransfer(transfer).stream()
+                .map(Volume::name)
+                .toList();
         if (!names.isEmpty()) {
             Transfers.advance(transfer, turn);
         }
@@ -145,7 +147,9 @@ public final class VolumeSteps {
             String name = queued.removeFirst();
             if (!deferred.contains(name)) {
                 findDeployersStack(name, turn.view())
-                        .ifPresentOrElse(stack -> deferred.add(stack, name), () -> examineUnlessQuarantined(name, turn, unclaimed));
+                        .ifPresentOrElse(
+                                stack -> deferred.add(stack, name),
+                                () -> examineUnlessQuarantined(name, turn, unclaimed));
             }
         }
         standbys.examineQueued(turn, unclaimed);
@@ -271,7 +275,8 @@ public final class VolumeSteps {
             }
             case Change.Put(Stored<?> object) -> {
                 enqueueVolumesOf(object, object instanceof Service ? turn.view() : before);
-                before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> enqueueVolumesOf(previous, before));
+                before.find(Kind.of(object).name(), object.id().value())
+                        .ifPresent(previous -> enqueueVolumesOf(previous, before));
             }
             case Change.Delete(String kind, String id) ->
                 before.find(kind, id).ifPresent(previous -> enqueueVolumesOf(previous, before));
@@ -382,7 +387,9 @@ public final class VolumeSteps {
         boolean hasJustFailed = volume.transfers()
                 .last()
                 .filter(last -> !last.isGood()
-                        && turn.adjustForClockJumps(last.at()).plus(Duration.ofMinutes(1)).isAfter(turn.now()))
+                        && turn.adjustForClockJumps(last.at())
+                                .plus(Duration.ofMinutes(1))
+                                .isAfter(turn.now()))
                 .isPresent();
         return unclaimed.isShared(volume.name(), turn.view())
                 || (VolumeClaims.users(volume.name(), turn.view()).isEmpty() && !hasJustFailed);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.ClockJumps;
 import io.panal.core.agent.VolumeReports;
+import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
-import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -53,11 +53,14 @@ class VolumeReportHandlerTest {
 
     @Test
     void onlyTheTargetCanCompleteATransferPhaseAndOnlyTheCurrentOne() {
-        assertThat(isReportApplied("target", 1, completedPhaseReport("move", Volume.Phase.FINISHING))).isTrue();
-        assertThat(isReportApplied("target", 1, completedPhaseReport("move", Volume.Phase.COPYING))).isFalse();
+        assertThat(isReportApplied("target", 1, completedPhaseReport("move", Volume.Phase.FINISHING)))
+                .isTrue();
+        assertThat(isReportApplied("target", 1, completedPhaseReport("move", Volume.Phase.COPYING)))
+                .isFalse();
         assertThat(isReportApplied("target", 1, completedPhaseReport("earlier", Volume.Phase.FINISHING)))
                 .isFalse();
-        assertThat(isReportApplied("stranger", 1, completedPhaseReport("move", Volume.Phase.FINISHING))).isFalse();
+        assertThat(isReportApplied("stranger", 1, completedPhaseReport("move", Volume.Phase.FINISHING)))
+                .isFalse();
         assertThat(isReportApplied("stranger", 1, new VolumeReports.Failed("move", "no")))
                 .isFalse();
     }

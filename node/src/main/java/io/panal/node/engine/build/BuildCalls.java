@@ -25,8 +25,8 @@ import io.panal.node.engine.formats.UploadedArchive;
 import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.engine.images.Platforms;
 import io.panal.node.engine.images.RegistryCalls;
-import io.panal.node.host.BuildOptions;
 import io.panal.node.host.BuildCommandRunner;
+import io.panal.node.host.BuildOptions;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ImageNames;
 import java.io.IOException;
@@ -161,7 +161,8 @@ public final class BuildCalls {
         var surroundings = new Build.Environment(
                 host.containers(),
                 bases,
-                new BuildCommandRunner(host, order.commands().networkmode(), hostConfig).retainContainers(containerRetention(call)),
+                new BuildCommandRunner(host, order.commands().networkmode(), hostConfig)
+                        .retainContainers(containerRetention(call)),
                 upload.directory());
         StoredImage image = Builder.run(
                 build,
@@ -239,7 +240,9 @@ public final class BuildCalls {
         prunedEntries.forEach(entry -> deleted.add(entry.id()));
         node.put(
                 "SpaceReclaimed",
-                prunedEntries.stream().mapToLong(StepCache.CacheRecord::sizeBytes).sum());
+                prunedEntries.stream()
+                        .mapToLong(StepCache.CacheRecord::sizeBytes)
+                        .sum());
         JsonBodies.respondJson(call, 200, node);
     }
 }

@@ -14,8 +14,8 @@ import io.panal.images.reference.Reference;
 import io.panal.network.local.LocalNetwork;
 import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.engine.images.CommitCalls;
-import io.panal.node.host.BuildOptions;
 import io.panal.node.host.BuildCommandRunner;
+import io.panal.node.host.BuildOptions;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.ImageNames;
@@ -49,7 +49,8 @@ public final class BuildkitBuilds implements Builds {
     }
 
     @Override
-    public Build.CommandRunner commandRunner(String network, boolean hasHost, Map<String, String> options) throws IOException {
+    public Build.CommandRunner commandRunner(String network, boolean hasHost, Map<String, String> options)
+            throws IOException {
         Map<String, List<String>> parameters = new TreeMap<>();
         options.forEach((name, value) -> parameters.put(name, List.of(value)));
         return new BuildCommandRunner(
@@ -91,8 +92,8 @@ public final class BuildkitBuilds implements Builds {
     @Override
     public List<StepCache.CacheRecord> cacheMounts() throws IOException {
         return host.caches().list().stream()
-                .map(cache ->
-                        new StepCache.CacheRecord(cache.name(), "a cache mount", cache.usedAt(), cache.sizeBytes(), false))
+                .map(cache -> new StepCache.CacheRecord(
+                        cache.name(), "a cache mount", cache.usedAt(), cache.sizeBytes(), false))
                 .toList();
     }
 

@@ -15,7 +15,8 @@ public final class ClassicSteps implements Build.ProgressListener {
     /// Limits the buffered output of a single step to about 2 MiB.
     private static final int BUFFERED_OUTPUT_MAX = 2 << 20;
 
-    private static final String CLIPPED_NOTICE = "\n[output clipped: more than 2 MiB before the steps above had ended]\n";
+    private static final String CLIPPED_NOTICE =
+            "\n[output clipped: more than 2 MiB before the steps above had ended]\n";
 
     /// The escape sequence that starts stderr output. The colour is the only way for clients to distinguish stderr
     /// from stdout.

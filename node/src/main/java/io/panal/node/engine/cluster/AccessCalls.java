@@ -61,7 +61,10 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 .on("GET", "/panal/user-ca", this::respondWithUserCa)
                 .on("POST", "/panal/user-ca/rotate", this::rotateUserCa)
                 .on("GET", "/panal/audit", this::collectAuditLogs)
-                .on("GET", "/panal/audit/own", call -> JsonBodies.respondJson(call, 200, readLocalAuditLog(call.query())));
+                .on(
+                        "GET",
+                        "/panal/audit/own",
+                        call -> JsonBodies.respondJson(call, 200, readLocalAuditLog(call.query())));
     }
 
     private static void whoami(Call call) throws IOException {
@@ -182,7 +185,8 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
     /// Responds with the merged audit logs of all managers. Works without a leader for this node's own lines.
     /// Workers are not queried, because a worker could forge any line.
     private void collectAuditLogs(Call call) throws IOException, InterruptedException {
-        View view = swarm.localView().orElseThrow(() -> new HttpRefusal(503, "only managers keep an audit log: ask one"));
+        View view =
+                swarm.localView().orElseThrow(() -> new HttpRefusal(503, "only managers keep an audit log: ask one"));
         Lines here = readLocalAuditLog(call.query());
         String self = swarm.membership().nodeId();
         String target = "/panal/audit/own"
@@ -191,7 +195,9 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
         List<AuditLine> lines = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         var responses = ParallelQueries.queryAll(
-                        nodes, node -> () -> node.id().value().equals(self) ? here : fetchAuditLog(node, target), TIMEOUT)
+                        nodes,
+                        node -> () -> node.id().value().equals(self) ? here : fetchAuditLog(node, target),
+                        TIMEOUT)
                 .iterator();
         for (Node node : nodes) {
             Future<Lines> response = responses.next();

@@ -36,7 +36,8 @@ import java.util.regex.Pattern;
 /// with the swarm.
 public final class BuiltImages {
     /// Matches the host of a registry that runs on the swarm's own nodes.
-    private static final Pattern INTERNAL_REGISTRY_HOST = Pattern.compile("(localhost|127(\\.\\d+){3}|.*\\.internal)(:\\d+)?");
+    private static final Pattern INTERNAL_REGISTRY_HOST =
+            Pattern.compile("(localhost|127(\\.\\d+){3}|.*\\.internal)(:\\d+)?");
 
     private final LocalImages local;
     private final ImageSource taskImages;
@@ -93,8 +94,9 @@ public final class BuiltImages {
             imagesInRegistry.add(requested);
             return Optional.empty();
         }
-        StoredImage image =
-                local.store().findIntact(taskImages.ensure(requested)).orElseThrow(() -> new IOException("it is damaged"));
+        StoredImage image = local.store()
+                .findIntact(taskImages.ensure(requested))
+                .orElseThrow(() -> new IOException("it is damaged"));
         String tagged = name.name() + name.tag().map(":"::concat).orElse("");
         return Optional.of(new SwarmBackups.Image(
                 tagged + "@" + image.digest(),

@@ -18,8 +18,8 @@ import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.ParallelQueries;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.swarm.Swarm;
-import io.panal.volumes.docker.VolumeCarrier;
 import io.panal.volumes.docker.CarryResult;
+import io.panal.volumes.docker.VolumeCarrier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -104,15 +104,19 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
                 "Error", response.error());
     }
 
-    private List<VolumeCarrier.Response> callNodes(List<Node> nodes, Optional<VolumeCarrier.Carry> request) throws InterruptedException {
-        return ParallelQueries.<Node, VolumeCarrier.Response>queryAll(nodes, node -> () -> callNode(node, request), NODE_TIMEOUT).stream()
+    private List<VolumeCarrier.Response> callNodes(List<Node> nodes, Optional<VolumeCarrier.Carry> request)
+            throws InterruptedException {
+        return ParallelQueries.<Node, VolumeCarrier.Response>queryAll(
+                        nodes, node -> () -> callNode(node, request), NODE_TIMEOUT)
+                .stream()
                 .map(response -> response.state() == Future.State.SUCCESS
                         ? response.resultNow()
                         : VolumeCarrier.Response.ofError("the node does not respond: repeat the command"))
                 .toList();
     }
 
-    private VolumeCarrier.Response callNode(Node node, Optional<VolumeCarrier.Carry> request) throws InterruptedException {
+    private VolumeCarrier.Response callNode(Node node, Optional<VolumeCarrier.Carry> request)
+            throws InterruptedException {
         String release = node.release();
         if (Release.isOlder(release, MINIMUM_RELEASE)) {
             return VolumeCarrier.Response.ofError("the node runs Panal %s: upgrade it first".formatted(release));
@@ -152,10 +156,11 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
         if (reason.isPresent()) {
             return new CarryResult.Failed(reason.get());
         }
-        CarryResult result = callNodes(List.of(node), Optional.of(carry)).getFirst().result();
- if (!(result instanceof CarryResult.Failed) && !Volumes.isAnonymous(carry.nameInPanal())) {
-            awaitLeader(
-                    new Command.ChangeVolume(carry.nameInPanal(), new VolumeRequest.Carried(node.id(), carry.isBack())));
+        CarryResult result =
+                callNodes(List.of(node), Optional.of(carry)).getFirst().result();
+        if (!(result instanceof CarryResult.Failed) && !Volumes.isAnonymous(carry.nameInPanal())) {
+            awaitLeader(new Command.ChangeVolume(
+                    carry.nameInPanal(), new VolumeRequest.Carried(node.id(), carry.isBack())));
         }
         return result;
     }

@@ -105,7 +105,8 @@ public final class ClusterCalls {
                 ClusterApi.isCreation(request) && Caller.current().view().isEmpty()
                         ? swarm.viewOfBusyLeader()
                         : Optional.empty();
-        Optional<ApiResult.HttpResult> created = busy.isPresent() ? tryCreateOnFastPath(call, request, busy.get()) : Optional.empty();
+        Optional<ApiResult.HttpResult> created =
+                busy.isPresent() ? tryCreateOnFastPath(call, request, busy.get()) : Optional.empty();
         if (created.isPresent()) {
             JsonBodies.respond(call, created.get());
         } else {
@@ -117,7 +118,8 @@ public final class ClusterCalls {
     /// command against the current state in any case.
     ///
     /// @return the response; empty if possibly stale state rejected the request, or the generated name was taken
-    private Optional<ApiResult.HttpResult> tryCreateOnFastPath(Call call, ApiRequest request, View view) throws IOException {
+    private Optional<ApiResult.HttpResult> tryCreateOnFastPath(Call call, ApiRequest request, View view)
+            throws IOException {
         ApiRequest completed;
         try {
             completed = services.completeSpec(request, view);
@@ -168,8 +170,8 @@ public final class ClusterCalls {
     /// appends this node's warnings.
     private Response submit(Command originalCommand, View view) throws IOException {
         Caller caller = Caller.current();
-        Optional<Response> tooLarge =
-                caller.nonAdminUser().flatMap(user -> userWork.run(() -> CommandSize.validate(originalCommand, user, view)));
+        Optional<Response> tooLarge = caller.nonAdminUser()
+                .flatMap(user -> userWork.run(() -> CommandSize.validate(originalCommand, user, view)));
         if (tooLarge.isPresent()) {
             return tooLarge.get();
         }
@@ -201,8 +203,9 @@ public final class ClusterCalls {
     /// Returns the deployment metadata with the caller's name, and with the caller as author if the swarm has
     /// users.
     private static Deployment attributeToCaller(Optional<Deployment> requestedDeployment, View view) {
-        Deployment deployment =
-                requestedDeployment.orElse(Deployment.NONE).withCaller(Caller.current().name());
+        Deployment deployment = requestedDeployment
+                .orElse(Deployment.NONE)
+                .withCaller(Caller.current().name());
         return view.userCa().isEmpty()
                 ? deployment
                 : deployment.withAuthor(new Deployment.Author(

@@ -62,7 +62,8 @@ public final class InvitationCalls implements AutoCloseable {
             View _ = swarm.view();
         }
         Invitations.Invitation opened = invitations.open(new Invitations.Request(role, validity, port));
-        JsonBodies.respondJson(call, 201, JsonBodies.object().put("URL", opened.url()).put("PublicKey", opened.pin()));
+        JsonBodies.respondJson(
+                call, 201, JsonBodies.object().put("URL", opened.url()).put("PublicKey", opened.pin()));
     }
 
     private void revoke(Call call) throws IOException {

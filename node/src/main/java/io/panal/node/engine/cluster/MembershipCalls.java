@@ -61,19 +61,23 @@ public final class MembershipCalls {
         int subnet = requestedPrefix == 0 ? DEFAULT_SUBNET_PREFIX : requestedPrefix;
         var addressing = new Cluster.Addressing(parseAddressPools(body, subnet), subnet, dataPathPort(body));
         boolean isForced = body.path("ForceNewCluster").asBoolean(false);
-        Optional<Cluster.Addressing> kept = swarm.localView().flatMap(View::cluster).map(Cluster::addressing);
+        Optional<Cluster.Addressing> kept =
+                swarm.localView().flatMap(View::cluster).map(Cluster::addressing);
         if (isForced
-                && kept.filter(current -> changesAddressing(body, addressing, current)).isPresent()) {
+                && kept.filter(current -> changesAddressing(body, addressing, current))
+                        .isPresent()) {
             throw new HttpRefusal(
                     400,
                     "--force-new-cluster keeps the swarm's networks: leave out --data-path-port and --default-addr-pool");
         }
-        JsonBodies.respondJson(call, 200, swarm.init(new Swarm.Init(addresses(body), addressing, isForced, settings(body))));
+        JsonBodies.respondJson(
+                call, 200, swarm.init(new Swarm.Init(addresses(body), addressing, isForced, settings(body))));
     }
 
     /// Returns whether the request explicitly sets a data path port or address pool that differs from the swarm's
     /// current value.
-    private static boolean changesAddressing(ObjectNode body, Cluster.Addressing requested, Cluster.Addressing current) {
+    private static boolean changesAddressing(
+            ObjectNode body, Cluster.Addressing requested, Cluster.Addressing current) {
         return (body.path("DataPathPort").asInt(0) != 0 && requested.dataPathPort() != current.dataPathPort())
                 || (!body.path("DefaultAddrPool").isEmpty()
                         && !requested.defaultAddrPool().equals(current.defaultAddrPool()));
@@ -91,7 +95,8 @@ public final class MembershipCalls {
             }
             if (Integer.parseInt(parts.group(1)) > subnetPrefix) {
                 throw new HttpRefusal(
-                        400, "invalid CIDR: \"%s\". Subnet size is too small for pool: %d".formatted(pool, subnetPrefix));
+                        400,
+                        "invalid CIDR: \"%s\". Subnet size is too small for pool: %d".formatted(pool, subnetPrefix));
             }
         }
         // If a client sends neither, dockerd's defaults apply; `docker swarm init` sends only the size.

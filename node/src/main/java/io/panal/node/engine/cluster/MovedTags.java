@@ -58,7 +58,8 @@ public final class MovedTags {
     /// @param userAgent the `User-Agent` header
     PinResult pinIfNeeded(ApiRequest request, String userAgent, View view) throws IOException {
         var unchanged = new PinResult(request, List.of());
-        Optional<Service> service = userAgent.startsWith(AFFECTED_USER_AGENT) ? findUpdatedService(request, view) : Optional.empty();
+        Optional<Service> service =
+                userAgent.startsWith(AFFECTED_USER_AGENT) ? findUpdatedService(request, view) : Optional.empty();
         if (service.isEmpty()) {
             return unchanged;
         }

@@ -38,7 +38,8 @@ record RelayedResponse(ParsedResponse response, String action) {
         int status = response.status();
         if (ERROR_STATUSES.contains(status)) {
             byte[] body = body();
-            String reason = body.length == 0 ? "" : parseJson(body).path("message").asString("");
+            String reason =
+                    body.length == 0 ? "" : parseJson(body).path("message").asString("");
             throw new HttpRefusal(status, Printable.lines("%.4096s".formatted(reason)));
         }
         Set<String> types = switch (action) {
@@ -50,7 +51,9 @@ record RelayedResponse(ParsedResponse response, String action) {
             default -> Set.of(Exchange.JSON);
         };
         boolean isKnown = status == (action.equals("exec") ? 201 : 200) || (status == 101 && isDuplex());
-        if (!isKnown || !types.contains(contentType()) || !response.header(PATH_STAT_HEADER).matches("[A-Za-z0-9+/=]*")) {
+        if (!isKnown
+                || !types.contains(contentType())
+                || !response.header(PATH_STAT_HEADER).matches("[A-Za-z0-9+/=]*")) {
             throw new IOException("its response with status %d does not fit the request".formatted(status));
         }
     }
@@ -61,7 +64,8 @@ record RelayedResponse(ParsedResponse response, String action) {
 
     /// Returns whether the connection now carries the stdin and output streams of an attach or exec.
     boolean isDuplex() {
-        return (action.equals("attach") || action.equals("start")) && !contentType().isEmpty();
+        return (action.equals("attach") || action.equals("start"))
+                && !contentType().isEmpty();
     }
 
     /// Parses the JSON response and validates the `Id` field, which clients use in later requests to this manager.
@@ -133,7 +137,8 @@ record RelayedResponse(ParsedResponse response, String action) {
         if (header.length == 0) {
             return false;
         }
-        int length = header.length < FRAME_HEADER_BYTES ? 1 : ByteBuffer.wrap(header).getInt(FRAME_LENGTH_OFFSET);
+        int length =
+                header.length < FRAME_HEADER_BYTES ? 1 : ByteBuffer.wrap(header).getInt(FRAME_LENGTH_OFFSET);
         if (length < 0 || length > FRAME_BYTES_MAX) {
             throw new IOException("it sent a frame of %s bytes".formatted(Integer.toUnsignedString(length)));
         }

@@ -121,8 +121,9 @@ public final class RemoteTasks {
     /// @throws HttpRefusal if the task's node does not respond
     public boolean respond(Call call) throws IOException {
         Exchange exchange = call.exchange();
-        Optional<Destination> destination =
-                !isTaskOperation() ? Optional.empty() : call.names().containsKey("id") ? findExecDestination(call) : findContainerDestination(call);
+        Optional<Destination> destination = !isTaskOperation()
+                ? Optional.empty()
+                : call.names().containsKey("id") ? findExecDestination(call) : findContainerDestination(call);
         if (destination.isEmpty()) {
             return false;
         }
@@ -298,7 +299,8 @@ public final class RemoteTasks {
                 return Optional.of(ascii("{\"Id\":\"%s\"}\n".formatted(id)));
             }
             return response.action().equals("json") && !destination.container().isEmpty()
-                    ? Optional.of((response.readObjectWithId(destination.container()) + "\n").getBytes(StandardCharsets.UTF_8))
+                    ? Optional.of((response.readObjectWithId(destination.container()) + "\n")
+                            .getBytes(StandardCharsets.UTF_8))
                     : Optional.empty();
         } finally {
             lock.unlock();
@@ -360,7 +362,8 @@ public final class RemoteTasks {
         LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(call.exchange(), reason));
         if (call.path().endsWith("/start")) {
             synchronized (execInstances) {
-                execInstances.put(call.name("id"), new RemoteExec(node, Caller.current().nonAdminUser(), Optional.of(reason)));
+                execInstances.put(
+                        call.name("id"), new RemoteExec(node, Caller.current().nonAdminUser(), Optional.of(reason)));
             }
         }
         return reason;
@@ -370,7 +373,9 @@ public final class RemoteTasks {
     /// capture the input of another node's exec.
     private void registerExec(String id, Id<Node> node) throws IOException {
         synchronized (execInstances) {
-            if (execInstances.putIfAbsent(id, new RemoteExec(node, Caller.current().nonAdminUser(), Optional.empty())) != null) {
+            if (execInstances.putIfAbsent(
+                            id, new RemoteExec(node, Caller.current().nonAdminUser(), Optional.empty()))
+                    != null) {
                 throw new IOException("it named a command that exists already");
             }
         }

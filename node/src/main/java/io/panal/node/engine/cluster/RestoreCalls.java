@@ -14,8 +14,8 @@ import io.panal.core.volume.VolumeClaims;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
-import io.panal.node.engine.formats.JsonBodies;
 import io.panal.manager.runtime.Ids;
+import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.Swarm;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.keeper.VolumeInquiries;
@@ -43,7 +43,10 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
 
     /// Registers `snapshots`, `copies`, `restore` and `adopt` under `/panal/volumes/{name}`.
     public void routes(Router router) {
-        router.on("GET", "/panal/volumes/{name}/snapshots", call -> BackupCalls.respond(call, () -> listSnapshots(call)))
+        router.on(
+                        "GET",
+                        "/panal/volumes/{name}/snapshots",
+                        call -> BackupCalls.respond(call, () -> listSnapshots(call)))
                 .on(
                         "GET",
                         "/panal/volumes/{name}/copies",
@@ -101,7 +104,8 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         PlannedRestore first = all.removeFirst();
         submit(
                 name,
-                first.request().withOthers(all.stream().map(PlannedRestore::request).toList()));
+                first.request()
+                        .withOthers(all.stream().map(PlannedRestore::request).toList()));
         first.response()
                 .putArray("Others")
                 .addAll(all.stream().map(PlannedRestore::response).toList());
@@ -118,7 +122,14 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         String id = Ids.generate();
         Optional<Id<Node>> reader = repository.reader().map(Node::id);
         var request = new VolumeRequest.Restore(
-                id, reader, repository.requestedSecret(), source, choice.backup().id(), companions, isAlone, List.of());
+                id,
+                reader,
+                repository.requestedSecret(),
+                source,
+                choice.backup().id(),
+                companions,
+                isAlone,
+                List.of());
         var tags = new SecretTags(repository.secret(source), source);
         ObjectNode response = JsonBodies.object().put("ID", id).put("Name", source);
         response.set("Snapshot", BackupCalls.toJson(choice.backup()));
@@ -145,7 +156,8 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         ArrayNode silent = response.putArray("Silent");
         view.nodes().all().stream()
                 .sorted(Comparator.comparing(Node::hostname))
-                .gather(Gatherers.mapConcurrent(CONCURRENT_NODE_QUERIES_MAX, node -> Map.entry(node, copiesOn(node, name))))
+                .gather(Gatherers.mapConcurrent(
+                        CONCURRENT_NODE_QUERIES_MAX, node -> Map.entry(node, copiesOn(node, name))))
                 .forEach(found -> found.getValue()
                         .ifPresentOrElse(
                                 copies -> copies.forEach(copy -> list.add(toJson(copy, found.getKey(), view))),

@@ -45,7 +45,8 @@ final class ServiceBodies {
         }
         try {
             JsonNode tree = FieldNames.parse(request.body());
-            return request.withBody(FieldNames.normalize(tree, ServiceSpec.class).toString());
+            return request.withBody(
+                    FieldNames.normalize(tree, ServiceSpec.class).toString());
         } catch (ApiRefusal _) {
             return request;
         }
@@ -54,7 +55,8 @@ final class ServiceBodies {
     private static boolean hasSpec(ApiRequest request) {
         return request.method().equals("POST")
                 && request.path().startsWith(SERVICES_PATH)
-                && (request.path().equals(SERVICES_PATH + "create") || request.path().endsWith("/update"));
+                && (request.path().equals(SERVICES_PATH + "create")
+                        || request.path().endsWith("/update"));
     }
 
     /// Gives an unnamed new service a random name, and replaces host-local network IDs with names. Returns other
@@ -121,8 +123,8 @@ final class ServiceBodies {
         if (Lookup.findNetwork(view, target).isPresent()) {
             return false;
         }
-        Optional<String> here =
-                BuiltInNetworks.findPredefinedName(target).or(() -> local.find(target).map(LocalNetwork::name));
+        Optional<String> here = BuiltInNetworks.findPredefinedName(target)
+                .or(() -> local.find(target).map(LocalNetwork::name));
         if (here.isPresent() && Lookup.findNetwork(view, here.get()).isEmpty()) {
             throw new HttpRefusal(
                     403,

@@ -1,8 +1,5 @@
 package io.panal.node.engine.cluster;
 
-import io.panal.manager.logs.LogHolders;
-import io.panal.manager.logs.LogSearch;
-import io.panal.manager.logs.LogSearch.Holder;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.LogPlan;
 import io.panal.core.access.Operation;
@@ -20,6 +17,9 @@ import io.panal.http.access.Caller;
 import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.memory.MemoryExhaustedException;
 import io.panal.kernel.memory.MemoryOwner;
+import io.panal.manager.logs.LogHolders;
+import io.panal.manager.logs.LogSearch;
+import io.panal.manager.logs.LogSearch.Holder;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.engine.formats.LogOptions;
 import io.panal.node.swarm.Swarm;
@@ -70,7 +70,8 @@ public final class ServiceLogCalls {
     /// Registers the log endpoints for services, tasks and removed services. Also serves task inspection, so that
     /// removed tasks with retained logs can be found.
     public void routes(Router router, ClusterCalls cluster) {
-        router.on("GET", "/services/{id}/logs", this::streamServiceLogs).on("GET", "/tasks/{id}/logs", this::streamTaskLogs);
+        router.on("GET", "/services/{id}/logs", this::streamServiceLogs)
+                .on("GET", "/tasks/{id}/logs", this::streamTaskLogs);
         router.on("GET", Operation.SERVICE_REMOVED_LOGS.pattern(), this::streamRemovedServiceLogs);
         router.on("GET", Operation.TASK_INSPECT.pattern(), call -> {
             Optional<LogHolders.ServedTask> kept = findRemovedTask(call);
@@ -88,17 +89,19 @@ public final class ServiceLogCalls {
         View view = swarm.localView().orElse(View.EMPTY);
         return logs.keptLogSearch()
                 .flatMap(search -> search.holders().findServedTask(call.name("id"), view))
-                .filter(removedTask -> removedTask.task().isVisible(Caller.current().nonAdminUser(), view));
+                .filter(removedTask ->
+                        removedTask.task().isVisible(Caller.current().nonAdminUser(), view));
     }
 
     private LogSearch requireLogSearch() throws HttpRefusal {
-        return logs.keptLogSearch().orElseThrow(() -> new HttpRefusal(503, "this node is no longer a manager: ask another"));
+        return logs.keptLogSearch()
+                .orElseThrow(() -> new HttpRefusal(503, "this node is no longer a manager: ask another"));
     }
 
     private void streamRemovedServiceLogs(Call call) throws IOException, InterruptedException {
         View view = requireManagerView();
-        List<Holder> holders =
-                requireLogSearch().findHoldersOfRemoved(call.name("name"), view, Caller.current().nonAdminUser());
+        List<Holder> holders = requireLogSearch()
+                .findHoldersOfRemoved(call.name("name"), view, Caller.current().nonAdminUser());
         if (holders.isEmpty()) {
             throw new HttpRefusal(404, "no node that responds keeps logs of a removed service " + call.name("name"));
         }
@@ -113,7 +116,11 @@ public final class ServiceLogCalls {
                 .containerSpec()
                 .filter(spec -> spec.tty())
                 .isPresent();
-        stream(call, terminal, new LogSources(view, requireLogSearch().findHolders(service.id(), view), now -> now.tasksOf(service.id())));
+        stream(
+                call,
+                terminal,
+                new LogSources(
+                        view, requireLogSearch().findHolders(service.id(), view), now -> now.tasksOf(service.id())));
     }
 
     private void streamTaskLogs(Call call) throws IOException, InterruptedException {

@@ -20,9 +20,9 @@ import io.panal.http.HttpRefusal;
 import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.node.swarm.Swarm;
+import io.panal.volumes.backup.BackupResult;
 import io.panal.volumes.backup.Repository;
 import io.panal.volumes.backup.Restic;
-import io.panal.volumes.backup.BackupResult;
 import io.panal.volumes.backup.SwarmBackups;
 import java.io.IOException;
 import java.time.Duration;
@@ -54,7 +54,8 @@ final class StateBackups implements AutoCloseable {
     /// Serializes backups, because two restic processes must not use the same repository concurrently.
     private final ReentrantLock backupLock = new ReentrantLock();
 
-    private final Thread scheduleThread = LastingThreads.virtual("swarm-backups").unstarted(this::runSchedule);
+    private final Thread scheduleThread =
+            LastingThreads.virtual("swarm-backups").unstarted(this::runSchedule);
 
     StateBackups(Swarm swarm, Restic.Setup setup, BuiltImages images) {
         this.images = images;
@@ -162,7 +163,8 @@ final class StateBackups implements AutoCloseable {
 
     private void backUpIfDue() throws IOException, InterruptedException {
         Instant began = Instant.now();
-        if (StateBackupSchedule.dueSince(swarm.localView().orElse(View.EMPTY), began).isEmpty()
+        if (StateBackupSchedule.dueSince(swarm.localView().orElse(View.EMPTY), began)
+                        .isEmpty()
                 || !(swarm.standing() instanceof SwarmStanding.Manager manager)
                 || !manager.leader().equals(Optional.of(manager.self()))) {
             return;

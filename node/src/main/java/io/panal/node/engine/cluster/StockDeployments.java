@@ -43,7 +43,8 @@ final class StockDeployments {
             ServiceSpec spec = view.services().require(remove.id()).spec();
             Optional<Deployment> run = find(call, spec);
             run.ifPresent(found -> call.exchange()
-                    .setConnectionAttribute(PRUNING_MARKER + found.id() + " " + spec.labels().get(STACK_LABEL)));
+                    .setConnectionAttribute(
+                            PRUNING_MARKER + found.id() + " " + spec.labels().get(STACK_LABEL)));
             return new Command.RemoveService(remove.id(), run);
         }
         if (command instanceof Command.CreateService create) {

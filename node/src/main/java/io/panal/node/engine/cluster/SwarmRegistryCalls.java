@@ -51,7 +51,9 @@ public final class SwarmRegistryCalls {
     private SwarmRegistry.Status awaitStatus(Optional<String> expectedKeeper) throws IOException, InterruptedException {
         Optional<Id<Node>> keeper = expectedKeeper.filter(id -> !id.isEmpty()).map(Id::new);
         SwarmRegistry.Status status = registry.await(
-                now -> now.isKnown() && (expectedKeeper.isEmpty() || now.keeper().equals(keeper)), TIMEOUT);
+                now -> now.isKnown()
+                        && (expectedKeeper.isEmpty() || now.keeper().equals(keeper)),
+                TIMEOUT);
         if (!status.isKnown()) {
             throw new HttpRefusal(
                     503,

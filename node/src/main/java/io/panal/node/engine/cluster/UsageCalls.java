@@ -28,7 +28,8 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
         router.on(
                 "GET",
                 "/panal/traffic",
-                call -> JsonBodies.respondJson(call, 200, leader.traffic(call.query().text("service"))));
+                call -> JsonBodies.respondJson(
+                        call, 200, leader.traffic(call.query().text("service"))));
     }
 
     private void respondWithScalingStatus(Call call) throws IOException, InterruptedException {
@@ -46,7 +47,8 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
         View state = swarm.localView()
                 .orElseThrow(() -> new HttpRefusal(503, "only a manager knows what the swarm uses: ask a manager"));
         var subject = new SwarmUsage.Subject(
-                nonEmptyParameter(call, "node").map(name -> Lookup.node(state, name).id()),
+                nonEmptyParameter(call, "node")
+                        .map(name -> Lookup.node(state, name).id()),
                 new UsageReport.Selector(
                         nonEmptyParameter(call, "service")
                                 .map(name -> Lookup.service(state, name).id().value())

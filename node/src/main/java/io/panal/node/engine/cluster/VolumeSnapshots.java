@@ -56,7 +56,8 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         if (secret.isEmpty()) {
             throw new HttpRefusal(400, "volume %s names no repository: give its secret with --from".formatted(name));
         }
-        return view.repositoryNamed(secret, labels).orElseThrow(() -> new HttpRefusal(404, BackupRuns.missingRepositoryMessage(secret)));
+        return view.repositoryNamed(secret, labels)
+                .orElseThrow(() -> new HttpRefusal(404, BackupRuns.missingRepositoryMessage(secret)));
     }
 
     /// Returns the snapshots of the named volume, oldest first. A directory repository is read on the node that

@@ -17,9 +17,9 @@ import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.engine.formats.LogOptions;
 import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerEventPublisher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger.Level;
@@ -78,7 +78,9 @@ public final class AttachCalls {
                 }
                 if (call.query().isSet("stream")) {
                     var from = new DetachKeys(duplex.input(), keys);
-                    Thread.ofVirtual().name("attach input").start(() -> forwardInput(call, container, attachment, from));
+                    Thread.ofVirtual()
+                            .name("attach input")
+                            .start(() -> forwardInput(call, container, attachment, from));
                     forwardOutput(call, attachment, frames);
                 }
             }
@@ -139,7 +141,8 @@ public final class AttachCalls {
                 .streamMessages(
                         200, LogFrames.mediaType(terminal, call.version().isAtLeast(42)))) {
             var frames = new LogFrames(out, terminal);
-            frames.runReportingErrors(() -> containers.logs(container.id(), options.query(), frames.logReceiver(options, attributes)));
+            frames.runReportingErrors(
+                    () -> containers.logs(container.id(), options.query(), frames.logReceiver(options, attributes)));
         }
     }
 
@@ -156,7 +159,8 @@ public final class AttachCalls {
         Container container = lookup.require(call.name("name"));
         // `docker run` attaches before it waits for the next exit, and `docker attach` waits before it attaches; a
         // plain `docker wait` need not wait for the slow readers that it finds.
-        Set<OutputDeliveries.Delivery> others = condition == WaitCondition.NOT_RUNNING ? deliveries.openDeliveries() : Set.of();
+        Set<OutputDeliveries.Delivery> others =
+                condition == WaitCondition.NOT_RUNNING ? deliveries.openDeliveries() : Set.of();
         try (Reply end = containers.watch(container.id(), condition);
                 OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
             ObjectNode status = awaitExitStatus(end);

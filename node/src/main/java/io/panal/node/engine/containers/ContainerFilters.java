@@ -86,7 +86,10 @@ final class ContainerFilters {
                 && filters.matchesExactly("status", ContainerJson.status(container))
                 && filters.matchesExactly(
                         "health",
-                        container.health().map(health -> health.status().apiName()).orElse("none"))
+                        container
+                                .health()
+                                .map(health -> health.status().apiName())
+                                .orElse("none"))
                 && matchesExitCode(container.state(), filters)
                 && matchesAncestor(container, filters)
                 && matchesIsTask(container.isOfTask(), filters)
@@ -96,7 +99,8 @@ final class ContainerFilters {
     }
 
     private static boolean matchesIsTask(boolean isTask, Filters filters) {
-        return filters.matchesExactly("is-task", String.valueOf(isTask)) || filters.matchesExactly("is-task", isTask ? "1" : "0");
+        return filters.matchesExactly("is-task", String.valueOf(isTask))
+                || filters.matchesExactly("is-task", isTask ? "1" : "0");
     }
 
     /// Evaluates the `publish` filter against a container's host ports. Values look like `8080`, `8080/tcp` or
@@ -105,8 +109,8 @@ final class ContainerFilters {
         return filters.all("publish").isEmpty()
                 || ContainerDetails.of(container).ports().entrySet().stream()
                         .anyMatch(entry -> entry.getValue().stream()
-                                .anyMatch(binding ->
-                                        isPortInRanges(binding.hostPort(), protocol(entry.getKey()), filters.all("publish"))));
+                                .anyMatch(binding -> isPortInRanges(
+                                        binding.hostPort(), protocol(entry.getKey()), filters.all("publish"))));
     }
 
     /// Evaluates the `expose` filter, a port or port range, against a container's own ports. [#matches] omits this
@@ -116,7 +120,8 @@ final class ContainerFilters {
     static boolean matchesExpose(Container container, List<String> imagePorts, Filters filters) {
         ContainerDetails details = ContainerDetails.of(container);
         return Stream.concat(
-                        details.config().ports(imagePorts).stream(), details.hostConfig().portBindings().keySet().stream())
+                        details.config().ports(imagePorts).stream(),
+                        details.hostConfig().portBindings().keySet().stream())
                 .anyMatch(port -> isPortInRanges(port.split("/", 2)[0], protocol(port), filters.all("expose")));
     }
 
@@ -165,7 +170,8 @@ final class ContainerFilters {
         return filters.all("volume").isEmpty()
                 || container.plan().mounts().stream()
                         .anyMatch(mount -> filters.matchesExactly("volume", mount.target())
-                                || (mount instanceof MountPlan.Bind bind && filters.matchesExactly("volume", bind.source()))
+                                || (mount instanceof MountPlan.Bind bind
+                                        && filters.matchesExactly("volume", bind.source()))
                                 || (mount instanceof MountPlan.Volume volume
                                         && filters.matchesExactly("volume", Volumes.nameOf(Path.of(volume.source())))));
     }
@@ -175,11 +181,12 @@ final class ContainerFilters {
         String mode = details.networkMode();
         if (!details.taskNetworks().isEmpty()) {
             return details.taskNetworks().stream()
-                    .anyMatch(network ->
-                            filters.matchesExactly("network", network.name()) || filters.matchesExactly("network", network.id()));
+                    .anyMatch(network -> filters.matchesExactly("network", network.name())
+                            || filters.matchesExactly("network", network.id()));
         }
         return details.endpoints().isEmpty()
                 ? filters.matchesExactly("network", mode.equals("default") ? "bridge" : mode)
-                : details.endpoints().stream().anyMatch(endpoint -> filters.matchesExactly("network", endpoint.network()));
+                : details.endpoints().stream()
+                        .anyMatch(endpoint -> filters.matchesExactly("network", endpoint.network()));
     }
 }

@@ -32,7 +32,10 @@ final class ContainerHealth {
         return JsonBodies.object()
                 .put(
                         "Status",
-                        container.health().map(health -> health.status().apiName()).orElse("none"))
+                        container
+                                .health()
+                                .map(health -> health.status().apiName())
+                                .orElse("none"))
                 .put(
                         "FailingStreak",
                         container.health().map(Health::failingStreak).orElse(0));

@@ -151,7 +151,8 @@ public final class ContainerJson {
             if (image == null) {
                 Optional<StoredImage> storedImage = findImage(container);
                 String id = imageId(container, storedImage);
-                image = new CachedImage(storedImage, id, imageDisplayName(container, details, id), manifest(storedImage));
+                image = new CachedImage(
+                        storedImage, id, imageDisplayName(container, details, id), manifest(storedImage));
                 images.put(key, image);
             }
             ObjectNode node = toListEntry(container, details, image);
@@ -200,7 +201,8 @@ public final class ContainerJson {
 
     /// Returns the image name that the user requested, or the image ID if that name no longer refers to the
     /// container's image. A task's container always shows the name.
-    private String imageDisplayName(Container container, ContainerDetails details, String id) throws ContainersException {
+    private String imageDisplayName(Container container, ContainerDetails details, String id)
+            throws ContainersException {
         String requestedName = ContainerDetails.image(container);
         ImageNames names = new ImageNames(containers.images());
         boolean isSame = !names.isDamaged(requestedName)
@@ -259,7 +261,9 @@ public final class ContainerJson {
     /// Returns the ports that the container's image exposes, as `port/protocol`; empty if the image has been
     /// removed.
     List<String> portsOfImage(Container container) throws ContainersException {
-        return findImage(container).map(stored -> stored.configuration().ports()).orElse(List.of());
+        return findImage(container)
+                .map(stored -> stored.configuration().ports())
+                .orElse(List.of());
     }
 
     /// Returns a container's `Mounts` array. For a task, the array has the service's mounts, but not the secrets
@@ -306,7 +310,9 @@ public final class ContainerJson {
                 case MountPlan.Image image -> {
                     node.put("Type", "image");
                     node.put("Name", image.name());
-                    node.put("Source", containers.imageMountPath(image, plan.id()).toString());
+                    node.put(
+                            "Source",
+                            containers.imageMountPath(image, plan.id()).toString());
                     node.put("Destination", image.target());
                     node.put("Mode", "");
                     node.put("RW", false);
@@ -383,7 +389,8 @@ public final class ContainerJson {
         node.put("OOMKilled", state instanceof ContainerState.Exited exited && exited.outOfMemory());
         node.put("Dead", false);
         switch (state) {
-            case ContainerState.Created created -> putProcessState(node, 0, created.code(), created.error(), ZERO_TIME, ZERO_TIME);
+            case ContainerState.Created created ->
+                putProcessState(node, 0, created.code(), created.error(), ZERO_TIME, ZERO_TIME);
             case ContainerState.Running running ->
                 putProcessState(node, running.pid(), 0, "", running.startedAt().toString(), ZERO_TIME);
             case ContainerState.Exited exited ->
@@ -398,7 +405,8 @@ public final class ContainerJson {
         return node;
     }
 
-    private static void putProcessState(ObjectNode node, int pid, int code, String error, String started, String finished) {
+    private static void putProcessState(
+            ObjectNode node, int pid, int code, String error, String started, String finished) {
         node.put("Pid", pid);
         node.put("ExitCode", code);
         node.put("Error", error);

@@ -30,8 +30,9 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
     /// port without a protocol.
     ContainerPorts {
         Map<String, List<PortBinding>> merged = new TreeMap<>();
-        bindings.forEach((port, published) -> merged.computeIfAbsent(ExposedPorts.normalize(port), _ -> new ArrayList<>())
-                .addAll(published));
+        bindings.forEach(
+                (port, published) -> merged.computeIfAbsent(ExposedPorts.normalize(port), _ -> new ArrayList<>())
+                        .addAll(published));
         bindings = merged;
     }
 
@@ -61,8 +62,11 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
                             port,
                             published.stream()
                                     .flatMap(binding -> publishedOn.stream()
-                                            .flatMap(defaultAddress ->
-                                                    hostAddresses(binding, port, defaultAddress.isEmpty() ? ANY_IPV4_ADDRESS : defaultAddress).stream())
+                                            .flatMap(defaultAddress -> hostAddresses(
+                                                    binding,
+                                                    port,
+                                                    defaultAddress.isEmpty() ? ANY_IPV4_ADDRESS : defaultAddress)
+                                                    .stream())
                                             .filter(isRouted.negate())
                                             .map(address -> new PortBinding(address, binding.hostPort())))
                                     .toList()));
@@ -80,7 +84,9 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
         if (!binding.hostIp().isEmpty()) {
             return List.of(binding.hostIp());
         }
-        boolean isOnBoth = defaultAddress.equals(ANY_IPV4_ADDRESS) && !port.matches(".*/(udp|sctp)") && Files.exists(IPV6_INTERFACES_FILE);
+        boolean isOnBoth = defaultAddress.equals(ANY_IPV4_ADDRESS)
+                && !port.matches(".*/(udp|sctp)")
+                && Files.exists(IPV6_INTERFACES_FILE);
         return isOnBoth ? List.of(ANY_IPV4_ADDRESS, "::") : List.of(defaultAddress);
     }
 

@@ -64,7 +64,8 @@ record ContainerStatsSample(
         UNCOUNTED_BLKIO_FIELDS.forEach(name -> putBlkioCounters(node, name, now.map(_ -> List.of())));
     }
 
-    private static void putBlkioCounters(ObjectNode node, String name, Optional<List<Statistics.BlockIoCounter>> counters) {
+    private static void putBlkioCounters(
+            ObjectNode node, String name, Optional<List<Statistics.BlockIoCounter>> counters) {
         if (counters.isEmpty()) {
             node.putNull(name);
             return;
@@ -87,24 +88,16 @@ record ContainerStatsSample(
         if (!cores.isEmpty()) {
             cores.forEach(usage.putArray("percpu_usage")::add);
         }
-        usage.put(
-                "usage_in_kernelmode",
-                cpu.map(Statistics.Cpu::kernelNanos).orElse(0L));
-        usage.put(
-                "usage_in_usermode",
-                cpu.map(Statistics.Cpu::userNanos).orElse(0L));
+        usage.put("usage_in_kernelmode", cpu.map(Statistics.Cpu::kernelNanos).orElse(0L));
+        usage.put("usage_in_usermode", cpu.map(Statistics.Cpu::userNanos).orElse(0L));
         measured.ifPresent(sample -> {
             node.put("system_cpu_usage", sample.hostNanos);
             node.put("online_cpus", Runtime.getRuntime().availableProcessors());
         });
         node.putObject("throttling_data")
                 .put("periods", cpu.map(Statistics.Cpu::periods).orElse(0L))
-                .put(
-                        "throttled_periods",
-                        cpu.map(Statistics.Cpu::throttled).orElse(0L))
-                .put(
-                        "throttled_time",
-                        cpu.map(Statistics.Cpu::throttledNanos).orElse(0L));
+                .put("throttled_periods", cpu.map(Statistics.Cpu::throttled).orElse(0L))
+                .put("throttled_time", cpu.map(Statistics.Cpu::throttledNanos).orElse(0L));
     }
 
     private void putMemoryStats(ObjectNode node) {

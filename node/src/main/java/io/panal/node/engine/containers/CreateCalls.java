@@ -32,8 +32,8 @@ public final class CreateCalls {
     }
 
     private void create(Call call) throws IOException {
-        HostRequests.ParsedBody<CreateContainer> request =
-                HostRequests.readContainerCreate(JsonBodies.readString(call), call.version().minor());
+        HostRequests.ParsedBody<CreateContainer> request = HostRequests.readContainerCreate(
+                JsonBodies.readString(call), call.version().minor());
         ObjectNode node = JsonBodies.object().put("Id", "");
         ArrayNode warnings = node.putArray("Warnings");
         request.warnings().forEach(warnings::add);

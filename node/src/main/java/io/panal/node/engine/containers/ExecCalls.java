@@ -20,8 +20,8 @@ import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.LogFrames;
-import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerEventPublisher;
+import io.panal.node.host.ContainerServices;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
@@ -241,12 +241,14 @@ public final class ExecCalls {
 
     /// Waits until the process exits, and publishes the `exec_die` event with the exit code.
     private void publishExitWhenDone(ExecInstance exec, Execution execution) {
-        Interrupts.runOrReturn(() -> publishEvent(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
+        Interrupts.runOrReturn(
+                () -> publishEvent(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
     }
 
     private Execution startProcess(ExecInstance exec, StartExecution request) throws IOException {
-        ExecPlan plan =
-                TerminalSize.of(request.consoleSize()).map(exec.plan()::withTerminalSize).orElse(exec.plan());
+        ExecPlan plan = TerminalSize.of(request.consoleSize())
+                .map(exec.plan()::withTerminalSize)
+                .orElse(exec.plan());
         try {
             publishEvent(exec, "exec_start: " + commandLine(exec.plan()), Map.of());
             Execution execution = containers.exec(exec.container(), plan);
@@ -312,8 +314,9 @@ public final class ExecCalls {
         int height = parseTerminalDimension(call, "height");
         int width = parseTerminalDimension(call, "width");
         Container _ = requireRunningContainer(require(call.name("id")).container());
-        Execution execution =
-                awaitStartAttempt(call.name("id")).started().orElseThrow(() -> new HttpRefusal(400, "exec process is not started"));
+        Execution execution = awaitStartAttempt(call.name("id"))
+                .started()
+                .orElseThrow(() -> new HttpRefusal(400, "exec process is not started"));
         if (execution.exitCode().isPresent()) {
             throw new HttpRefusal(500, "cannot resize a stopped container: unknown");
         }

@@ -67,8 +67,10 @@ public final class LegacyContainerJson {
         settings.putNull("SecondaryIPAddresses");
         settings.putNull("SecondaryIPv6Addresses");
         JsonNode bridge = settings.path("Networks").path("bridge");
-        BRIDGE_STRING_FIELDS.forEach(name -> settings.put(name, bridge.path(name).asString("")));
-        BRIDGE_NUMBER_FIELDS.forEach(name -> settings.put(name, bridge.path(name).asInt(0)));
+        BRIDGE_STRING_FIELDS.forEach(
+                name -> settings.put(name, bridge.path(name).asString("")));
+        BRIDGE_NUMBER_FIELDS.forEach(
+                name -> settings.put(name, bridge.path(name).asInt(0)));
     }
 
     /// Adds the container's short ID and hostname to the aliases on user-defined networks, as API versions before

@@ -57,8 +57,9 @@ final class OutputDeliveries {
         Deadline deadline = Deadline.after(TIMEOUT);
         while (!deadline.isOver()
                 && open.stream()
-                        .anyMatch(delivery ->
-                                delivery.container.equals(container) && delivery.attachment.isOver() && !ignored.contains(delivery))) {
+                        .anyMatch(delivery -> delivery.container.equals(container)
+                                && delivery.attachment.isOver()
+                                && !ignored.contains(delivery))) {
             wait(Math.max(1, deadline.remaining().toMillis()));
         }
     }

@@ -12,9 +12,9 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.kernel.system.CgroupLimits;
 import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerEventPublisher;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,7 +85,8 @@ public final class StatisticsCalls {
         }
         List<String> command = new ArrayList<>(List.of("ps"));
         String psArguments = call.query().text("ps_args");
-        command.addAll(Arrays.asList((psArguments.isEmpty() ? "-ef" : psArguments).strip().split("\\s+")));
+        command.addAll(Arrays.asList(
+                (psArguments.isEmpty() ? "-ef" : psArguments).strip().split("\\s+")));
         Set<String> pids =
                 containers.pids(container.id()).stream().map(String::valueOf).collect(Collectors.toSet());
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -113,7 +114,8 @@ public final class StatisticsCalls {
     ///
     /// @throws HttpRefusal if the rows exceed 2 MiB; the size is limited because containers control the command
     ///     lines
-    private static ArrayNode readProcessRows(InputStream output, List<String> titles, Set<String> pids) throws IOException {
+    private static ArrayNode readProcessRows(InputStream output, List<String> titles, Set<String> pids)
+            throws IOException {
         ArrayNode processes = JsonBodies.object().putArray("Processes");
         int pid = titles.indexOf("PID");
         long bytes = 0;
@@ -209,7 +211,8 @@ public final class StatisticsCalls {
         return ticks * (1_000_000_000L / TICKS_PER_SECOND);
     }
 
-    private static ObjectNode toStatsJson(Container container, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
+    private static ObjectNode toStatsJson(
+            Container container, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
         ObjectNode node = JsonBodies.object();
         node.put("name", "/" + container.plan().name());
         node.put("id", container.id());

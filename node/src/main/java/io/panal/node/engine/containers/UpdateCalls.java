@@ -14,9 +14,9 @@ import io.panal.http.Router;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ContainerCreation;
 import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.RestartPolicies;
 import io.panal.node.host.UnsupportedCombinations;
 import java.io.IOException;
@@ -45,8 +45,8 @@ public final class UpdateCalls {
     }
 
     private void update(Call call) throws IOException {
-        HostRequests.ParsedBody<UpdateContainer> request =
-                HostRequests.readContainerUpdate(JsonBodies.readString(call), call.version().minor());
+        HostRequests.ParsedBody<UpdateContainer> request = HostRequests.readContainerUpdate(
+                JsonBodies.readString(call), call.version().minor());
         RestartPolicy policy = request.body().restartPolicy().orElse(new RestartPolicy("", 0));
         RestartPolicies.check(policy);
         Container container = lookup.require(call.name("name"));
@@ -85,13 +85,15 @@ public final class UpdateCalls {
         ContainerLimits now = container.plan().host().limits();
         String id = container.id();
         boolean usesNanoCpus = quota <= 0 && now.nanoCpus() > 0;
-        rejectConflictingOptions(id, requested.nanoCpus() > 0 && now.extraLimits().periodMicros() > 0, "Nano CPUs", "CPU Period");
+        rejectConflictingOptions(
+                id, requested.nanoCpus() > 0 && now.extraLimits().periodMicros() > 0, "Nano CPUs", "CPU Period");
         rejectConflictingOptions(id, requested.nanoCpus() > 0 && quota > 0, "Nano CPUs", "CPU Quota");
         rejectConflictingOptions(id, requested.cpuPeriod() > 0 && usesNanoCpus, "CPU Period", "NanoCPUs");
         rejectConflictingOptions(id, requested.cpuQuota() > 0 && usesNanoCpus, "CPU Quota", "NanoCPUs");
     }
 
-    private static void rejectConflictingOptions(String id, boolean conflicts, String requested, String present) throws IOException {
+    private static void rejectConflictingOptions(String id, boolean conflicts, String requested, String present)
+            throws IOException {
         if (conflicts) {
             throw conflict(
                     id,
@@ -124,12 +126,15 @@ public final class UpdateCalls {
                 update.pidsLimit().isEmpty() ? before.pids() : pids,
                 before.sharedMemoryBytes(),
                 before.ulimits(),
-                before.further().isEmpty() && extraLimits.equals(ExtraLimits.none()) ? Optional.empty() : Optional.of(extraLimits));
+                before.further().isEmpty() && extraLimits.equals(ExtraLimits.none())
+                        ? Optional.empty()
+                        : Optional.of(extraLimits));
     }
 
     /// Returns the CPU limit after an update, in billionths of a CPU. The quota and the period may each come from
     /// this request or from an earlier request.
-    private static long nanoCpus(ContainerLimits before, long previousQuota, Resources update, ExtraLimits extraLimits) {
+    private static long nanoCpus(
+            ContainerLimits before, long previousQuota, Resources update, ExtraLimits extraLimits) {
         if (update.nanoCpus() > 0) {
             return update.nanoCpus();
         }
@@ -159,7 +164,8 @@ public final class UpdateCalls {
             boolean _ = containers.runLocked(container.id(), () -> {
                 // Another request may have changed the container's networks meanwhile.
                 ContainerDetails now = ContainerDetails.of(lookup.require(container.id()));
-                containers.updateOrigin(container.id(), now.withUpdate(policy, quota).origin());
+                containers.updateOrigin(
+                        container.id(), now.withUpdate(policy, quota).origin());
                 return true;
             });
         }

@@ -144,9 +144,13 @@ public final class VolumeCalls {
         ArrayNode deleted = node.putArray("VolumesDeleted");
         long reclaimed = 0;
         for (Volumes.Volume volume : volumes.list()) {
-            boolean isSelected = (all || Volumes.isAnonymous(volume.name())) && pruneFilters.matches(volume.labels(), Instant.EPOCH);
-boolean isProtected = !volume.options().isEmpty() || VolumeCopies.isReplaced(volume.name());
-if (isSelected && !isProtected && containerIdsUsing(volume).isEmpty() && containerVolumes.removalBlocker(volume.name()).isEmpty()) {
+            boolean isSelected =
+                    (all || Volumes.isAnonymous(volume.name())) && pruneFilters.matches(volume.labels(), Instant.EPOCH);
+            boolean isProtected = !volume.options().isEmpty() || VolumeCopies.isReplaced(volume.name());
+            if (isSelected
+                    && !isProtected
+                    && containerIdsUsing(volume).isEmpty()
+                    && containerVolumes.removalBlocker(volume.name()).isEmpty()) {
                 reclaimed += volume.measureBytes();
                 containerVolumes.removeByUser(volume.name());
                 deleted.add(volume.name());

@@ -48,7 +48,9 @@ public final class JsonBodies {
     /// @throws HttpRefusal with status 404 if the value is hidden from the user
     public static void respondJson(Call call, int status, Object value) throws IOException {
         byte[] json = Codec.JSON.write(
-                status >= 300 ? value : Caller.filterResponse(value).orElseThrow(() -> new HttpRefusal(404, "not found")));
+                status >= 300
+                        ? value
+                        : Caller.filterResponse(value).orElseThrow(() -> new HttpRefusal(404, "not found")));
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';
         send(call, status, line);

@@ -98,7 +98,8 @@ public final class CommitCalls {
                 && !running.paused()
                 && tryPause(container.id());
         try {
-            StoredImage image = parseCommit(call, names, "").fromContainer(host.containers(), container, configurations);
+            StoredImage image =
+                    parseCommit(call, names, "").fromContainer(host.containers(), container, configurations);
             Map<String, String> attributes = Map.of(
                     "comment", call.query().text("comment"),
                     "imageID", image.configuration().id(),
@@ -154,8 +155,8 @@ public final class CommitCalls {
         List<String> names = storeNames(call.query().text("repo"), call.query().text("tag"));
         var lines = new ProgressLines(call.exchange());
         try (UploadedArchive upload = uploads.store(call.exchange().body())) {
-            StoredImage image =
-                    parseCommit(call, names, "Imported from -").fromArchive(host.containers(), upload.archive(), platform);
+            StoredImage image = parseCommit(call, names, "Imported from -")
+                    .fromArchive(host.containers(), upload.archive(), platform);
             String id = image.configuration().id();
             events.publishLocal("image", "import", id, Map.of("name", id), Instant.now());
             lines.accept(PullProgress.line(id));

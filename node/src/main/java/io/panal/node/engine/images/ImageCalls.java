@@ -96,8 +96,10 @@ public final class ImageCalls {
         }
         var patterns = new ImagePatterns(requested);
         List<ImageJson.NamedImage> listed = new ArrayList<>();
-        Instant before = creationTimes(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
-        Instant since = creationTimes(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
+        Instant before =
+                creationTimes(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
+        Instant since =
+                creationTimes(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
         Instant until = PruneFilters.earliestUntil(filters, Instant.now()).orElse(Instant.MAX);
         Optional<Boolean> dangling = filters.flag("dangling");
         List<ImageJson.NamedImage> all = imageJson.all();
@@ -106,10 +108,12 @@ public final class ImageCalls {
         ImageUsers users = ImageUsers.of(containers);
         SharedLayers shared = SharedLayers.of(parameters.sharedSize() ? all : List.of());
         for (ImageJson.NamedImage image : all) {
-            boolean matches = filters.matchesLabels("label", image.image().configuration().labels())
+            boolean matches = filters.matchesLabels(
+                            "label", image.image().configuration().labels())
                     && dangling.map(isDangling -> isDangling == image.tags().isEmpty())
                             .orElse(true)
-                    && (requested.isEmpty() || !image.withMatchingNames(patterns).names().isEmpty());
+                    && (requested.isEmpty()
+                            || !image.withMatchingNames(patterns).names().isEmpty());
             Instant createdAt = image.image().createdAt();
             boolean isBetween = createdAt.isAfter(since) && createdAt.isBefore(before) && createdAt.isBefore(until);
             boolean hidden = image.isBuildStep() && (!includesIntermediate || ancestry.isFromBuildKit(image));
@@ -119,7 +123,8 @@ public final class ImageCalls {
         }
         JsonBodies.respondArray(call, listed, image -> {
             List<Container> containers = users.containersUsing(image.image());
-            ObjectNode node = ImageJson.toListEntry(image.withMatchingNames(patterns), containers.size(), ancestry.parent(image));
+            ObjectNode node =
+                    ImageJson.toListEntry(image.withMatchingNames(patterns), containers.size(), ancestry.parent(image));
             node.set("Descriptor", manifests.targetDescriptor(image.image()));
             if (parameters.manifests()) {
                 node.set("Manifests", manifests.manifestSummaries(image.image(), containers));
@@ -159,13 +164,15 @@ public final class ImageCalls {
                     image.tags().isEmpty() ? name : image.tags().getFirst());
         }
         JsonNode source = ConfigurationDocument.read(store.readConfigurationJson(image.image()));
-        ObjectNode node = ImageJson.toInspectJson(image, source, new ImageAncestry(store, imageJson.all()).parent(image));
+        ObjectNode node =
+                ImageJson.toInspectJson(image, source, new ImageAncestry(store, imageJson.all()).parent(image));
         // Where Docker shows a descriptor, its digest is the image's id. Here the id is the configuration's digest.
         if (parameters.manifests()) {
             node.set("Descriptor", manifests.targetDescriptor(image.image()));
             node.set(
                     "Manifests",
-                    manifests.manifestSummaries(image.image(), ImageUsers.of(containers).containersUsing(image.image())));
+                    manifests.manifestSummaries(
+                            image.image(), ImageUsers.of(containers).containersUsing(image.image())));
         }
         LegacyImageJson.adaptInspectResponse(node, source.path("container_config"), call.version());
         JsonBodies.respondJson(call, 200, node);
@@ -179,7 +186,8 @@ public final class ImageCalls {
                 ImageNames.familiar(name),
                 call.read(ImageParameters.History.class).platform().stream().toList());
         JsonNode source = ConfigurationDocument.read(store.readConfigurationJson(image.image()));
-        JsonBodies.respondJson(call, 200, ImageJson.history(image, source, new ImageAncestry(store, imageJson.all()).lineage(image)));
+        JsonBodies.respondJson(
+                call, 200, ImageJson.history(image, source, new ImageAncestry(store, imageJson.all()).lineage(image)));
     }
 
     private void pullOrImport(Call call) throws IOException {
@@ -226,8 +234,8 @@ public final class ImageCalls {
     private void tag(Call call) throws IOException {
         String source = call.name("name");
         StoredImage image = require(source);
-        Reference target =
-                RegistryCalls.parseNewName(call.query().text("repo"), call.query().text("tag"));
+        Reference target = RegistryCalls.parseNewName(
+                call.query().text("repo"), call.query().text("tag"));
         store.tag(image.names().getFirst(), target.storeName());
         publishEvent("tag", image.configuration().id(), target.familiar());
         JsonBodies.respondEmpty(call, 201);
@@ -244,7 +252,9 @@ public final class ImageCalls {
             Optional<StoredImage> image = store.find(candidate.storeName());
             if (image.isPresent()) {
                 RequestedPlatforms.require(
-                        image.get(), candidate.familiar(), parameters.platform().stream().toList());
+                        image.get(),
+                        candidate.familiar(),
+                        parameters.platform().stream().toList());
                 found.put(candidate, image.get());
             }
         }
@@ -343,8 +353,9 @@ public final class ImageCalls {
     /// Returns an image's `repository@digest` names that must be removed with the image's last tag in that
     /// repository; empty while another tag remains.
     private static List<String> orphanedDigestNames(List<String> names, Reference removedName) {
-        List<String> others =
-                names.stream().filter(name -> !name.equals(removedName.storeName())).toList();
+        List<String> others = names.stream()
+                .filter(name -> !name.equals(removedName.storeName()))
+                .toList();
         boolean hasTag = others.stream().anyMatch(name -> name.startsWith(removedName.name() + ":"));
         return removedName.digest().isPresent() || hasTag
                 ? List.of()
@@ -387,7 +398,8 @@ public final class ImageCalls {
     /// Deletes an image and the given parents, and appends the `Untagged` and `Deleted` entries to the response.
     ///
     /// @return the image's size in bytes, which is reported as reclaimed space
-    private long delete(ImageJson.NamedImage image, List<ImageJson.NamedImage> parents, ArrayNode deleted) throws IOException {
+    private long delete(ImageJson.NamedImage image, List<ImageJson.NamedImage> parents, ArrayNode deleted)
+            throws IOException {
         List<ImageJson.NamedImage> all = new ArrayList<>(List.of(image));
         all.addAll(parents);
         for (ImageJson.NamedImage target : all) {
@@ -416,7 +428,8 @@ public final class ImageCalls {
         String how = container.state().isRunning()
                 ? "cannot be forced) - image is being used by running"
                 : "must be forced) - image is being used by stopped";
-        return new HttpRefusal(409, "conflict: unable to delete %s (%s container %s".formatted(shortId(image), how, id));
+        return new HttpRefusal(
+                409, "conflict: unable to delete %s (%s container %s".formatted(shortId(image), how, id));
     }
 
     private void prune(Call call) throws IOException {

@@ -25,7 +25,8 @@ public final class LegacyImageJson {
     /// The first minor API version that omits empty fields from an inspected image.
     private static final int WITHOUT_BLANKS = 52;
     private static final List<String> EMPTY_STRING_FIELDS = List.of("User", "WorkingDir");
-    private static final List<String> NULL_BY_DEFAULT_FIELDS = List.of("Cmd", "Entrypoint", "Env", "Labels", "OnBuild", "Volumes");
+    private static final List<String> NULL_BY_DEFAULT_FIELDS =
+            List.of("Cmd", "Entrypoint", "Env", "Labels", "OnBuild", "Volumes");
     private static final List<String> CONTAINER_STRING_FIELDS = List.of("Domainname", "Hostname", "Image");
     private static final List<String> CONTAINER_BOOLEAN_FIELDS =
             List.of("AttachStderr", "AttachStdin", "AttachStdout", "OpenStdin", "StdinOnce", "Tty");

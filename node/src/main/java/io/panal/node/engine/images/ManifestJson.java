@@ -31,7 +31,8 @@ public record ManifestJson(LocalImages images) {
     }
 
     private static ObjectNode toJson(Descriptor descriptor) {
-        ObjectNode node = descriptorJson(descriptor.mediaType(), descriptor.digest().toString(), descriptor.size());
+        ObjectNode node =
+                descriptorJson(descriptor.mediaType(), descriptor.digest().toString(), descriptor.size());
         descriptor.platform().ifPresent(platform -> node.set("platform", toJson(platform)));
         if (!descriptor.annotations().isEmpty()) {
             ObjectNode annotations = node.putObject("annotations");
@@ -78,7 +79,10 @@ public record ManifestJson(LocalImages images) {
                 if (descriptor.annotations().containsKey(REFERENCE_DIGEST_ANNOTATION)) {
                     node.put(
                             "Kind",
-                            descriptor.annotations().getOrDefault(REFERENCE_TYPE_ANNOTATION, "").startsWith("attestation")
+                            descriptor
+                                            .annotations()
+                                            .getOrDefault(REFERENCE_TYPE_ANNOTATION, "")
+                                            .startsWith("attestation")
                                     ? "attestation"
                                     : "unknown");
                     node.putObject("AttestationData")

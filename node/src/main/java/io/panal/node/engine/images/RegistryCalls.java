@@ -39,7 +39,8 @@ public final class RegistryCalls {
 
     /// Registers the handlers of `GET /distribution/X/json` and `POST /auth`.
     public void routes(Router router) {
-        router.on("GET", "/distribution/{name...}/json", this::inspectDistribution).on("POST", "/auth", this::login);
+        router.on("GET", "/distribution/{name...}/json", this::inspectDistribution)
+                .on("POST", "/auth", this::login);
     }
 
     /// Resolves an image name to a digest and platforms in the registry, or else in this manager's image store.

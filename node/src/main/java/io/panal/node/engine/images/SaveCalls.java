@@ -122,7 +122,8 @@ public final class SaveCalls {
             selection.add(names.require(tag.toString()), Optional.of(tag));
         }
         if (tags.isEmpty()) {
-            StoredImage image = names.find(nameOrId).orElseThrow(() -> new HttpRefusal(404, "No such image: " + nameOrId));
+            StoredImage image =
+                    names.find(nameOrId).orElseThrow(() -> new HttpRefusal(404, "No such image: " + nameOrId));
             selection.add(
                     image,
                     reference.filter(
@@ -143,7 +144,9 @@ public final class SaveCalls {
 
     private void load(Call call) throws IOException {
         List<PlatformSpec> requestedPlatforms = platforms(call);
-        Platform platform = requestedPlatforms.isEmpty() ? Platform.ofHost() : RequestedPlatforms.toPlatform(requestedPlatforms.getFirst());
+        Platform platform = requestedPlatforms.isEmpty()
+                ? Platform.ofHost()
+                : RequestedPlatforms.toPlatform(requestedPlatforms.getFirst());
         var lines = new ProgressLines(call.exchange());
         try (UploadedArchive scratch = uploads.createEmpty();
                 PlainArchive archive = PlainArchive.of(call.exchange().body())) {

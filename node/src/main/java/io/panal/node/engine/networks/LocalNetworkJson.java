@@ -99,7 +99,8 @@ final class LocalNetworkJson {
         return node;
     }
 
-    static ObjectNode toJson(BuiltInNetworks.BuiltInNetwork network, ObjectNode containers, LocalNetworks local) throws IOException {
+    static ObjectNode toJson(BuiltInNetworks.BuiltInNetwork network, ObjectNode containers, LocalNetworks local)
+            throws IOException {
         ObjectNode node = commonFields(network.name(), network.id(), network.driver());
         node.set("Containers", containers);
         Optional<Cidr> gateway =

@@ -161,7 +161,8 @@ public final class NetworkCalls {
         }
         for (BuiltInNetworks.BuiltInNetwork network : builtIn.all()) {
             if (ClusterNetworkCalls.matchesDangling(filters, false)) {
-                addIfMatching(list, LocalNetworkJson.toJson(network, attachedContainers(network.name()), local), filters);
+                addIfMatching(
+                        list, LocalNetworkJson.toJson(network, attachedContainers(network.name()), local), filters);
             }
         }
         JsonBodies.respondJson(call, 200, list);
@@ -182,8 +183,8 @@ public final class NetworkCalls {
         Optional<BuiltInNetworks.BuiltInNetwork> found = builtIn.find(name);
         boolean hasStatus = call.version().isAtLeast(WITH_STATUS);
         Optional<ObjectNode> localJson = found.isPresent()
-                ? Optional.of(
-                        LocalNetworkJson.toJson(found.get(), attachedContainers(found.get().name()), local))
+                ? Optional.of(LocalNetworkJson.toJson(
+                        found.get(), attachedContainers(found.get().name()), local))
                 : Optional.empty();
         if (localJson.isEmpty() && !scope.equals("swarm")) {
             localJson = findLocal(name).map(network -> toJson(network, hasStatus));
@@ -193,14 +194,20 @@ public final class NetworkCalls {
         Optional<Network> joinedNetwork = view.isPresent() ? Optional.empty() : findJoinedNetwork(name);
         boolean prefersLocal =
                 localJson.isPresent() && swarmNetwork.map(Network::isPredefined).orElse(true);
-        if (view.isPresent() && swarmNetwork.isPresent() && !scope.equals("local") && !(prefersLocal && scope.isEmpty())) {
+        if (view.isPresent()
+                && swarmNetwork.isPresent()
+                && !scope.equals("local")
+                && !(prefersLocal && scope.isEmpty())) {
             Network network = swarmNetwork.get();
             ObjectNode users = attachedContainers(
                     endpoint -> endpoint.networkId().equals(network.id().value()),
                     network.spec().name());
             String verbose = call.query().text("verbose");
             ObjectNode node = OverlayJson.toJson(
-                    view.get(), network, users, !verbose.isEmpty() && Parameters.parseStrictBoolean("verbose", verbose));
+                    view.get(),
+                    network,
+                    users,
+                    !verbose.isEmpty() && Parameters.parseStrictBoolean("verbose", verbose));
             if (hasStatus) {
                 node.set("Status", LocalNetworkJson.status(OverlayJson.subnetUsage(view.get(), network)));
             }
@@ -336,7 +343,9 @@ public final class NetworkCalls {
         ObjectNode node = JsonBodies.object();
         ArrayNode deleted = node.putArray("NetworksDeleted");
         for (LocalNetwork network : local.list()) {
-            if (!network.isDefault() && !local.isUsed(network) && filters.matches(network.labels(), network.createdAt())) {
+            if (!network.isDefault()
+                    && !local.isUsed(network)
+                    && filters.matches(network.labels(), network.createdAt())) {
                 removeLocal(network);
                 deleted.add(network.name());
             }
@@ -347,7 +356,8 @@ public final class NetworkCalls {
                 // The leader refuses to remove a network in use, including one that came into use meanwhile.
                 if (!network.spec().ingress()
                         && ClusterNetworkCalls.isListed(network)
-                        && filters.matches(network.spec().labels(), network.meta().createdAt())
+                        && filters.matches(
+                                network.spec().labels(), network.meta().createdAt())
                         && swarm.submit(new Command.RemoveNetwork(network.id())) instanceof Response.Done) {
                     deleted.add(network.spec().name());
                 }

@@ -14,11 +14,11 @@ import io.panal.network.local.LocalNetwork;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ConnectEvents;
 import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
-import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.EndpointSettings;
 import io.panal.node.host.UnsupportedCombinations;
 import java.io.IOException;
@@ -148,7 +148,11 @@ public final class NetworkConnections {
         String containerName = body.container();
         String name = call.name("name");
         rejectHostNetwork(name);
-        if (body.force() && containers.find(containerName).or(() -> containers.findByName(containerName)).isEmpty()) {
+        if (body.force()
+                && containers
+                        .find(containerName)
+                        .or(() -> containers.findByName(containerName))
+                        .isEmpty()) {
             throw new HttpRefusal(404, "endpoint %s not found".formatted(containerName));
         }
         Container found = lookup.require(containerName);
@@ -158,7 +162,8 @@ public final class NetworkConnections {
                     400, "a container cannot leave the network none: create it again with --network NAME");
         }
         // A stopped container keeps the name of a network that has been removed.
-        String network = ContainerDetails.of(found).networks().containsKey(name) ? name : attached.requireNetworkName(name);
+        String network =
+                ContainerDetails.of(found).networks().containsKey(name) ? name : attached.requireNetworkName(name);
         Optional<ConnectEvents.ConnectedNetwork> joined = networks.findForEvents(network);
         Optional<ComposeEndpoints.Network> composeNetwork = attached.findComposeNetwork(network);
         changeNetworks(id, (container, details) -> {

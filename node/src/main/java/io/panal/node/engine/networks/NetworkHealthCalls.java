@@ -68,8 +68,9 @@ public final class NetworkHealthCalls {
         ObjectNode response = JsonBodies.object();
         response.put("Scope", state.isPresent() ? "swarm" : "node");
         ArrayNode nodes = response.putArray("Nodes");
-        List<NodeCheck> checks =
-                state.isPresent() ? swarmChecks(state.get(), requested, repair) : List.of(localCheck(requested, repair));
+        List<NodeCheck> checks = state.isPresent()
+                ? swarmChecks(state.get(), requested, repair)
+                : List.of(localCheck(requested, repair));
         checks = call.query().text("compare").equals("false") ? List.of() : checks;
         List<Future<NetworkHealth>> responses = ParallelQueries.queryAll(checks, NodeCheck::check, TIMEOUT);
         Map<String, String> cutOff = state.map(Problems::dataPathFailures).orElse(Map.of());

@@ -55,7 +55,8 @@ final class OverlayJson {
     /// Returns, for each IPv4 subnet of a network, how many addresses are in use across all nodes.
     static List<SubnetUsage> subnetUsage(View view, Network network) {
         return network.allocation().map(Network.Allocation::subnets).orElse(List.of()).stream()
-                .flatMap(subnet -> Subnet.parse(subnet.subnet()).map(whole -> usage(view, network, subnet, whole)).stream())
+                .flatMap(subnet ->
+                        Subnet.parse(subnet.subnet()).map(whole -> usage(view, network, subnet, whole)).stream())
                 .toList();
     }
 
@@ -63,7 +64,9 @@ final class OverlayJson {
         Subnet ipRange = Subnet.parse(config.ipRange()).orElse(subnet);
         Set<Long> reserved = new HashSet<>(List.of(subnet.base(), subnet.base() + subnet.size() - 1));
         Subnet.parseAddress(config.gateway()).ifPresent(reserved::add);
-        config.auxiliaryAddresses().values().forEach(text -> Subnet.parseAddress(text).ifPresent(reserved::add));
+        config.auxiliaryAddresses()
+                .values()
+                .forEach(text -> Subnet.parseAddress(text).ifPresent(reserved::add));
         return SubnetUsage.of(
                 config.subnet(),
                 reserved.size() + countAllocatedAddresses(view, network, subnet),

@@ -81,7 +81,11 @@ public final class DiskUsageCalls {
     /// @param bytes the total size of all objects
     /// @param reclaimableBytes the bytes that removing an unused object would reclaim
     private record UsageCategory(
-            String totalsField, String legacyField, long bytes, Predicate<JsonNode> isActive, ToLongFunction<JsonNode> reclaimableBytes) {
+            String totalsField,
+            String legacyField,
+            long bytes,
+            Predicate<JsonNode> isActive,
+            ToLongFunction<JsonNode> reclaimableBytes) {
         void writeTo(ObjectNode node, ArrayNode items, ResponseFormat form) {
             if (form.isOlder()) {
                 node.set(legacyField, items);
@@ -219,7 +223,8 @@ public final class DiskUsageCalls {
                         .put("Size", bytes)
                         .put(
                                 "CreatedAt",
-                                Codec.formatInstant(Files.getLastModifiedTime(directory).toInstant()));
+                                Codec.formatInstant(
+                                        Files.getLastModifiedTime(directory).toInstant()));
             }
         }
         return all;

@@ -107,7 +107,8 @@ public final class EventCalls {
 
     /// Writes the matching events until the `until` time. Fails if the client reads so slowly that events are
     /// lost.
-    private void streamEvents(EventFeed.Listener listener, Predicate<EngineEvent> matches, Optional<Instant> until, EventWriter lines)
+    private void streamEvents(
+            EventFeed.Listener listener, Predicate<EngineEvent> matches, Optional<Instant> until, EventWriter lines)
             throws IOException, InterruptedException {
         while (true) {
             if (listener.hasOverflowed()) {

@@ -50,7 +50,8 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
 
     private void writeContainerMetrics(Exposition out) {
         List<Container> all = host.containers().list();
-        long running = all.stream().filter(container -> container.state().isRunning()).count();
+        long running =
+                all.stream().filter(container -> container.state().isRunning()).count();
         long paused = all.stream()
                 .filter(container -> container.state() instanceof ContainerState.Running state && state.paused())
                 .count();

@@ -134,7 +134,8 @@ public final class InfoCalls {
             node.withObjectProperty("Swarm").putArray("Warnings").add(problem);
         });
         swarm.waitReason()
-                .filter(waitReason -> !node.path("Swarm").path("Error").asString("").contains(waitReason))
+                .filter(waitReason ->
+                        !node.path("Swarm").path("Error").asString("").contains(waitReason))
                 .ifPresent(waitReason -> {
                     warnings.add(waitReason);
                     node.withObjectProperty("Swarm").put("WaitsFor", waitReason);

@@ -75,7 +75,8 @@ public final class MetricCalls {
                             .count());
         }
         Exposition.Family sinceFamily = out.family(Metric.PANAL_PROBLEM_SINCE_SECONDS);
-        diagnosis.problems()
+        diagnosis
+                .problems()
                 .forEach(problem -> sinceFamily.sample(
                         Map.of(
                                 "problem",

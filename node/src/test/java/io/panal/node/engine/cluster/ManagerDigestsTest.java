@@ -28,7 +28,8 @@ class ManagerDigestsTest {
             app  | {}                              | false
             gone | {"username":"a","password":"b"} | false
             """)
-    void theDigestIsResolvedWhileTheRegistryLoginIsFresh(String image, String login, boolean isNoted) throws IOException {
+    void theDigestIsResolvedWhileTheRegistryLoginIsFresh(String image, String login, boolean isNoted)
+            throws IOException {
         var digests = new ManagerDigests(_ -> Optional.empty(), (name, _) -> {
             if (name.familiarName().equals("gone")) {
                 throw new HttpRefusal(404, "manifest unknown");

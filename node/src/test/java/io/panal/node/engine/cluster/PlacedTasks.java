@@ -50,7 +50,8 @@ public final class PlacedTasks {
                         NOW)
                 .boundTo(new Id<Node>(node));
         String container = (id.substring(0, 1) + id.substring(24)).repeat(32);
-        TaskStatus status = TaskStatus.of(NOW, state, "").withContainer(new TaskStatus.ContainerStatus(container, 1, 0));
+        TaskStatus status =
+                TaskStatus.of(NOW, state, "").withContainer(new TaskStatus.ContainerStatus(container, 1, 0));
         return new Change.Put(created.withReportedStatus(status));
     }
 }
