@@ -30,6 +30,7 @@ public final class Cli {
     /// The exit code that a shell reports for a program ended by SIGPIPE, such as the docker client.
     private static final int SIGPIPE_EXIT_CODE = 128 + 13;
 
+    /// The definitions and help of the global options, such as `--host`.
     private static final String OPTIONS = """
                 --config string      Location of client config files (default "~/.docker")
             -c, --context string     Name of the context to use (overrides DOCKER_HOST, DOCKER_CONTEXT and "docker context use")
@@ -43,6 +44,7 @@ public final class Cli {
             -v, --version            Print version information and quit
             """;
 
+    /// The usage line, summary and global options of `panal` itself.
     private static final CommandUsage ROOT = CommandUsage.of(
             "panal",
             "[OPTIONS] COMMAND [ARG...]",
@@ -50,7 +52,9 @@ public final class Cli {
             OPTIONS.replace("    --", "--"),
             new Arity(0, Integer.MAX_VALUE, true));
 
+    /// Dispatches the arguments to the selected subcommand.
     private final CommandLine commandLine;
+    /// The CLI's access to the network and to time, which the simulator replaces.
     private final Dependencies surroundings;
 
     /// Creates a command line that connects to a real daemon.
@@ -115,6 +119,7 @@ public final class Cli {
         }
     }
 
+    /// Flushes stdout, prints a non-empty error message to stderr, and returns `exitCode`.
     private static int reportFailure(Streams streams, String text, int exitCode) {
         streams.out().flush();
         if (!text.isEmpty()) {
@@ -123,6 +128,8 @@ public final class Cli {
         return exitCode;
     }
 
+    /// Parses the global options, runs the command, and returns the exit code. Redacts secrets in the command's
+    /// errors.
     private int execute(List<String> words, Map<String, String> environment, Streams streams) throws CommandFailure {
         if (isHelp(words)) {
             streams.out().print(commandLine.rootHelp());

@@ -24,12 +24,14 @@ import java.util.Map;
 /// Runs frequent commands once against a fake daemon, so that the JVM's class cache contains the classes involved.
 /// The results are discarded.
 public final class CommandWarmUp {
+    /// The node JSON that the fake daemon returns while the JVM's class cache is trained.
     private static final String SAMPLE_NODE = """
             {"ID":"a1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00.5Z","UpdatedAt":"2026-01-01T00:00:00Z",
             "Spec":{"Labels":{"a":"b"},"Role":"manager","Availability":"active"},"Description":{"Hostname":"h",
             "Platform":{"Architecture":"x86_64","OS":"linux"},"Resources":{"NanoCPUs":2000000000,"MemoryBytes":1024},
             "Engine":{"EngineVersion":"1"}},"Status":{"State":"ready","Addr":"10.0.0.1"},
             "ManagerStatus":{"Leader":true,"Reachability":"reachable","Addr":"10.0.0.1:2377"}}""";
+    /// The service JSON that the fake daemon returns while the JVM's class cache is trained.
     private static final String SAMPLE_SERVICE = """
             {"ID":"s1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00.5Z","UpdatedAt":"2026-01-01T00:00:00Z",
             "Spec":{"Name":"web","Labels":{},"TaskTemplate":{"ContainerSpec":{"Image":"nginx:1@sha256:0",
@@ -38,11 +40,13 @@ public final class CommandWarmUp {
             "PublishMode":"ingress"}]}},"Endpoint":{"Spec":{"Mode":"vip"},"Ports":[{"Protocol":"tcp","TargetPort":80,
             "PublishedPort":8000,"PublishMode":"ingress"}]},
             "ServiceStatus":{"RunningTasks":1,"DesiredTasks":1,"CompletedTasks":0}}""";
+    /// The task JSON that the fake daemon returns while the JVM's class cache is trained.
     private static final String SAMPLE_TASK = """
             {"ID":"t1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00Z","UpdatedAt":"2026-01-01T00:00:00Z",
             "Spec":{"ContainerSpec":{"Image":"nginx:1@sha256:0"}},"ServiceID":"s1","Slot":1,"NodeID":"a1",
             "Status":{"Timestamp":"2026-01-01T00:00:00.5Z","State":"running","Message":"started",
             "PortStatus":{}},"DesiredState":"running"}""";
+    /// The input of the `stack` commands that train the JVM's class cache.
     private static final String SAMPLE_COMPOSE_FILE = """
             x-base: &base
               restart: always
@@ -67,6 +71,7 @@ public final class CommandWarmUp {
             configs: {page: {content: a}}
             secrets: {password: {environment: HOME}}
             """;
+    /// The frequent command lines that are run to train the JVM's class cache.
     private static final List<List<String>> COMMANDS = List.of(
             List.of("version"),
             List.of("info"),
@@ -99,7 +104,8 @@ public final class CommandWarmUp {
         run(extraCommands, COMMANDS, "");
     }
 
-    /// Runs the commands that read compose files against a fake daemon.
+    /// Loads the classes of `stack config`, `diff` and `deploy` for the JVM's class cache, by running these
+    /// commands against a fake daemon.
     public static void runComposeCommands(List<Subcommand> extraCommands) throws IOException {
         run(
                 extraCommands,
@@ -110,6 +116,8 @@ public final class CommandWarmUp {
                 SAMPLE_COMPOSE_FILE);
     }
 
+    /// Runs each command line against a fake daemon on a temporary socket, with `input` as stdin. Discards the
+    /// output.
     private static void run(List<Subcommand> extraCommands, List<List<String>> commands, String input)
             throws IOException {
         Path directory = Files.createTempDirectory("panal-rehearsal");
@@ -148,6 +156,7 @@ public final class CommandWarmUp {
         }
     }
 
+    /// Accepts connections for the fake daemon until the socket is closed.
     private static void serve(ServerSocketChannel server) {
         try {
             while (server.isOpen()) {
@@ -160,6 +169,7 @@ public final class CommandWarmUp {
         }
     }
 
+    /// Serves one connection of the fake daemon with canned responses.
     private static void serveConnection(SocketChannel client) {
         try (client) {
             serveRequests(Channels.newInputStream(client), Channels.newOutputStream(client));
@@ -169,6 +179,7 @@ public final class CommandWarmUp {
         }
     }
 
+    /// Responds to each HTTP request with canned JSON, until the input ends.
     private static void serveRequests(InputStream in, OutputStream out) throws IOException {
         for (String head = readRequestHead(in); !head.isEmpty(); head = readRequestHead(in)) {
             boolean headOnly = head.startsWith("HEAD");
@@ -200,6 +211,7 @@ public final class CommandWarmUp {
         return head.toString();
     }
 
+    /// Returns the fake daemon's JSON body for an HTTP request line.
     private static String respond(String request) {
         if (request.contains("/nodes/")) {
             return SAMPLE_NODE;

@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Looks up the top-level commands by name, creating each lazily.
 final class Commands implements Subcommand.Lookup {
+    /// The section headings of the command list in `panal --help`.
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
+    /// The top-level command names in `panal --help`, one list per section heading.
     static final List<List<String>> NAMES = List.of(
             List.of(
                     "address", "alert", "config", "node", "route", "secret", "service", "stack", "swarm", "user",
@@ -44,14 +46,16 @@ final class Commands implements Subcommand.Lookup {
                     "version",
                     "whoami"));
 
+    /// The top-level commands that other modules contribute.
     private final List<Subcommand> extraCommands;
+    /// The command tree for shell completion; null until [#completeWith] is called.
     private @Nullable CommandLine commandLine;
 
     Commands(List<Subcommand> extraCommands) {
         this.extraCommands = extraCommands;
     }
 
-    /// Stores the command line that `completion` must complete.
+    /// Sets the command tree from which shell completion suggests commands and options.
     void completeWith(CommandLine line) {
         commandLine = line;
     }

@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 
 /// The most recent forward jumps of an actor's clock, earliest first.
 public record ClockJumps(List<Jump> known) {
+    /// The history of a clock that has never jumped forward.
     public static final ClockJumps NONE = new ClockJumps(List.of());
+    /// Limits the recorded clock jumps; the oldest jump is dropped first.
     private static final int JUMPS_MAX = 16;
 
     /// A forward jump of the clock.
@@ -20,6 +22,7 @@ public record ClockJumps(List<Jump> known) {
         known = List.copyOf(known);
     }
 
+    /// Returns a copy with a clock jump appended, dropping the oldest jump if the history is full.
     ClockJumps withJump(Jump jump) {
         List<Jump> all = Stream.concat(known.stream(), Stream.of(jump)).toList();
         return new ClockJumps(all.subList(Math.max(0, all.size() - JUMPS_MAX), all.size()));

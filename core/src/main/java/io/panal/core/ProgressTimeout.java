@@ -11,14 +11,22 @@ import java.util.function.LongSupplier;
 /// Progress is a state that was not seen before, so cycling through states does not count. The wait ends after an
 /// hour in any case. Not thread-safe; use a new instance for each wait.
 public final class ProgressTimeout {
+    /// The time after which the wait ends even if there is still progress.
     private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
+    /// The interval between "still waiting" messages.
     private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(10);
 
+    /// The longest wait without progress.
     private final Duration stallTimeout;
+    /// A monotonic clock, in nanoseconds.
     private final LongSupplier nanoClock;
+    /// The monotonic clock's reading when the wait began.
     private final long startNanos;
+    /// The states observed so far during the wait; only a new state counts as progress.
     private final Set<Object> seenStates = new LinkedHashSet<>();
+    /// The time of the latest progress, relative to the start of the wait.
     private Duration lastProgressAt = Duration.ZERO;
+    /// The time of the latest "still waiting" message, relative to the start of the wait.
     private Duration lastReminderAt = Duration.ZERO;
 
     /// Starts the timeout.
@@ -31,10 +39,11 @@ public final class ProgressTimeout {
         this.startNanos = nanoClock.getAsLong();
     }
 
-    /// Records the operation's current state, and returns whether the wait has timed out.
+    /// Returns whether the wait for a startup has timed out. A state not seen before counts as progress, and
+    /// extends the timeout.
     ///
-    /// @param state the state, compared by `equals`; must be coarse enough not to change while the operation is
-    ///     idle
+    /// @param state the startup's current state, compared by `equals`; must be coarse enough not to change while
+    ///     the startup is idle
     public boolean isOver(Object state) {
         Duration now = elapsed();
         if (seenStates.add(state)) {

@@ -3,16 +3,20 @@ package io.panal.core;
 import java.time.Duration;
 import java.time.Instant;
 
-/// An actor's monotonic time, derived from the host's wall clock, with a record of forward jumps.
+/// A clock that follows the host's wall clock but never runs backwards, for use in an event loop (actor).
 ///
-/// If the clock is set forward, this time jumps too, and deadlines move by the same amount. If the clock is set
-/// back, this time runs an eighth slower until the clock has caught up.
+/// If the wall clock is set forward, this clock jumps too and records the jump, so that deadlines move by the same
+/// amount. If the wall clock is set back, this clock runs an eighth slower until the wall clock has caught up.
 public final class SteadyTime {
-    /// The divisor for slewing: while ahead of the wall clock, this time loses 1/8 of each elapsed interval.
+    /// Sets how fast this monotonic time converges with a wall clock that was set back. The monotonic time runs
+    /// 1/8 slower until both agree.
     private static final int SLEW_DIVISOR = 8;
 
+    /// The current monotonic time, below which no later reading may fall.
     private Instant latest;
+    /// The offset added to the wall clock so that time never runs backwards; zero unless the clock was set back.
     private Duration ahead;
+    /// The recent forward jumps of the clock, used to correct older timestamps.
     private ClockJumps jumps = ClockJumps.NONE;
 
     public SteadyTime() {
@@ -28,8 +32,8 @@ public final class SteadyTime {
         this.ahead = ahead;
     }
 
-    /// Advances to a wall clock reading, and returns the corresponding time, which is never before the previous
-    /// result.
+    /// Converts a new wall clock reading to monotonic time. The result is never before the previous result, even
+    /// if the clock was set back.
     public Instant at(Instant clock) {
         Instant unslewed = clock.plus(ahead);
         if (unslewed.isBefore(latest)) {
@@ -42,10 +46,10 @@ public final class SteadyTime {
         return latest;
     }
 
-    /// Records that the wall clock was set.
+    /// Adjusts this monotonic clock after the host's wall clock was set.
     ///
-    /// @param by the new reading minus the old reading; negative if the clock was set back
-    /// @return the amount by which this time jumps; deadlines must move by the same amount
+    /// @param by the wall clock's new reading minus the old reading; negative if the clock was set back
+    /// @return the amount by which this monotonic clock jumps forward; deadlines must move by the same amount
     public Duration onClockJump(Duration by) {
         if (by.compareTo(ahead) <= 0) {
             ahead = ahead.minus(by);
@@ -58,12 +62,12 @@ public final class SteadyTime {
         return leap;
     }
 
-    /// Returns the lead of this time over the wall clock, which is zero unless the clock was set back.
+    /// Returns how far this monotonic time is ahead of the wall clock; zero unless the wall clock was set back.
     public Duration ahead() {
         return ahead;
     }
 
-    /// Returns the most recent forward jumps of this time.
+    /// Returns the recent occasions on which the host's clock jumped forward.
     public ClockJumps jumps() {
         return jumps;
     }

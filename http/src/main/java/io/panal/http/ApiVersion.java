@@ -26,6 +26,7 @@ public record ApiVersion(int major, int minor) implements Comparable<ApiVersion>
                 : Optional.empty();
     }
 
+    /// Returns whether a version component consists of 1 to 4 decimal digits.
     private static boolean isNumber(String text) {
         return !text.isEmpty() && text.length() < 5 && text.chars().allMatch(c -> c >= '0' && c <= '9');
     }

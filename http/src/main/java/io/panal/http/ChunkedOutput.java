@@ -10,6 +10,7 @@ import java.util.Arrays;
 
 /// Encodes each write as one HTTP/1.1 chunk (RFC 9112, 7.1). Many chunks can share a buffer and a system call.
 final class ChunkedOutput extends FilterOutputStream {
+    /// The CRLF that follows an HTTP chunk's size and data.
     private static final byte[] LINE_END = {'\r', '\n'};
 
     /// Wraps bytes that already have chunk framing, so that Netty's HTTP encoder passes the bytes through

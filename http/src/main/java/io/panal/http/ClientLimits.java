@@ -12,6 +12,7 @@ import java.time.Duration;
 ///     read as a stream has no limit
 /// @param connections the maximum numbers of connections for each listener
 public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connections connections, Timeouts timeouts) {
+    /// The bytes in a kibibyte.
     private static final int KIB = 1024;
 
     /// Returns the default limits, for a server whose clients may be untrusted.
@@ -44,10 +45,11 @@ public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connec
                         Duration.ofMinutes(10)));
     }
 
-    /// Returns a copy whose connection limits fit this process's limit of open files, so that enough descriptors
-    /// stay free for other listeners and for containers.
+    /// Returns a copy whose connection limits fit this process's limit of open files, leaving descriptors for
+    /// other listeners and for containers.
     ///
-    /// A listener's fresh connections get at most a sixteenth of the descriptors, and used connections an eighth.
+    /// A listener's connections without a request so far get at most a sixteenth of the descriptors, and the other
+    /// connections an eighth.
     ClientLimits withinOpenFileLimit() throws IOException {
         long files = OpenFileLimit.read();
         int fresh = (int) Math.min(connections.fresh(), files / 16);

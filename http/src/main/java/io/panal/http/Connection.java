@@ -44,16 +44,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// The time that a handler gets to respond after the client has closed its sending side.
     private static final Duration HALF_CLOSE_GRACE = Duration.ofSeconds(1);
 
+    /// Starts the thread that handles a request and sends the response.
     private final Consumer<Exchange> exchangeRunner;
+    /// The size limits and timeouts that apply to the HTTP client.
     private final ClientLimits limits;
+    /// The headers that are added to every response.
     private final Map<String, String> fixedHeaders;
     /// This connection's share of the listener's connection and memory budgets.
     private final ConnectionLimits.Entry entry;
     /// Bytes that arrived after the current request and before the response: a pipelined request, or data for an
     /// upgrade.
     private final ArrayDeque<ByteBuf> earlyBytes = new ArrayDeque<>();
+    /// The request and response in progress; null between requests.
     private @Nullable Exchange currentExchange;
+    /// The connection's pending timeout, such as the idle or header timeout; null if none is set.
     private @Nullable Future<?> timeoutTask;
+    /// Indicates that no more of the current request's body will arrive.
     private boolean bodyComplete;
     /// Indicates that the connection is closing, so that further input is discarded.
     private boolean discarding;
@@ -62,6 +68,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean isDrainingForReuse;
     /// Indicates that the first bytes of a request have arrived, and the header timeout is running.
     private boolean headBegun;
+    /// Indicates that the client has closed the sending side of the connection.
     private boolean isInputClosed;
     /// Indicates that the HTTP codec has been removed for an upgrade.
     private boolean isRaw;
@@ -158,6 +165,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// Sends `100 Continue` if the request has the header `Expect: 100-continue`.
     private void sendContinue(ChannelHandlerContext context, HttpRequest request) {
         if (HttpUtil.is100ContinueExpected(request)) {
             context.writeAndFlush(new DefaultFullHttpResponse(
@@ -186,6 +194,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// Responds to an unparsable request with the matching error status, and closes the connection.
     private void refuseMalformed(ChannelHandlerContext context, Throwable cause) {
         discarding = true;
         HttpResponseStatus status = switch (cause) {
@@ -323,12 +332,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// Schedules the connection to close after `delay`, replacing any pending timeout.
     private void closeAfter(ChannelHandlerContext context, Duration delay) {
         cancelDeadline();
         timeoutTask =
                 context.executor().schedule(() -> close(context.channel()), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /// Cancels the connection's pending timeout, if any.
     private void cancelDeadline() {
         Future<?> running = timeoutTask;
         if (running != null) {
@@ -405,8 +416,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Aborts the exchange of a half-closed client, unless the handler allows half-closing and the connection is
-    /// still open.
+    /// Treats a client that has half-closed the connection as disconnected, once the grace period is over. The
+    /// request continues only if the handler allows half-closing and the connection is still open.
     private void onGraceExpired(ChannelHandlerContext context, Exchange exchange) {
         timeoutTask = null;
         if (!exchange.allowsHalfClose() || !context.channel().isActive()) {

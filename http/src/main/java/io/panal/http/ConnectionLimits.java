@@ -6,9 +6,9 @@ import io.panal.kernel.listener.Budget;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Limits the number and the memory of one listener's connections, each with a [Budget].
+/// Limits the number and the memory of one HTTP listener's connections, each with a [Budget].
 ///
-/// Connections that have not sent a request yet (fresh) and connections that have (used) are counted separately. A
+/// Connections without a request so far (fresh) are counted separately from the other connections (used). A
 /// trusted client's memory counts only until the first request, and a trusted request in progress is never
 /// evicted.
 final class ConnectionLimits {
@@ -18,17 +18,19 @@ final class ConnectionLimits {
     /// evicted connections would keep memory that the budget has already reassigned.
     static final int SOCKETS_PER_ROUND = 1;
 
-    /// The minimum memory charged for a connection without TLS.
+    /// The minimum number of bytes that a connection without TLS counts towards the listener's memory limit.
     private static final int PLAIN_BYTES = 8 << 10;
     /// The minimum memory charged for a TLS connection: one TLS record, and the longest handshake message that
     /// Java accepts.
     private static final int TLS_BYTES = 64 << 10;
 
+    /// The listener's configured maximum numbers of connections.
     private final ClientLimits.Connections limits;
     /// Limits the connections that have not sent a request yet.
     private final Budget fresh;
-    /// Limits the connections that have sent a request.
+    /// Limits the number of active connections, meaning connections that have sent a request.
     private final Budget used;
+    /// Limits the bytes that all connections of the listener hold in memory together.
     private final Budget memory = Budget.ofMemory("HTTP clients", 2, 1);
     /// The number of trusted connections with a request in progress.
     private int busy;
@@ -42,22 +44,33 @@ final class ConnectionLimits {
     /// The purposes for which a connection is charged memory: request headers, a collected body, and socket
     /// buffers.
     enum MemoryUse {
+        /// The memory for an HTTP request's line and headers.
         HEAD,
+        /// The memory for a request body or message that the handler reads as a whole.
         BODY,
+        /// The memory for buffered bytes that the handler or the client has not read yet.
         BUFFERS
     }
 
     /// Tracks one open connection's shares of the connection and memory budgets. Only the listener's event loop
     /// may call the methods, except for [#chargeMemory].
     final class Entry {
+        /// The client's socket, which is closed on eviction.
         private final Channel channel;
-        /// The key of the client's address in the budgets.
+        /// The client's address, as the key under which connections and memory are accounted.
         private final String source;
+        /// The fixed memory overhead counted for the connection, which is higher with TLS.
         private final int baseBytes;
+        /// This connection's reservation within the listener's memory limit.
         private final Budget.Share memoryShare;
+        /// The memory that the connection currently holds for headers, body and buffers.
         private final Map<MemoryUse, Long> bytesByUse = new ConcurrentHashMap<>();
+        /// This connection's reservation within the listener's limit on the number of connections.
         private Budget.Share connectionShare;
+        /// Indicates that a trusted client's request is in progress, which exempts the connection from
+        /// eviction.
         private boolean isBusy;
+        /// Indicates that the connection was evicted to enforce the connection or memory limit.
         private volatile boolean isDisplaced;
 
         private Entry(Channel channel, int leastBytes) {
@@ -68,8 +81,8 @@ final class ConnectionLimits {
             this.memoryShare = memory.take(source, leastBytes, this::evict);
         }
 
-        /// Records the memory that the connection now needs for one purpose. The budget may close the
-        /// connection as a result.
+        /// Counts one kind of the connection's memory, such as the request body, against the listener's memory
+        /// limit. Exceeding the limit may close the connection.
         ///
         /// @param requested the number of bytes, which replaces the previous number for `use`
         void chargeMemory(MemoryUse use, long requested) {
@@ -78,12 +91,14 @@ final class ConnectionLimits {
                     + bytesByUse.values().stream().mapToLong(Long::longValue).sum());
         }
 
-        /// Returns whether a budget has evicted the connection, so that no further input may be parsed.
+        /// Returns whether the connection was evicted to enforce the connection or memory limit, so that no
+        /// further input may be parsed.
         boolean isDisplaced() {
             return isDisplaced;
         }
 
-        /// Counts the connection as used, because a request has begun.
+        /// Admits a connection on which a request has begun. From now on, the connection counts against the
+        /// limit for connections that have sent a request.
         ///
         /// @return false if the connection limit is reached or the connection is closed
         boolean beginRequest() {
@@ -101,8 +116,8 @@ final class ConnectionLimits {
             return true;
         }
 
-        /// Releases the memory charge for the request body, and counts the connection as used but idle, which
-        /// allows eviction.
+        /// Marks the connection as idle after a request, so that the connection may be evicted. Releases the
+        /// memory reserved for the request's body.
         void endRequest() {
             chargeMemory(MemoryUse.BODY, 0);
             memoryShare.touch();
@@ -110,14 +125,15 @@ final class ConnectionLimits {
             connectionShare = used.take(source, 1, this::evict);
         }
 
+        /// Stops counting this connection against the listener's connection limit.
         private void releaseConnectionShare() {
             busy -= isBusy ? 1 : 0;
             isBusy = false;
             connectionShare.close();
         }
 
-        /// Closes the socket when a budget evicts the connection. Skips the TLS `close_notify` message, which
-        /// the client might never read.
+        /// Closes the socket to enforce the listener's connection or memory limit. Skips the TLS
+        /// `close_notify` message, which the client might never read.
         private void evict() {
             isDisplaced = true;
             ChannelHandlerContext first = channel.pipeline().firstContext();
@@ -127,7 +143,8 @@ final class ConnectionLimits {
         }
     }
 
-    /// Charges the budgets for a newly accepted connection, until the channel closes.
+    /// Counts a newly accepted connection against the listener's connection and memory limits, until the channel
+    /// closes.
     Entry register(Channel channel, boolean isTls) {
         Entry entry = new Entry(channel, isTls ? TLS_BYTES : PLAIN_BYTES);
         channel.closeFuture().addListener(_ -> {

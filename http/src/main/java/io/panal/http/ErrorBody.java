@@ -7,6 +7,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Builds the JSON body of an error response in Docker's format.
 final class ErrorBody {
+    /// Serializes error messages to JSON.
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private ErrorBody() {}

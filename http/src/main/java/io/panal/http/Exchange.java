@@ -46,23 +46,41 @@ public final class Exchange {
     /// The key of a string that handlers keep between the requests of one connection.
     private static final AttributeKey<String> CONNECTION_ATTRIBUTE = AttributeKey.valueOf("remembered");
 
+    /// The Netty channel of the client's socket.
     private final Channel channel;
+    /// The HTTP connection that received this request, which handles keep-alive and upgrades.
     private final Connection connection;
+    /// The decoded request line and headers, without the body.
     private final HttpRequest request;
+    /// The raw path and query string of the request.
     private final String target;
+    /// The raw request path, with the API version and without the query string.
     private final String path;
+    /// The parsed query parameters of the request's URL.
     private final Query query;
+    /// The request body or, after an upgrade, the client's raw bytes.
     private final InboundBytes body;
+    /// The size limits and timeouts that apply to the HTTP client.
     private final ClientLimits limits;
+    /// The headers that the handler has set for the response.
     private final Map<String, String> responseHeaders = new LinkedHashMap<>();
+    /// Indicates that the client has disconnected.
     private volatile boolean clientGone;
+    /// Indicates that the handler has begun to respond, so that no second response is allowed.
     private volatile boolean responseStarted;
+    /// Indicates that the response is a stream of unknown length, or an upgraded connection.
     private volatile boolean streaming;
+    /// Indicates that the connection has switched from HTTP to a raw stream.
     private volatile boolean upgraded;
+    /// Indicates that the connection may serve another request after this response (keep-alive).
     private volatile boolean reusable;
+    /// Indicates that the response continues if the client closes only the sending side.
     private volatile boolean allowsHalfClose;
+    /// The stream of a streamed or upgraded response; null for other responses.
     private volatile @Nullable OutboundBytes output;
+    /// The callback that receives the HTTP status code just before the response is sent.
     private volatile IntConsumer onResponse = _ -> {};
+    /// The callback that runs when the client disconnects.
     private volatile Runnable onDisconnect = () -> {};
 
     Exchange(Channel channel, Connection connection, HttpRequest request, InboundBytes body, ClientLimits limits) {
@@ -353,6 +371,7 @@ public final class Exchange {
         return new Duplex(body, openOutput(bytes -> bytes));
     }
 
+    /// Writes and flushes a part of the response without blocking. A failed write closes the connection.
     private void send(Object message) {
         channel.writeAndFlush(message).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
@@ -400,27 +419,33 @@ public final class Exchange {
         }
     }
 
-    /// Charges the listener's memory budget for twice `bytes`, because a body is first collected and then copied.
+    /// Reserves memory for a request body of `bytes` from the listener's budget. Reserves twice the size, because
+    /// the body is first collected and then copied.
     void chargeMemory(long bytes) {
         connection.chargeBody(2 * bytes);
     }
 
+    /// Returns the queue through which the connection passes the request body to the handler.
     InboundBytes inboundBytes() {
         return body;
     }
 
+    /// Returns whether the connection has switched from HTTP to a raw stream.
     boolean isUpgraded() {
         return upgraded;
     }
 
+    /// Returns whether the response is a stream of unknown length, or an upgraded connection.
     boolean isStreaming() {
         return streaming;
     }
 
+    /// Returns whether the response continues if the client closes only the sending side.
     boolean allowsHalfClose() {
         return allowsHalfClose;
     }
 
+    /// Returns whether the connection may serve another request after this response (keep-alive).
     boolean isReusable() {
         return reusable;
     }

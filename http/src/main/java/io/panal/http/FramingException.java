@@ -11,6 +11,7 @@ final class FramingException extends IllegalArgumentException {
     @Serial
     private static final long serialVersionUID = 1;
 
+    /// The HTTP status code of the error response: 400 or 501.
     private final int status;
 
     FramingException(HttpResponseStatus status, String message) {

@@ -27,6 +27,9 @@ record HalfOpenSockets(IoHandler epoll) implements IoHandler {
     /// socket is closed.
     private static final EpollIoOps HUNG_UP = EpollIoOps.valueOf(0x10);
 
+    /// Returns a factory for Netty epoll handlers that keep half-closed connections writable.
+    ///
+    /// @param socketsPerRound the most socket events handled per iteration of the event loop
     static IoHandlerFactory factory(int socketsPerRound) {
         IoHandlerFactory plain = EpollIoHandler.newFactory(socketsPerRound, DefaultSelectStrategyFactory.INSTANCE);
         return executor -> new HalfOpenSockets(plain.newHandler(executor));
@@ -69,7 +72,9 @@ record HalfOpenSockets(IoHandler epoll) implements IoHandler {
 
     /// Keeps a connection registered with epoll, by never letting the set of awaited events become empty.
     private static final class Registration implements IoRegistration {
+        /// Netty's own epoll registration of the socket.
         private final IoRegistration delegate;
+        /// Indicates that the socket is an accepted connection, not a listening socket.
         private boolean isConnection;
 
         Registration(IoRegistration delegate) {

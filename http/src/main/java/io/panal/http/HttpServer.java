@@ -52,19 +52,25 @@ import java.util.function.Supplier;
 /// sending side.
 public final class HttpServer implements Closeable {
     private static final Logger LOG = System.getLogger(HttpServer.class.getName());
+    /// The idle time before the first TCP keepalive probe, and the interval between probes.
     private static final int TCP_KEEPALIVE_SECONDS = 15;
 
     /// The maximum size of the chunks in which Netty delivers a request body. Larger than Netty's default of 8
     /// KiB, because each chunk wakes the reader.
     private static final int BODY_CHUNK_BYTES = 64 << 10;
 
+    /// Responds to the requests from all listening sockets.
     private final Handler handler;
+    /// The size, connection and time limits for clients.
     private final ClientLimits limits;
+    /// The headers that are added to every response.
     private final Map<String, String> fixedHeaders;
     /// The event loops, one per listener, so that TLS handshakes with untrusted clients do not delay clients of
     /// the unix socket.
     private final List<EventLoopGroup> eventLoops = new CopyOnWriteArrayList<>();
+    /// All listening sockets and client connections, to be closed on shutdown.
     private final ChannelGroup openChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    /// The unix socket files that this server has created, to be deleted on shutdown.
     private final List<Path> socketFiles = new CopyOnWriteArrayList<>();
     /// The TLS context of [#listenForAnyKey], which is replaced when the server's certificate is renewed.
     private volatile Optional<SslContext> renewableTlsContext = Optional.empty();
@@ -146,6 +152,7 @@ public final class HttpServer implements Closeable {
         }
     }
 
+    /// Opens a TCP listening socket, with TLS if a context is given, and returns the bound address.
     private InetSocketAddress listen(InetSocketAddress address, Optional<SslContext> tls) throws IOException {
         var listener = new Listener(limits.withinOpenFileLimit(), tls);
         return (InetSocketAddress) bind(EpollServerSocketChannel.class, address, listener);
@@ -188,6 +195,7 @@ public final class HttpServer implements Closeable {
         }
     }
 
+    /// Opens a listening socket with the channel type `kind`, and returns the bound address.
     private SocketAddress bind(Class<? extends ServerChannel> kind, SocketAddress address, Listener listener)
             throws IOException {
         String addressText =
@@ -197,6 +205,7 @@ public final class HttpServer implements Closeable {
         return channel.localAddress();
     }
 
+    /// Creates the Netty server bootstrap for a listening socket, with a new single-threaded event loop.
     private ServerBootstrap bootstrap(Listener listener) {
         EventLoopGroup loop =
                 new MultiThreadIoEventLoopGroup(1, HalfOpenSockets.factory(ConnectionLimits.SOCKETS_PER_ROUND));
@@ -231,7 +240,8 @@ public final class HttpServer implements Closeable {
         }
     }
 
-    /// Registers an accepted connection with the listener's budgets, and builds the Netty pipeline.
+    /// Counts an accepted connection against the listener's connection and memory limits, and builds the Netty
+    /// pipeline.
     private void initConnection(Channel channel, Listener listener) {
         openChannels.add(channel);
         if (channel instanceof EpollSocketChannel tcp) {
@@ -252,6 +262,7 @@ public final class HttpServer implements Closeable {
         channel.pipeline().addLast(new RequestStartDetector(connection), new RequestCodec(decoding, entry), connection);
     }
 
+    /// Handles a request on a new virtual thread, which is interrupted if the client disconnects.
     private void startHandlerThread(Exchange exchange) {
         Thread thread = Thread.ofVirtual().name("http " + exchange).unstarted(() -> respond(exchange));
         exchange.setDisconnectListener(thread::interrupt);

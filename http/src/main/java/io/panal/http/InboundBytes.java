@@ -15,29 +15,43 @@ import org.jspecify.annotations.Nullable;
 /// Passes a request's bytes from Netty's event loop to a blocking reader. Applies backpressure by pausing the
 /// socket while too much is buffered.
 final class InboundBytes extends BlockInput {
+    /// The unread bytes from a trusted client above which reading from the socket pauses.
     private static final int TRUSTED_BUFFER_BYTES_MAX = 1 << 20;
+    /// The unread bytes from an untrusted client above which reading from the socket pauses.
     private static final int UNTRUSTED_BUFFER_BYTES_MAX = 1 << 17;
     /// Limits the number of queued buffers, because a client that sends single bytes would fill the memory with
     /// buffer overhead.
     private static final int QUEUED_BUFFERS_MAX = 256;
 
-    /// The number of buffered bytes that wakes the reader while a trusted client sends without a pause. With fewer
-    /// bytes, the reader wakes after a millisecond.
+    /// The batch size in which a trusted client's continuous upload is passed to the reading thread. The reader
+    /// wakes when this many bytes are buffered, or else after a millisecond.
     private static final int BATCH_BYTES = 1 << 18;
 
+    /// Detects a client that sends continuously, so that the reader can be woken in batches.
     private final BurstDetector pace = new BurstDetector();
     /// Indicates that the reader waits for a batch of bytes, instead of waking for each buffer.
     private boolean isBatching;
+    /// Indicates a client with root's rights, which gets larger buffers and batched reads.
     private final boolean isTrusted;
+    /// The unread bytes above which reading from the socket pauses.
     private final int bufferBytesMax;
+    /// The client's socket, which is paused and resumed for backpressure.
     private final Channel channel;
+    /// The received buffers that the request's handler has not read yet, oldest first.
     private final ArrayDeque<ByteBuf> queuedBuffers = new ArrayDeque<>();
+    /// The callback that runs once when the handler starts reading the body, to send `100 Continue`.
     private final Runnable onFirstRead;
+    /// The number of bytes received and buffered, but not yet read by the handler.
     private long waitingBytes;
+    /// Indicates that reading from the socket is suspended, because the queue is full.
     private boolean paused;
+    /// Indicates that no more bytes will arrive; queued bytes may remain.
     private boolean ended;
+    /// Indicates that the handler has read at least once, so that the first-read callback is not repeated.
     private boolean hasStartedReading;
+    /// The longest time that a read waits for data before failing with 408; 0 means no limit.
     private long timeoutNanos;
+    /// The exception that all further reads throw; null if the stream has not failed.
     private @Nullable IOException failure;
 
     /// Creates the input stream for one request body.
@@ -102,6 +116,7 @@ final class InboundBytes extends BlockInput {
         timeoutNanos = 0;
     }
 
+    /// Returns whether the whole request body has arrived, even if bytes remain unread.
     synchronized boolean hasEnded() {
         return ended;
     }
@@ -158,6 +173,7 @@ final class InboundBytes extends BlockInput {
         }
     }
 
+    /// Runs the `onFirstRead` callback outside the lock, on the first call only.
     private void announceFirstRead() {
         boolean first;
         synchronized (this) {
@@ -186,6 +202,7 @@ final class InboundBytes extends BlockInput {
         }
     }
 
+    /// Releases all unread buffers, and resumes reading from a paused socket.
     private void discardQueuedBytes() {
         queuedBuffers.forEach(ByteBuf::release);
         queuedBuffers.clear();

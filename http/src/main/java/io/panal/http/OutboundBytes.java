@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Passes a response's bytes from a blocking writer to Netty's event loop. Applies backpressure: a write blocks
 /// while the client does not read.
 final class OutboundBytes extends OutputStream {
+    /// The size of the buffer that collects small writes, and of the chunks into which large writes are split.
     static final int BUFFER_BYTES = 1 << 15;
 
     /// The write buffer limits for a bulk response to a trusted client.
@@ -24,12 +25,19 @@ final class OutboundBytes extends OutputStream {
     /// more than the copying.
     private static final WriteBufferWaterMark BULK_WATER_MARK = new WriteBufferWaterMark(128 << 10, 512 << 10);
 
+    /// The client's socket, to which the response is written.
     private final Channel channel;
+    /// Indicates a client with root's rights, which may get larger write buffers.
     private final boolean isTrusted;
+    /// Wraps each buffer in the Netty message to write, such as HTTP content.
     private final Function<ByteBuf, Object> framing;
+    /// Collects small writes until the next flush; allocated on first use.
     private byte[] buffer = new byte[0];
+    /// The number of bytes in `buffer` that have not been passed to the channel yet.
     private int bufferedBytes;
+    /// Indicates that the response stream is closed, so that further writes fail.
     private boolean closed;
+    /// The future of the latest write to the channel, which [#close] awaits; null before the first write.
     private @Nullable ChannelFuture lastWrite;
 
     /// Creates the output stream for one response.
@@ -87,6 +95,7 @@ final class OutboundBytes extends OutputStream {
         }
     }
 
+    /// Moves the buffered bytes to the channel's write queue, without flushing.
     private void queueBuffer() throws IOException {
         int length = bufferedBytes;
         bufferedBytes = 0;
@@ -109,6 +118,7 @@ final class OutboundBytes extends OutputStream {
         lastWrite = channel.write(framing.apply(bytes)).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
+    /// Blocks the writer until `isReady` is true or the connection is closed.
     private synchronized void await(BooleanSupplier isReady) throws IOException {
         while (channel.isActive() && !isReady.getAsBoolean()) {
             try {

@@ -24,13 +24,20 @@ import org.jspecify.annotations.Nullable;
 /// The stream yields the body, or the raw bytes after an upgrade. Reading fails if the body is malformed or
 /// incomplete.
 public final class ParsedResponse extends BlockInput {
+    /// Limits the total size of an untrusted server's response headers.
     private static final int HEADER_BYTES_MAX = 16 << 10;
+    /// Limits the size of each block of raw bytes accepted from the server.
     private static final int CHUNK_BYTES_MAX = 64 << 10;
 
+    /// Supplies the raw bytes of the server's HTTP response.
     private final Source source;
+    /// The in-memory Netty pipeline that parses raw bytes into the response's head and body chunks.
     private final EmbeddedChannel decoder;
+    /// The response's status line and headers.
     private final HttpResponse head;
+    /// The rest of the current decoded body chunk.
     private ByteBuffer unreadBytes = ByteBuffer.allocate(0);
+    /// Indicates that the last part of the response body has been decoded.
     private boolean hasEnded;
 
     /// Supplies the raw bytes of the server's response, in chunks of at most 64 KiB.
@@ -116,9 +123,10 @@ public final class ParsedResponse extends BlockInput {
         return count;
     }
 
-    /// Returns the number of bytes that can be read without blocking, including the next decoded chunk.
+    /// Returns the number of body bytes that can be read without blocking, including the next decoded HTTP chunk.
     ///
-    /// A log stream has a chunk for each line, and a relay flushes whenever nothing is available.
+    /// Counting the next chunk avoids a flush after every log line: each line is a separate chunk, and a relay
+    /// flushes whenever nothing is available.
     @Override
     public int available() {
         if (decoder.inboundMessages().peek() instanceof HttpContent next) {

@@ -16,11 +16,15 @@ final class PlainHttpDetector extends ByteToMessageDecoder {
     /// The five-byte prefixes that identify a plain HTTP request, as in Go's HTTP server.
     private static final List<String> HTTP_PREFIXES = List.of("GET /", "HEAD ", "POST ", "PUT /", "OPTIO", "DELET");
 
+    /// The number of leading bytes inspected to distinguish plain HTTP from a TLS handshake.
     private static final int PREFIX_BYTES = 5;
+    /// The raw 400 response for a client that sends plain HTTP to a TLS port.
     private static final String RESPONSE =
             "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
+    /// Creates the TLS handler that replaces this detector if the client does not send plain HTTP.
     private final SslContext tls;
+    /// Indicates that a plain HTTP request was rejected, so that further input is discarded.
     private boolean hasResponded;
 
     PlainHttpDetector(SslContext tls) {
@@ -45,6 +49,7 @@ final class PlainHttpDetector extends ByteToMessageDecoder {
         }
     }
 
+    /// Responds with 400 to a plain HTTP request on the TLS port, and closes the connection.
     private void refuse(ChannelHandlerContext context, ByteBuf arrived) {
         hasResponded = true;
         arrived.skipBytes(arrived.readableBytes());

@@ -18,6 +18,7 @@ import java.util.List;
 /// Bytes after a request are passed on undecoded: the bytes may be the next request, or the first raw bytes of a
 /// client that did not wait for the upgrade response. Only the response decides which.
 final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decoder, RequestCodec.Encoder> {
+    /// The inbound half of the codec, which parses HTTP requests.
     private final Decoder decoder;
 
     RequestCodec(HttpDecoderConfig configuration, ConnectionLimits.Entry entry) {
@@ -40,9 +41,14 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
         /// several objects.
         private static final int BYTES_PER_PART = 256;
 
+        /// The connection's response encoder, which needs each request's method to omit the body for `HEAD`.
         private final Encoder encoder;
+        /// The connection's memory accounting, which is charged for request headers.
         private final ConnectionLimits.Entry entry;
+        /// Indicates that a request is fully decoded, so that further bytes pass undecoded until the response
+        /// is complete.
         private boolean isBetweenRequests;
+        /// The estimated heap usage of the request line and headers parsed so far.
         private long headBytes;
         /// The estimated memory of the connection's largest request head so far. Netty's buffers do not shrink
         /// afterwards.
@@ -82,10 +88,10 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
             }
         }
 
-        /// Charges the connection for the parsed bytes of a request head, a chunk size or trailers, and for an
-        /// incomplete line.
+        /// Counts newly parsed headers, chunk sizes, trailers and any incomplete line against the listener's
+        /// memory limit.
         ///
-        /// A listener can therefore exceed the budget by the memory that one read of one connection needs.
+        /// The count follows the parsing, so a single socket read can exceed the limit.
         ///
         /// @param start the reader index before decoding
         private void chargeHeadMemory(ByteBuf bytes, int start) {
@@ -100,6 +106,7 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
 
     /// Encodes HTTP responses. For a HEAD request, omits the body but keeps the body's headers.
     static final class Encoder extends HttpResponseEncoder {
+        /// The method of the current request, because a response to `HEAD` must have no body.
         private HttpMethod requestMethod = HttpMethod.GET;
 
         private Encoder() {}

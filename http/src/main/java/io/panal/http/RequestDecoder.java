@@ -31,6 +31,8 @@ class RequestDecoder extends HttpRequestDecoder {
         return super.isContentAlwaysEmpty(request);
     }
 
+    /// Rejects any `Transfer-Encoding` other than a single `chunked` in HTTP/1.1 without `Content-Length`, to
+    /// prevent request smuggling.
     private static void validateTransferEncoding(HttpMessage request, List<String> fields) {
         List<String> codings = fields.stream()
                 .flatMap(field -> Stream.of(field.split(",", -1)))

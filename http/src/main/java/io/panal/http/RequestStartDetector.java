@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 /// Notifies the [Connection] of the first bytes of a request, before the headers are complete, so that the header
 /// timeout can start.
 final class RequestStartDetector extends ChannelInboundHandlerAdapter {
+    /// The HTTP connection whose header timeout starts when bytes arrive.
     private final Connection connection;
 
     RequestStartDetector(Connection connection) {

@@ -17,10 +17,12 @@ record Route(String method, List<String> segments, Endpoint endpoint) {
         segments = List.copyOf(segments);
     }
 
+    /// Creates an HTTP route from a path pattern such as `/services/{id}`.
     static Route of(String method, String pattern, Endpoint endpoint) {
         return new Route(method, segments(pattern), endpoint);
     }
 
+    /// Splits a URL path at slashes, ignoring the leading slash.
     static List<String> segments(String path) {
         return List.of((path.startsWith("/") ? path.substring(1) : path).split("/", -1));
     }

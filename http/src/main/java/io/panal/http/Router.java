@@ -10,7 +10,9 @@ import java.util.Optional;
 /// Dispatches each request to the endpoint of the first matching route. The API version prefix is optional:
 /// `/v1.52/containers/json` and `/containers/json` match the same route.
 public final class Router implements Handler {
+    /// The HTTP routes in order of registration; the first match wins.
     private final List<Route> routes = new ArrayList<>();
+    /// The endpoint for requests that match no route.
     private final Endpoint fallback;
 
     /// Creates a router without routes.
@@ -78,6 +80,7 @@ public final class Router implements Handler {
         interceptor.intercept("", new Call(exchange, version, decoded, Map.of()), fallback);
     }
 
+    /// Rejects an Engine API version that is too old or too new, with status 400.
     private static void requireSupportedVersion(ApiVersion version) throws HttpRefusal {
         if (version.compareTo(ApiVersion.NEWEST) > 0) {
             throw new HttpRefusal(

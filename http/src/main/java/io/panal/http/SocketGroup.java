@@ -9,6 +9,7 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 /// Finds the group that may use the daemon's unix socket, which grants root's rights. As in dockerd, the default
 /// is the group `docker`, if present.
 public final class SocketGroup {
+    /// The name of the unix group that may use the daemon's socket by default.
     private static final String DEFAULT_GROUP = "docker";
 
     private SocketGroup() {}

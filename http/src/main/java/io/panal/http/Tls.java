@@ -46,11 +46,14 @@ public record Tls(Optional<Path> authority, Path certificate, Path key) {
         return context(TlsContexts.keys(List.of(serverKey)), TlsContexts.trustingAnyone(), ClientAuth.OPTIONAL);
     }
 
+    /// Creates a server TLS context that requires client certificates signed by `clientCas`, unless that list is
+    /// empty.
     private static SslContext context(KeyManager keys, List<X509Certificate> clientCas) {
         return context(
                 keys, TlsContexts.trusting(clientCas), clientCas.isEmpty() ? ClientAuth.NONE : ClientAuth.REQUIRE);
     }
 
+    /// Creates a Netty server context for TLS 1.2 and 1.3, with the given client authentication.
     private static SslContext context(KeyManager keys, TrustManager trust, ClientAuth clients) {
         return new JdkSslContext(
                 TlsContexts.of(Optional.of(keys), trust),

@@ -34,17 +34,24 @@ public final class WebSocket implements Closeable {
     private static final String PROTOCOL_ID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     /// The maximum size of a received message. Typed or pasted text is shorter.
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
+    /// The size of the buffer for each read from the socket.
     private static final int CHUNK_BYTES = 1 << 14;
 
+    /// The HTTP request that opened this WebSocket. Received messages count toward that request's memory usage.
     private final Exchange exchange;
+    /// The upgraded connection's byte streams, which carry the WebSocket frames.
     private final Duplex rawStreams;
+    /// Parses received bytes into WebSocket frames, and joins fragmented messages.
     private final EmbeddedChannel decoder = new EmbeddedChannel(
             new WebSocket13FrameDecoder(WebSocketDecoderConfig.newBuilder()
                     .maxFramePayloadLength(MESSAGE_BYTES_MAX)
                     .build()),
             new WebSocketFrameAggregator(MESSAGE_BYTES_MAX));
+    /// Serializes outgoing WebSocket frames to bytes.
     private final EmbeddedChannel encoder = new EmbeddedChannel(new WebSocket13FrameEncoder(false));
+    /// Keeps the frames of concurrent senders from interleaving.
     private final ReentrantLock sendLock = new ReentrantLock();
+    /// The `System.nanoTime()` at which the client last sent anything.
     private volatile long lastReceivedNanos = System.nanoTime();
 
     private WebSocket(Exchange exchange, Duplex rawStreams) {
@@ -146,6 +153,7 @@ public final class WebSocket implements Closeable {
         }
     }
 
+    /// Acknowledges the client's close frame, ignoring a failure to send.
     private void respondToClose() {
         try {
             sendClose();
@@ -179,6 +187,7 @@ public final class WebSocket implements Closeable {
         return System.nanoTime() - lastReceivedNanos;
     }
 
+    /// Encodes, sends and flushes a frame. Thread-safe.
     private void write(WebSocketFrame frame) throws IOException {
         try (var _ = HeldLock.lock(sendLock)) {
             encoder.writeOutbound(frame);

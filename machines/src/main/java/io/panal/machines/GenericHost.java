@@ -22,6 +22,7 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Mac
         implements MachineHost {
     private static final int SSH_PROBE_TIMEOUT_MILLIS = 1_000;
 
+    /// Returns a handle that administers this machine over SSH.
     private Server server() {
         var ssh = new Ssh(machine.address(), driver.login(), folder.path().resolve("known_hosts"));
         return new Server(ssh, machine, folder);
@@ -62,6 +63,7 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Mac
         throw unsupportedAction("kill", "To shut it down: panal machine ssh %s sudo poweroff");
     }
 
+    /// Creates the error for a start, stop or kill, which the `generic` driver cannot perform.
     private MachineFailure unsupportedAction(String action, String advice) {
         return new MachineFailure(("generic driver does not support %s: \"%s\" is an existing server.  " + advice)
                 .formatted(action, machine.name(), machine.name()));

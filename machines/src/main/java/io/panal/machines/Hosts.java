@@ -7,6 +7,7 @@ import io.panal.machines.store.MachineStorage;
 
 /// Creates the [MachineHost] that controls a stored machine, according to the machine's driver.
 record Hosts(MachineSite site, MachineStorage storage) {
+    /// Returns the driver-specific controller that starts and stops a machine.
     MachineHost of(Machine machine) {
         var folder = storage.folder(machine.name());
         return switch (machine.plan().driver()) {

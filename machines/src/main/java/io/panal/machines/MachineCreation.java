@@ -33,9 +33,13 @@ import java.util.concurrent.Future;
 ///
 /// The record is marked complete as soon as the host runs; the creation ends when the daemon has responded.
 final class MachineCreation {
+    /// The directories, daemon command and limits that all machines share.
     private final MachineSite site;
+    /// The directory that holds the machines' records and certificates.
     private final MachineStorage storage;
+    /// The lock files that serialize concurrent `panal machine` commands.
     private final StorageLocks locks;
+    /// Cleans up after a machine's creation has failed.
     private final MachineRemoval removal;
 
     MachineCreation(MachineSite site, MachineStorage storage) {
@@ -164,6 +168,8 @@ final class MachineCreation {
         });
     }
 
+    /// Chooses a new machine's IP address: the first free address of the subnet, or the given address of an
+    /// existing server.
     private static Address allocateAddress(MachinePlan plan, Map<Address, MachineName> taken) throws MachineFailure {
         return switch (plan.driver()) {
             case Driver.Local local -> requireFreeAddress(local.subnet(), taken);
@@ -179,6 +185,7 @@ final class MachineCreation {
         };
     }
 
+    /// Returns the subnet's first address that is not taken, and fails if the subnet is full.
     private static Address requireFreeAddress(MachineSubnet subnet, Map<Address, MachineName> taken)
             throws MachineFailure {
         return subnet.firstFreeAddress(taken.keySet())
@@ -207,10 +214,12 @@ final class MachineCreation {
         ca.issueServerCertificate(folder(machine).path(), machine.name().text(), names);
     }
 
+    /// Returns the directory with a machine's record, certificates and disk.
     private MachineFolder folder(Machine machine) {
         return storage.folder(machine.name());
     }
 
+    /// Returns a handle for a local machine's processes and kernel objects.
     private LocalHost host(MachineName name) {
         return new LocalHost(site, name, storage.folder(name));
     }

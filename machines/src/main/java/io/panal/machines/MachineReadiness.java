@@ -19,20 +19,30 @@ import java.util.function.Consumer;
 /// Waits until the daemon in a local machine responds to docker clients, and reports the end of the daemon's log
 /// on failure.
 final class MachineReadiness {
+    /// The longest wait for the daemon while the starting machine uses almost no CPU.
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
-    /// The CPU time that counts as progress of a starting machine. An idle machine needs minutes to use this much.
+    /// The CPU time that a booting machine must consume to count as still making progress. An idle machine needs
+    /// minutes to use this much.
     private static final Duration CPU_STEP = Duration.ofMillis(250);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    /// The number of daemon crashes at which a machine's start counts as failed.
     private static final int DAEMON_EXITS_MAX = 3;
+    /// Limits the part of the daemon's log that is read to diagnose a start.
     private static final long LOG_TAIL_BYTES_MAX = 64 * 1024;
+    /// The number of log lines in the error message for a failed start.
     private static final int TAIL_LINES = 15;
 
+    /// The starting machine whose daemon is awaited.
     private final Machine machine;
+    /// The machine's directory, which contains the daemon's log.
     private final MachineFolder folder;
+    /// Supplies the machine's CPU usage, as a sign that the start makes progress.
     private final LocalHost host;
+    /// The TLS client that pings the machine's daemon.
     private final DaemonProbe client;
+    /// The size of the daemon's log in bytes before this start; earlier lines are ignored.
     private final long logStartOffset;
 
     private MachineReadiness(Machine machine, MachineFolder folder, LocalHost host, long logStartOffset)
@@ -117,6 +127,7 @@ final class MachineReadiness {
                 cause);
     }
 
+    /// Returns the daemon's log since the machine was started, at most the last 64 KiB.
     private String readLogOfThisStart() throws IOException {
         try (var file = new RandomAccessFile(folder.log().toFile(), "r")) {
             var from = Math.max(Math.min(logStartOffset, file.length()), file.length() - LOG_TAIL_BYTES_MAX);

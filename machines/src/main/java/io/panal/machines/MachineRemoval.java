@@ -17,7 +17,9 @@ import java.util.HashSet;
 final class MachineRemoval {
     private static final System.Logger log = System.getLogger(MachineRemoval.class.getName());
 
+    /// The directories and settings that all machines share.
     private final MachineSite site;
+    /// The directory that holds the machines' records and disks.
     private final MachineStorage storage;
 
     MachineRemoval(MachineSite site, MachineStorage storage) {

@@ -46,10 +46,15 @@ public final class Machines {
     /// The prefix of the progress line that is repeated while a machine's daemon is slow to respond.
     public static final String WAITING = "Waiting for the daemon";
 
+    /// The directories, daemon command and limits that all machines share.
     private final MachineSite site;
+    /// The directory that holds the machines' records, certificates and disks.
     private final MachineStorage storage;
+    /// The lock files that serialize concurrent `panal machine` commands.
     private final StorageLocks locks;
+    /// Creates new machines, and issues the machines' TLS certificates.
     private final MachineCreation creation;
+    /// Supplies the driver-specific controller that starts and stops each machine.
     private final Hosts hosts;
 
     private Machines(MachineSite site) {
@@ -60,7 +65,7 @@ public final class Machines {
         this.hosts = new Hosts(site, storage);
     }
 
-    /// Opens the machine storage of a site. The first [#create] creates the directory.
+    /// Opens the machines in the storage directory that `site` names. The first [#create] creates the directory.
     ///
     /// @throws MachineFailure unless this process runs as root
     public static Machines at(MachineSite site) throws IOException {
@@ -149,8 +154,8 @@ public final class Machines {
         });
     }
 
-    /// Removes the networks and certificates that a creation left behind when interrupted before the machine
-    /// existed. Keeps everything that existing machines use.
+    /// Removes the networks and certificates that no machine uses. An interrupted `machine create` can leave such
+    /// resources behind.
     public void tidy() throws IOException {
         new MachineRemoval(site, storage).removeUnusedResources();
     }
@@ -169,7 +174,7 @@ public final class Machines {
         return List.copyOf(storage.names());
     }
 
-    /// Returns the subnets to which at least one machine of this storage is attached.
+    /// Returns the subnets that are in use by the machines in this storage directory.
     public Set<MachineSubnet> subnets() throws IOException {
         var subnets = new LinkedHashSet<MachineSubnet>();
         for (var name : storage.names()) {
@@ -314,6 +319,8 @@ public final class Machines {
         return storage.folder(name).path();
     }
 
+    /// Returns whether a machine is running, stopped, still being created, or left broken by an interrupted
+    /// creation.
     private MachineState state(Machine machine) throws IOException {
         boolean runs = hosts.of(machine).isRunning();
         boolean isBusy = !machine.complete() && ExclusiveFileLock.isHeld(locks.ofMachine(machine.name()));
@@ -327,8 +334,8 @@ public final class Machines {
         return "its creation was not finished: create it again, or panal machine rm %s".formatted(name);
     }
 
-    /// Marks the record of a machine that has been running as complete, so that the machine stays even if the
-    /// creating command was interrupted.
+    /// Records that a machine is fully created, once the machine has been running. The machine is then kept even
+    /// if the creating command was interrupted.
     private void markComplete(Machine machine) throws IOException {
         if (!machine.complete()) {
             storage.save(machine.withCreationComplete());
@@ -341,6 +348,7 @@ public final class Machines {
         }
     }
 
+    /// Returns the controller of a machine, and fails if the machine is not running.
     private MachineHost requireRunningHost(MachineName name) throws IOException {
         var host = hosts.of(require(name));
         if (!host.isRunning()) {
@@ -349,6 +357,7 @@ public final class Machines {
         return host;
     }
 
+    /// Returns the handle of a machine made of local namespaces; fails for a stopped machine or another driver.
     private LocalHost requireRunningLocalHost(MachineName name) throws IOException {
         if (!(require(name).plan().driver() instanceof Driver.Local)) {
             throw new MachineFailure("Machine \"%s\" does not consist of namespaces on this host.".formatted(name));
@@ -370,6 +379,7 @@ public final class Machines {
         }
     }
 
+    /// Returns the directory with a machine's record, certificates and disk.
     private MachineFolder folder(Machine machine) {
         return storage.folder(machine.name());
     }

@@ -13,6 +13,7 @@ import java.util.List;
 
 /// Controls a local machine that consists of Linux namespaces on this host.
 record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) implements MachineHost {
+    /// Returns a handle for this machine's processes and kernel objects.
     private LocalHost local() {
         return new LocalHost(site, machine.name(), folder);
     }

@@ -16,7 +16,9 @@ import java.util.function.Consumer;
 /// Waits for the daemon of a machine that is reached by SSH, and diagnoses the cause over SSH if the daemon does
 /// not respond.
 record ServerReadiness(Server server) implements MachineHost.Readiness {
+    /// The longest wait for the server's daemon while the startup shows no progress.
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
+    /// The time between checks over SSH of the starting daemon's port and progress.
     private static final Duration SSH_CHECK_INTERVAL = Duration.ofSeconds(15);
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -60,6 +62,7 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
         return failure instanceof SocketException || SocketFailure.of(failure) == SocketFailure.UNANSWERED;
     }
 
+    /// Creates the error for a daemon that listens but is unreachable, with advice to open the firewall.
     private MachineFailure blockedPortFailure(IOException cause) {
         return new MachineFailure(
                 ("the daemon at %s is running, but this host cannot reach its port %d (%s). Open this port in the server's"
@@ -68,6 +71,7 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
                 cause);
     }
 
+    /// Creates the error for a daemon that did not respond in time, with the end of the daemon's log.
     private MachineFailure noResponseFailure(IOException cause, ProgressTimeout timeout) throws IOException {
         return new MachineFailure(
                 "the daemon at %s does not respond %s (%s). Its log ends with:%n%s"

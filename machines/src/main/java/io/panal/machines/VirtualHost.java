@@ -24,12 +24,15 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Mac
     /// The longest wait for a virtual machine to accept SSH. With an emulated CPU, Debian takes minutes to start
     /// and to stop.
     private static final Duration BOOT_TIMEOUT = Duration.ofMinutes(10);
+    /// The longest wait for a virtual machine to power off before being killed.
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofMinutes(2);
 
+    /// Returns the virtual machine's network settings and SSH login.
     private MachineIdentity identity() {
         return new MachineIdentity(machine, folder, driver.subnet());
     }
 
+    /// Returns the QEMU or VirtualBox backend that runs this virtual machine.
     private VirtualHardware hardware() {
         return switch (driver.hypervisor()) {
             case QEMU -> new Qemu(site, driver, identity(), new StorageLocks(site).ofStorage());
@@ -37,6 +40,7 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Mac
         };
     }
 
+    /// Returns a handle that administers the virtual machine over SSH.
     private Server server() {
         var ssh = new Ssh(machine.address(), identity().login(), folder.path().resolve("known_hosts"));
         return new Server(ssh, machine, folder);

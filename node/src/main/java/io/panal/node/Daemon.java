@@ -100,10 +100,15 @@ public final class Daemon {
     /// The exit code after a fatal failure, which a supervisor should handle by restarting the daemon.
     private static final int FATAL_EXIT_CODE = 70;
 
+    /// The current configuration, which SIGHUP reloads.
     private final ReloadableSettings settings;
+    /// The configuration at startup, unaffected by reloads.
     private final DaemonOptions options;
+    /// Sends readiness, reload and watchdog notifications to systemd.
     private final SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
+    /// Extends systemd's start timeout while the startup makes progress.
     private final SystemdNotifier.StartupProgress startup = systemd.beginStartup();
+    /// Releases the main thread to shut down, after a signal or a fatal failure.
     private final CountDownLatch stopRequested = new CountDownLatch(1);
     /// The reason of the first fatal failure; empty during normal operation.
     private final AtomicReference<Optional<String>> fatalFailure = new AtomicReference<>(Optional.empty());
@@ -162,6 +167,7 @@ public final class Daemon {
         kernel.findWarning().ifPresent(warning -> LOG.log(System.Logger.Level.WARNING, warning));
     }
 
+    /// Installs the signal handlers, locks the data root, and serves until stopped. Returns the exit code.
     private int run() throws IOException, InterruptedException {
         // A signal that arrives during the start takes effect afterwards, so that nothing is left half created.
         ProcessSignals.on("TERM", stopRequested::countDown);
@@ -187,6 +193,7 @@ public final class Daemon {
         }
     }
 
+    /// Takes the data directory's file lock, and fails if another daemon holds the lock.
     private FileLock lockDataRoot(FileChannel channel) throws IOException {
         try {
             FileLock lock = channel.tryLock();
@@ -214,6 +221,7 @@ public final class Daemon {
                         .formatted(options.directories().data()));
     }
 
+    /// Writes a text file, such as the PID file, and turns a failure into an unchecked exception.
     private static void write(Path file, String text) {
         try {
             Files.writeString(file, text);
@@ -399,6 +407,8 @@ public final class Daemon {
         }
     }
 
+    /// Rereads the configuration on SIGHUP, and applies the log, registry and label settings. Keeps the previous
+    /// settings after an error.
     private void reload(RegistryClient registries, SwarmNode node) {
         systemd.notifyReloading();
         try {
@@ -422,6 +432,7 @@ public final class Daemon {
         systemd.notifyReady();
     }
 
+    /// Releases the JVM's shutdown hook once all components have been closed.
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     /// Requests shutdown, and blocks until the daemon has stopped. Runs as the JVM's shutdown hook.
@@ -430,6 +441,7 @@ public final class Daemon {
         Interrupts.runOrReturn(stopped::await);
     }
 
+    /// Logs a fatal error and starts the shutdown, with a forced exit after 15 seconds.
     private void stopAfterFailure(String reason) {
         if (stopRequested.getCount() > 0 && fatalFailure.compareAndSet(Optional.empty(), Optional.of(reason))) {
             LOG.log(System.Logger.Level.ERROR, () -> "daemon cannot continue reason=" + reason);
@@ -498,6 +510,7 @@ public final class Daemon {
         });
     }
 
+    /// Collects the engine's ID, versions and data root, for `docker info` and `docker version`.
     private EngineFacts facts(HostRuntime runtime) throws IOException {
         return new EngineFacts(
                 EngineId.loadOrCreate(options.directories().data()),
@@ -509,6 +522,7 @@ public final class Daemon {
                 this::engineSettings);
     }
 
+    /// Returns the directories, parent cgroup and defaults with which containers are created.
     private ContainersSettings containerSettings() {
         return new ContainersSettings(
                 options.directories().data(),

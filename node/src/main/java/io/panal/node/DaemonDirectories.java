@@ -14,7 +14,9 @@ import java.util.Set;
 /// The files inside keep the modes that containers need, because containers reach mounts through other paths.
 /// dockerd 28 was observed to use mode 0710 and owner root.
 final class DaemonDirectories {
+    /// The mode 0710 of the data root and exec root, which excludes other users.
     private static final String DIRECTORY_PERMISSIONS = "rwx--x---";
+    /// The mode bit that identifies a shared directory, such as `/tmp`.
     private static final int STICKY_BIT = 01000;
     /// The directories that must never be a daemon root, because restricting access would lock all users out of
     /// the host.
@@ -39,6 +41,8 @@ final class DaemonDirectories {
         setGroup(path, users);
     }
 
+    /// Creates a directory with mode 0710, and rejects shared directories such as `/tmp`. `option` is the flag to
+    /// suggest in the error.
     private static void createRestricted(Path path, String option) throws IOException {
         Files.createDirectories(path);
         boolean isSticky = ((int) Files.getAttribute(path, "unix:mode") & STICKY_BIT) != 0;

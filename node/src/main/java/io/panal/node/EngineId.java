@@ -11,6 +11,7 @@ import java.util.UUID;
 final class EngineId {
     private EngineId() {}
 
+    /// Reads the engine's ID from the data root, or generates and stores a UUID at the first start.
     static String loadOrCreate(Path data) throws IOException {
         DurableFile file = new DurableFile(data.resolve("engine-id"));
         Optional<byte[]> kept = file.read();

@@ -10,6 +10,7 @@ final class HostShutdown {
     private static final System.Logger LOG = System.getLogger(HostShutdown.class.getName());
     /// The directory that exists if the host was booted with systemd.
     private static final Path SYSTEMD = Path.of("/run/systemd/system");
+    /// The longest wait for `systemctl is-system-running`.
     private static final long SYSTEMCTL_TIMEOUT_SECONDS = 2;
 
     private HostShutdown() {}
@@ -21,6 +22,7 @@ final class HostShutdown {
         return Files.exists(run.resolve("host-stopping")) || (Files.isDirectory(SYSTEMD) && isSystemdStopping());
     }
 
+    /// Returns whether systemd reports that the host is shutting down; false if the query fails.
     private static boolean isSystemdStopping() {
         try {
             Process process = new ProcessBuilder("systemctl", "is-system-running").start();

@@ -21,9 +21,12 @@ import java.util.Optional;
 /// @param tls the TLS settings for the TCP sockets
 record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls> tls) {
     private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
+    /// The prefix of a `--host` value that names a Unix socket.
     private static final String UNIX = "unix://";
+    /// The HTTP request with which the daemon checks its own liveness for systemd's watchdog.
     private static final String PING = "HEAD /_ping HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n\r\n";
 
+    /// Starts serving the Engine API on all configured sockets, with TLS where configured.
     static void open(HttpServer server, DaemonOptions.Sockets sockets) throws IOException {
         Optional<Tls> tls =
                 sockets.tls().map(files -> new Tls(Optional.of(files.authority()), files.certificate(), files.key()));
@@ -54,6 +57,7 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
         }
     }
 
+    /// Binds the Engine API server to each configured `unix://`, `fd://` or `tcp://` address.
     private void open() throws IOException {
         for (String host : sockets.hosts()) {
             int scheme = host.indexOf("://");
@@ -87,6 +91,7 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
         }
     }
 
+    /// Serves the Engine API on a TCP address: with TLS if configured, otherwise with a warning.
     private void listenOnTcp(String hostAndPort) throws IOException {
         int colon = hostAndPort.lastIndexOf(':');
         String name = hostAndPort.substring(0, colon).replaceAll("^\\[|]$", "");
@@ -99,6 +104,7 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
         }
     }
 
+    /// Logs that an Engine API socket without TLS gives every client root access.
     private void warnIfUnencrypted(String address) {
         if (tls.isEmpty()) {
             LOG.log(

@@ -14,6 +14,7 @@ import java.time.Duration;
 /// A busy daemon would collect only at the heap limit. A leader once had 1 GB of garbage beside 80 MB of live
 /// data, and lost leadership during the long collection.
 final class MemoryRelease {
+    /// The time between two measurements of the heap usage.
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     /// The allocation between two checks above which the daemon counts as busy. Heartbeats alone allocate a tenth
     /// of this amount.
@@ -22,18 +23,21 @@ final class MemoryRelease {
     /// The margin by which the heap may exceed twice the live size before a full collection is forced.
     private static final long GARBAGE_BYTES = 64 << 20;
 
+    /// Indicates that the allocation rate showed a busy daemon at the previous check.
     private boolean wasWorking = true;
     private long heapBytesAtLastCheck = usedHeapBytes();
     /// The heap usage in bytes after the last full garbage collection.
     private long liveBytes = heapBytesAtLastCheck;
 
-    /// Starts the background thread that checks the heap every five seconds until the process exits.
+    /// Starts the background thread that returns unused heap to the operating system. The thread checks every five
+    /// seconds until the process exits.
     static void start() {
         Thread _ = LastingThreads.virtual("memory-release").start(() -> {
             Interrupts.runOrReturn(() -> new MemoryRelease().run());
         });
     }
 
+    /// Polls the heap usage, and forces a full GC when the daemon becomes idle or garbage has accumulated.
     private void run() throws InterruptedException {
         while (true) {
             Thread.sleep(CHECK_INTERVAL);
@@ -50,10 +54,10 @@ final class MemoryRelease {
         }
     }
 
-    /// Returns whether the heap has grown enough since the last check for the daemon to count as busy.
+    /// Returns whether the daemon is busy, based on the heap growth since the last check.
     ///
-    /// After a minor collection, which heartbeats alone cause every few minutes, the baseline is the size after
-    /// the last full collection.
+    /// If a minor garbage collection has shrunk the heap meanwhile, growth is measured from the size after the
+    /// last full collection. Heartbeats alone cause a minor collection every few minutes.
     private boolean isWorking(long heapBytes) {
         return heapBytes - (heapBytes < heapBytesAtLastCheck ? liveBytes : heapBytesAtLastCheck) > BUSY_THRESHOLD_BYTES;
     }

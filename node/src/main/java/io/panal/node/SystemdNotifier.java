@@ -28,6 +28,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
     /// package's unit.
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(3);
 
+    /// The time between checks whether the starting daemon still makes progress.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
     /// Creates a notifier from `NOTIFY_SOCKET`, `WATCHDOG_USEC` and `WATCHDOG_PID`.
@@ -48,7 +49,9 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
 
     /// Extends systemd's start timeout as long as the starting daemon or a child process shows activity.
     final class StartupProgress {
+        /// Extends systemd's start timeout in the background until the daemon is ready.
         private final Thread thread = Thread.ofVirtual().name("start-watch").unstarted(this::extendTimeoutWhileActive);
+        /// The component for which the startup is waiting, such as containerd, for the log.
         private volatile String currentDependency = "its directories";
 
         /// Sets the status line of `systemctl status` to the dependency for which the startup is waiting.
@@ -57,6 +60,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
             send("STATUS=starting: waits for " + dependency);
         }
 
+        /// Extends systemd's start timeout every ten seconds, if the daemon or a child has used CPU or disk.
         private void extendTimeoutWhileActive() {
             var timeout = new ProgressTimeout(Duration.ZERO, System::nanoTime);
             try {
@@ -72,6 +76,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
             }
         }
 
+        /// Measures the CPU time and disk I/O of the daemon and its child processes.
         private static List<ProcessActivity> activity() {
             ProcessHandle daemon = ProcessHandle.current();
             return Stream.concat(Stream.of(daemon), daemon.children())
@@ -85,6 +90,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         }
     }
 
+    /// Starts the thread that extends systemd's start timeout while the daemon's startup makes progress.
     StartupProgress beginStartup() {
         StartupProgress start = new StartupProgress();
         start.thread.start();
@@ -127,6 +133,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         }));
     }
 
+    /// Sends an sd_notify(3) message if systemd has provided a socket, and only logs a failure.
     private void send(String message) {
         if (socket.isEmpty()) {
             return;

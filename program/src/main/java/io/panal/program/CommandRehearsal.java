@@ -11,7 +11,7 @@ import java.io.IOException;
 public final class CommandRehearsal {
     private CommandRehearsal() {}
 
-    /// Runs the commands whose classes the cache should contain.
+    /// Runs CLI commands as a training run, so that the JVM's class cache contains their classes.
     ///
     /// @param args the argument `machine` to include the commands for machines, TLS and compose files
     public static void main(String[] args) throws IOException {

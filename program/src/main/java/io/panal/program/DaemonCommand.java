@@ -119,6 +119,7 @@ final class DaemonCommand implements Subcommand.Action {
 
     private DaemonCommand() {}
 
+    /// Returns the definition of `panal daemon` for the command line.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 CommandUsage.of(
@@ -142,6 +143,7 @@ final class DaemonCommand implements Subcommand.Action {
         }
     }
 
+    /// Collects the explicitly set daemon flags and the path of the configuration file.
     private static Configuration.CommandLine parseOptions(Arguments arguments) {
         Map<String, List<String>> flags = new HashMap<>();
         for (Flag flag : arguments.usage().flags()) {

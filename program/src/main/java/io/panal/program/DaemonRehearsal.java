@@ -12,17 +12,23 @@ import java.util.stream.Stream;
 /// classes. The daemon is a separate process that records the loaded classes. This program acts as the daemon's
 /// client, in an otherwise empty network namespace.
 public final class DaemonRehearsal {
+    /// The JVM flag that makes a process write an AOT class cache on exit.
     private static final String CACHE_OUTPUT_OPTION = "-XX:AOTCacheOutput=";
+    /// The temporary manager's IP address in the JVM class cache training run.
     private static final String MANAGER_ADDRESS = "10.254.254.1";
+    /// The temporary worker's IP address in the JVM class cache training run.
     private static final String WORKER_ADDRESS = "10.254.254.2";
+    /// The interface that links the manager and the worker in the class cache training run.
     private static final String VETH_NAME = "rehearsal";
     /// An image in a registry that does not exist, so that the pull fails and the task is rejected.
     private static final String UNREACHABLE_IMAGE = "127.0.0.1:1/none";
+    /// Limits a wait in the training run that fills the JVM's class cache. The run creates a sample service, and
+    /// waits until the service's task is rejected.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private DaemonRehearsal() {}
 
-    /// Performs the training run for a manager or a worker.
+    /// Exercises a manager or worker daemon, so that the JVM's class cache records the classes in use.
     ///
     /// @param args the role, `manager` or `worker`, followed by the command that runs `panal` and records the
     ///     classes
@@ -36,6 +42,9 @@ public final class DaemonRehearsal {
         }
     }
 
+    /// Runs typical swarm commands on a temporary manager, to train the JVM's class cache.
+    ///
+    /// @param program the command that runs `panal`
     private static void rehearseManager(List<String> program) throws IOException {
         try (var daemon = RehearsedDaemon.start(program)) {
             daemon.awaitStart();
@@ -56,8 +65,8 @@ public final class DaemonRehearsal {
         }
     }
 
-    /// Exercises a worker's daemon. The orders come from a manager that runs as another process, in another
-    /// network namespace.
+    /// Joins a temporary worker to a swarm and assigns a task, to train the JVM's class cache. The manager runs as
+    /// another process, in another network namespace.
     private static void rehearseWorker(List<String> program) throws IOException, InterruptedException {
         List<String> other = new ArrayList<>(List.of("unshare", "--net", "--"));
         program.stream().filter(word -> !word.startsWith(CACHE_OUTPUT_OPTION)).forEach(other::add);
@@ -107,6 +116,7 @@ public final class DaemonRehearsal {
         }
     }
 
+    /// Runs an external command, and fails on a nonzero exit code.
     private static void runOrFail(String... command) throws IOException, InterruptedException {
         int exit = new ProcessBuilder(command).inheritIO().start().waitFor();
         if (exit != 0) {

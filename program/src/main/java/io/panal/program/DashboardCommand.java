@@ -11,6 +11,7 @@ import java.io.IOException;
 /// Declares `panal dashboard`, which shows a cluster in the browser. The dashboard's classes are loaded only when
 /// the command runs.
 final class DashboardCommand implements Subcommand.Action {
+    /// The help text that also declares the flags of `panal dashboard`.
     private static final String OPTIONS = """
             -H, --host list      A manager's engine, of Panal or Docker; repeat it to name several, of which any may respond (default the engine of other commands)
             --listen string      Address of the page; with TLS if other hosts can reach it (default "127.0.0.1:8881")
@@ -24,6 +25,7 @@ final class DashboardCommand implements Subcommand.Action {
 
     private DashboardCommand() {}
 
+    /// Returns the definition of `panal dashboard` for the command line.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 CommandUsage.of(

@@ -14,15 +14,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/// A DNS resolver provider that puts a timeout on the local host lookup of Java's management beans, and keeps all
-/// lookups off the carriers of virtual threads.
+/// Prevents slow DNS servers from stalling the daemon. Puts a timeout on JMX's lookup of the local host name, and
+/// keeps all lookups off the carriers of virtual threads.
 ///
-/// Ratis 3.3.0 gets the text for a lock file from the beans, which tolerate a failed lookup. On a host that is
-/// missing from `/etc/hosts`, each unresponsive name server would delay a manager's start by ten seconds.
+/// Ratis 3.3.0 gets the text for a lock file from JMX, which tolerates a failed lookup. On a host that is missing
+/// from `/etc/hosts`, each unresponsive name server would delay a manager's start by ten seconds.
 ///
-/// Java uses only the first provider on the class path, and dnsjava has a provider too. This class is therefore in
-/// the first jar (`findings/dnsjava-hides-other-resolver-providers.sh`).
+/// Java uses only the first resolver provider on the class path, and dnsjava has a provider too. This class is
+/// therefore in the first jar (`findings/dnsjava-hides-other-resolver-providers.sh`).
 public final class LocalHostLookup extends InetAddressResolverProvider {
+    /// The time limit for the hostname lookup of Java's management beans.
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
     @Override
@@ -35,15 +36,15 @@ public final class LocalHostLookup extends InetAddressResolverProvider {
         return new Resolver(configuration.builtinResolver());
     }
 
-    /// Returns whether Java's management beans are on the call stack. The hostname alone is no criterion, because
-    /// a user may use the same name, for example for a registry.
+    /// Returns whether the current DNS lookup comes from Java's management beans, by inspecting the call stack.
+    /// The host name cannot show that, because a user may look up the same name, for example for a registry.
     private static boolean isCalledByManagementBeans() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("sun.management.")));
     }
 
-    /// Wraps the JDK's resolver, and moves the lookups of management beans and of virtual threads to platform
-    /// threads.
+    /// Wraps the JDK's DNS resolver, so that a slow lookup stalls neither JMX nor the carriers of virtual threads.
+    /// Lookups from both run on separate platform threads, with a timeout for JMX.
     private record Resolver(InetAddressResolver system) implements InetAddressResolver {
         @Override
         public Stream<InetAddress> lookupByName(String host, LookupPolicy policy) throws UnknownHostException {

@@ -11,6 +11,7 @@ import java.io.IOException;
 /// Declares `panal play`, which starts the playground in the browser. The playground's classes are loaded only
 /// when the command runs.
 final class PlayCommand implements Subcommand.Action {
+    /// The help text that also declares the flags of `panal play`.
     private static final String OPTIONS = """
             --cpus string        Cores that all machines of a session may use together (default all)
             --directory string   Directory of the sessions (default "/var/lib/panal-play")
@@ -31,6 +32,7 @@ final class PlayCommand implements Subcommand.Action {
 
     private PlayCommand() {}
 
+    /// Returns the definition of `panal play` for the command line.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 CommandUsage.of(

@@ -21,16 +21,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// A temporary daemon for a class cache training run, with a separate process and directory, driven through docker
-/// commands.
+/// A temporary daemon that is exercised with docker commands to generate the JVM's class cache. The daemon has a
+/// separate process and directory.
 final class RehearsedDaemon implements AutoCloseable {
+    /// The longest wait for the temporary daemon's socket to appear, or for containerd to exit.
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     /// The longest wait for the daemon to exit, which includes writing the class cache.
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
+    /// The pause between checks in [#pollUntil].
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+    /// The temporary directory for the daemon's data and socket.
     private final Path directory;
+    /// The daemon that runs to train the JVM's class cache.
     private final Process process;
+    /// Indicates that SIGTERM has been sent to the daemon.
     private boolean isStopping;
 
     private RehearsedDaemon(Path directory, Process process) {
@@ -59,10 +64,12 @@ final class RehearsedDaemon implements AutoCloseable {
         return new RehearsedDaemon(directory, process);
     }
 
+    /// Waits up to 30 s until the daemon's socket exists or the process has exited.
     void awaitStart() {
         boolean _ = pollUntil(START_TIMEOUT, () -> Files.exists(socket(directory)) || !process.isAlive());
     }
 
+    /// Returns the path of the temporary daemon's `docker.sock`.
     private static Path socket(Path directory) {
         return directory.resolve("run").resolve("docker.sock");
     }
@@ -79,7 +86,8 @@ final class RehearsedDaemon implements AutoCloseable {
         return process.pid();
     }
 
-    /// Runs a docker command against this daemon and returns the output. Failures are ignored.
+    /// Runs a docker command against this temporary daemon to train the JVM's class cache, and returns the output.
+    /// Failures are ignored.
     String runCommand(String... words) {
         var bytes = new ByteArrayOutputStream();
         var print = new PrintStream(bytes, true, StandardCharsets.UTF_8);

@@ -10,17 +10,21 @@ import java.util.regex.Pattern;
 
 /// Implements `panal simulate`, which simulates whole swarms with injected faults in one process.
 final class SimulateCommand implements Subcommand.Action {
+    /// The help text that also declares the flags of `panal simulate`.
     private static final String OPTIONS = """
             --roles   Promote and demote nodes under faults, instead of changing services
             --seed int   Simulate only this seed and print everything that happens
             --seeds string   Number of swarms to simulate, or a range of seeds: 500, 1001-2000 (default "100")
             --steps int   Number of events in each swarm before the faults end (default 25)
             """;
+    /// Matches `--seeds`: a count such as `500`, or a range such as `1001-2000`.
     private static final Pattern SEEDS = Pattern.compile("(?:([0-9]{1,15})-)?([0-9]{1,15})");
+    /// The largest allowed `--steps`, the number of events per simulated swarm.
     private static final int STEPS_MAX = 100_000;
 
     private SimulateCommand() {}
 
+    /// Returns the definition of `panal simulate` for the command line.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 CommandUsage.of(

@@ -11,12 +11,18 @@ import java.util.stream.LongStream;
 
 /// Runs simulated swarms in parallel on all CPUs. A seed determines the faults of each swarm.
 final class Simulation {
+    /// The number of simulated swarms between updates of the progress line.
     private static final int SEEDS_PER_PROGRESS_UPDATE = 10;
 
+    /// The CLI's output streams and clock.
     private final Session session;
+    /// The number of events in each simulated swarm before the faults end.
     private final int steps;
+    /// Selects node promotions and demotions as the simulated workload, instead of service changes.
     private final boolean changesRoles;
+    /// The number of swarms simulated so far.
     private final LongAdder finishedCount = new LongAdder();
+    /// The number of simulated swarms that have violated an invariant.
     private final LongAdder violationCount = new LongAdder();
 
     Simulation(Session session, int steps, boolean changesRoles) {
@@ -40,6 +46,7 @@ final class Simulation {
         return violationCount.sum() == 0 ? 0 : 1;
     }
 
+    /// Prints the numbers of simulated swarms and violations, and the time since `begin`.
     private void printSummary(Duration begin) {
         clearLine();
         String verdict = violationCount.sum() == 0 ? "no rule was broken" : violationCount.sum() + " broke a rule";
@@ -65,6 +72,7 @@ final class Simulation {
         }
     }
 
+    /// Simulates a seed, and prints any invariant violation with the command that reproduces the run.
     private void check(long seed) {
         try {
             simulate(seed);
@@ -93,12 +101,14 @@ final class Simulation {
         }
     }
 
+    /// Erases the progress line on a terminal.
     private synchronized void clearLine() {
         if (session.isTerminal()) {
             session.out().print("\r\033[K");
         }
     }
 
+    /// Runs a simulated swarm with the seed's faults, and returns the event history.
     private List<String> simulate(long seed) {
         return changesRoles ? RoleChaos.run(seed, steps) : Chaos.runWithRaft(seed, steps);
     }

@@ -12,11 +12,15 @@ import java.util.TreeSet;
 /// Tracks the changes of services that were acknowledged to clients, to check that the simulated cluster loses
 /// none.
 final class AcknowledgedWrites {
+    /// The services whose creation was acknowledged to a client.
     private final TreeSet<Id<Service>> created = new TreeSet<>();
-    /// The newest version of each service that an acknowledged update has replaced.
+    /// The highest version of each service on which an acknowledged update was based, kept to detect lost updates.
     private final Map<Id<Service>, Long> updatedFrom = new TreeMap<>();
+    /// The services that a submitted command may have removed, even without an acknowledgement.
     private final TreeSet<Id<Service>> possiblyRemoved = new TreeSet<>();
+    /// The services whose removal was acknowledged to a client.
     private final TreeSet<Id<Service>> removed = new TreeSet<>();
+    /// The highest cluster state version that any response has acknowledged.
     private long newestVersion;
 
     /// Records the services that a submitted command may remove. A removal can be committed even if no

@@ -18,6 +18,7 @@ record AppendRequest(
         int committed,
         Optional<LogEncryption.Snapshot> snapshot) {
 
+    /// The maximum number of Raft entries in one request.
     private static final int ENTRIES_MAX = 50;
 
     /// Builds the next request for a follower that has `length` entries.

@@ -19,6 +19,8 @@ import java.util.Optional;
 final class BudgetInvariant {
     private BudgetInvariant() {}
 
+    /// Throws [InvariantViolation] if a committed batch stops or pauses a ready task beyond the service's
+    /// `io.panal.max-unavailable` limit.
     static void check(View before, Batch batch, View after) {
         for (Service service : after.services().all()) {
             Optional<Integer> limit = service.spec().maxUnavailable();
@@ -35,8 +37,9 @@ final class BudgetInvariant {
         }
     }
 
-    /// Returns whether a batch shuts a ready task down, or allows the task to be paused for a volume. A task does
-    /// not count if a user has scaled the slot away, or if the replacement is ready.
+    /// Returns whether a commit's change to a task counts against the service's disruption budget. The change
+    /// counts if a ready task is shut down, or may now be paused for a volume operation. Exempt are a task that a
+    /// user's scale-down removes, and a task whose replacement is ready.
     private static boolean isDisrupted(Task task, View before, View after) {
         Optional<Task> previous = before.tasks().find(task.id()).filter(Task::isDesired);
         if (previous.isEmpty() || !isReadyOnLiveNode(task, after)) {
@@ -52,7 +55,8 @@ final class BudgetInvariant {
                                 && isReadyOnLiveNode(other, after));
     }
 
-    /// Counts the service's other slots that lack a task that has been ready for the update monitor period.
+    /// Counts the service's unavailable replicas other than `disruptedTask`. A replica is available after being
+    /// ready for the update monitor period.
     private static long countOtherUnavailable(Task disruptedTask, Service service, Batch batch, View view) {
         Duration monitor = service.spec()
                 .updateConfig()
@@ -82,6 +86,7 @@ final class BudgetInvariant {
                         .isPresent();
     }
 
+    /// Returns whether an operation on any of the task's volumes is allowed to pause the task.
     private static boolean mayBePaused(Task task, View view) {
         return VolumeClaims.of(task, view).stream().anyMatch(Volume::mayPause);
     }

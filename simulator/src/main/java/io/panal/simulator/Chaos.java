@@ -32,21 +32,35 @@ import java.util.stream.Stream;
 /// First, faults are injected, and the invariants are checked after every step. Then the faults end, and the
 /// cluster must converge to the desired state within a time limit.
 public final class Chaos {
+    /// The virtual time in which the cluster must reach the desired state after all faults have ended.
     private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(8);
+    /// The virtual time in which a leader must be elected after all faults have ended.
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(15);
+    /// The maximum number of services in the randomized test's cluster.
     private static final int SERVICES_MAX = 5;
+    /// The number of attempts in which a command must succeed once all faults have ended.
     private static final int COMMAND_ATTEMPTS_MAX = 10;
+    /// The upper bound of the random virtual time between two test steps.
     private static final long LONGEST_PAUSE_MILLIS = 6_000;
+    /// The maximum duration of a fault injected into a minority of the Raft followers.
     private static final long LONGEST_FAULT_MILLIS = 30_000;
+    /// The maximum offset of a mild injected clock error.
     private static final long SMALL_SKEW_MILLIS = 30_000;
+    /// The maximum offset of a severe injected clock error.
     private static final long LARGE_SKEW_MILLIS = 3_600_000;
 
+    /// The seeded generator that chooses the test's commands and faults.
     private final SplittableRandom random;
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The simulated cluster under test.
     private final SimulatedSwarm swarm;
+    /// The timestamped descriptions of all commands and faults so far, for failure messages.
     private final List<String> eventLog = new ArrayList<>();
+    /// Numbers the created services, to give each a unique name.
     private int serviceCounter;
 
+    /// Selects a separate Raft log for each manager, with elections, in place of an idealized shared log.
     private final boolean simulatesRaft;
 
     private Chaos(long seed, boolean simulatesRaft) {
@@ -80,6 +94,7 @@ public final class Chaos {
         return run(new Chaos(seed, true), steps);
     }
 
+    /// Runs the random steps and the final convergence checks, and returns the descriptions of all events.
     private static List<String> run(Chaos chaos, int steps) {
         try {
             chaos.runRandomSteps(steps);
@@ -101,6 +116,7 @@ public final class Chaos {
         return failure instanceof InvariantViolation ? String.valueOf(failure.getMessage()) : failure.toString();
     }
 
+    /// Submits a random command or injects a random fault in each step, and advances virtual time between steps.
     private void runRandomSteps(int steps) {
         swarm.log().setFaultFree(false);
         for (int step = 0; step < steps; step++) {
@@ -178,6 +194,7 @@ public final class Chaos {
         invariant.checkDuringAndAfterFaults(Duration.ofMillis(random.nextLong(LONGEST_FAULT_MILLIS)));
     }
 
+    /// Applies a random [HostFault] to the machine.
     private void injectHostFault(SimulatedMachine machine) {
         HostFault[] all = HostFault.values();
         HostFault fault = all[random.nextInt(all.length)];
@@ -185,10 +202,12 @@ public final class Chaos {
         fault.apply(swarm, machine);
     }
 
+    /// Appends a description with the virtual time to the test's event log.
     private void recordEvent(String description) {
         eventLog.add(Duration.between(World.BEGINNING, world.now()).toMillis() + " ms " + description);
     }
 
+    /// Submits a random change of a service, a node or a network attachment, without awaiting the response.
     private void submitRandomCommand() {
         List<Service> services = List.copyOf(swarm.view().services().all());
         Optional<Service> randomService =
@@ -249,6 +268,7 @@ public final class Chaos {
         }
     }
 
+    /// Returns a random image reference; some of the images are scripted to fail.
     private String randomImage() {
         return switch (random.nextInt(6)) {
             case 0 -> "bad:" + random.nextInt(3);
@@ -258,6 +278,7 @@ public final class Chaos {
         };
     }
 
+    /// Submits a new service with a random spec, unless [#SERVICES_MAX] services exist.
     private void createRandomService(List<Service> present) {
         if (present.size() < SERVICES_MAX) {
             serviceCounter++;
@@ -269,6 +290,7 @@ public final class Chaos {
         }
     }
 
+    /// Returns a command that replaces the service's spec, or empty if the service no longer exists.
     private Optional<Command> buildServiceUpdate(Id<Service> id, ServiceSpec spec) {
         return swarm.view().services().find(id).map(service -> {
             recordEvent("update %s to %s %s"
@@ -280,6 +302,7 @@ public final class Chaos {
         });
     }
 
+    /// Returns a command that sets the node's availability and random labels, or empty for an unknown node.
     private Optional<Command> buildNodeUpdate(Id<Node> id, Node.Availability availability) {
         return swarm.view().nodes().find(id).map(node -> {
             recordEvent("node %s %s".formatted(node.hostname(), availability));
@@ -326,10 +349,12 @@ public final class Chaos {
     /// @param failureAction the action after a failed update: `continue`, `pause` or `rollback`
     private record SpecChoices(
             String image, int replicas, boolean publishes, boolean hasConstraint, String failureAction) {
-        /// The settings with which every service can converge.
+        /// The service settings that cause no task failures, so that every service of the randomized test can
+        /// reach the desired state.
         static final SpecChoices STABLE = new SpecChoices("web:9", 2, false, false, "continue");
     }
 
+    /// Returns random settings for a service's spec, such as the image and the replica count.
     private SpecChoices randomChoices() {
         String afterFailure = List.of("continue", "pause", "rollback").get(random.nextInt(3));
         return new SpecChoices(
@@ -345,8 +370,8 @@ public final class Chaos {
                         others.get(random.nextInt(others.size())).spec().name(), random.nextBoolean());
     }
 
-    /// Returns the JSON labels that make a service depend on the previously created service that is no job, or an
-    /// empty string if there is none. Used after the faults have ended.
+    /// Returns the JSON labels that make a service depend on the preceding non-job service, or an empty string if
+    /// there is none. Used after the faults have ended.
     private String chainDependencyLabels(Service service) {
         return swarm.view().services().all().stream()
                 .map(other -> other.spec().name())
@@ -357,10 +382,13 @@ public final class Chaos {
                 .orElse("");
     }
 
+    /// Extracts the sequence number from a generated service name.
     private static int serviceNumber(String name) {
         return Integer.parseInt(name.replaceAll("[^0-9]", ""));
     }
 
+    /// Returns the labels, as members of a JSON object, that make a service wait until the named service is
+    /// healthy.
     private static String dependencyLabels(String name, boolean required) {
         return new ServiceExtensions(
                         Map.of(name, new Dependency(Condition.SERVICE_HEALTHY, Optional.of(required), false)),
@@ -455,6 +483,7 @@ public final class Chaos {
         }
     }
 
+    /// Applies a random event such as a crash, restart, partition, slow disk, clock skew or change of leader.
     private void injectFault() {
         SimulatedMachine machine = randomMachine();
         switch (random.nextInt(12)) {

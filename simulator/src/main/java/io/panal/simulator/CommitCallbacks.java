@@ -7,7 +7,10 @@ import java.util.TreeMap;
 
 /// Holds the callbacks that wait until log entries of a simulated Raft leader are applied.
 final class CommitCallbacks {
+    /// The callbacks to run when a Raft entry is applied, by the entry's one-based index.
     private final Map<Integer, Runnable> successCallbacks = new TreeMap<>();
+    /// The callbacks to run if the leadership is lost before a Raft entry is applied, by the entry's one-based
+    /// index.
     private final Map<Integer, Runnable> failureCallbacks = new TreeMap<>();
 
     /// Registers the callbacks for a log entry.
@@ -20,11 +23,13 @@ final class CommitCallbacks {
         failureCallbacks.put(length, lost);
     }
 
+    /// Runs the success callback of the Raft entry with the one-based index `length`.
     void onApplied(int length) {
         failureCallbacks.remove(length);
         Optional.ofNullable(successCallbacks.remove(length)).ifPresent(Runnable::run);
     }
 
+    /// Runs the failure callbacks of all pending Raft entries.
     void onLeadershipLost() {
         successCallbacks.clear();
         List<Runnable> lost = List.copyOf(failureCallbacks.values());

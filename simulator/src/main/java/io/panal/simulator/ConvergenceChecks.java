@@ -61,6 +61,7 @@ final class ConvergenceChecks {
         return differences;
     }
 
+    /// Adds a message to `differences` for each live task on a drained node.
     private static void checkDrainedNodes(View view, List<String> differences) {
         for (Node node : view.nodes().all()) {
             if (node.spec().availability() == Node.Availability.DRAIN) {
@@ -77,6 +78,8 @@ final class ConvergenceChecks {
                 .toList();
     }
 
+    /// Adds a message to `differences` if the service has a wrong task count, outdated tasks or an unfinished
+    /// update.
     private static void checkService(Service service, List<Task> running, View view, List<String> differences) {
         long count = switch (service.spec().mode()) {
             case Mode.Replicated replicated -> replicated.count();

@@ -9,6 +9,7 @@ import java.util.Optional;
 /// The health of the disk that holds a simulated machine's containers and volumes. A manager's Raft log is on
 /// another, healthy disk.
 enum DiskState {
+    /// A disk on which reads and writes succeed.
     HEALTHY,
     /// A disk on which writes fail and reads succeed.
     READ_ONLY,
@@ -16,6 +17,7 @@ enum DiskState {
     UNREADABLE,
     /// A disk on which writes block, so that tasks can neither write nor stop. Reads succeed.
     FROZEN,
+    /// A readable disk without free space.
     FULL,
     /// A disk that is not mounted, so that the volumes' directories are empty.
     UNMOUNTED;
@@ -33,7 +35,7 @@ enum DiskState {
         };
     }
 
-    /// Returns the health conditions that a node reports for a data root on such a disk.
+    /// Returns the health conditions that a simulated node reports while the node's data disk is in this state.
     List<Condition> conditions() {
         Condition critical =
                 Condition.critical(Condition.Kind.DISK, "its disk is " + name().toLowerCase(Locale.ROOT), "");

@@ -15,8 +15,8 @@ import java.util.List;
 final class EndpointInvariants {
     private EndpointInvariants() {}
 
-    /// Returns a message for each endpoint that a kernel still has although the address lease has ended. Such
-    /// endpoints may exist while orders are in flight, but not after convergence.
+    /// Returns a message for each released IP address to which a simulated kernel still sends traffic. Such
+    /// endpoints may exist while the leader's updates are in flight, but not after convergence.
     static List<String> findStaleEndpoints(SimulatedSwarm swarm, View view) {
         List<String> staleEndpoints = new ArrayList<>();
         for (SimulatedMachine machine : swarm.machines()) {
@@ -69,6 +69,7 @@ final class EndpointInvariants {
                 : List.of();
     }
 
+    /// Returns whether a task of the service has the IP address in the network.
     private static boolean isAddressOfService(Id<Service> service, Id<Network> network, String ip, View view) {
         return tasksWithAddress(network, ip, view).stream()
                 .anyMatch(task -> task.serviceId().equals(service));

@@ -19,8 +19,8 @@ import java.util.Optional;
 final class ExtensionInvariants {
     private ExtensionInvariants() {}
 
-    /// Checks that the first task of a revision is assigned to a node only after every replica of each required
-    /// dependency has reached the dependency's condition.
+    /// Checks that the first task of a service version gets a node only after the required `depends_on` services
+    /// are ready. Every replica of such a service must meet the dependency's condition.
     static void checkDependenciesRunFirst(View before, Task task, View after) {
         boolean isFirst = task.status().state() == TaskState.ASSIGNED
                 && before.tasksFrom(task.origin().revision()).stream().noneMatch(Task::isAssigned);
@@ -40,6 +40,7 @@ final class ExtensionInvariants {
         });
     }
 
+    /// Returns whether all desired replicas of the named service meet a `depends_on` condition.
     private static boolean isDependencySatisfied(String name, Condition condition, View view) {
         Optional<Service> service = view.serviceNamed(name);
         long desired = service.map(Service::spec)
@@ -52,6 +53,7 @@ final class ExtensionInvariants {
                 >= desired;
     }
 
+    /// Returns whether a task meets a `depends_on` condition: started, healthy or completed.
     private static boolean satisfies(TaskStatus status, Condition condition) {
         TaskState state = status.state();
         return switch (condition) {
@@ -84,10 +86,12 @@ final class ExtensionInvariants {
         }
     }
 
+    /// Returns the number of a job's current run, or 0 for other services.
     private static long iteration(Service service) {
         return service.jobStatus().map(JobStatus::jobIteration).orElse(0L);
     }
 
+    /// Returns the time up to which the leader has processed a job's cron schedule; the epoch if never.
     private static Instant scheduleHandledUntil(Service service) {
         return service.jobStatus().flatMap(JobStatus::settledUntil).orElse(Instant.EPOCH);
     }

@@ -14,51 +14,73 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Validates the automatic failovers of a fenced volume against the data that is really on the simulated machines.
+/// Validates a volume's automatic failovers against the data that is really on the simulated machines.
 ///
-/// - No row is discarded that waiting within the grace period would have saved, and none beyond the stated loss.
+/// - A failover loses no rows that waiting for the grace period would have saved, and no more than the leader
+///   states.
 /// - The service does not stay down while a usable copy and a suitable node exist.
 final class FailoverInvariants {
-    /// The time after a machine's announced stop in which a failover must not lose data.
+    /// The grace period after a machine's announced stop, during which the leader must not start a failover that
+    /// loses data.
     ///
-    /// These constants repeat the manual's promises, so that a change of the leader's constants violates an
-    /// invariant.
+    /// The value deliberately repeats the manual instead of using the leader's constant, so that changing that
+    /// constant fails the test.
     private static final Duration PLANNED_GRACE = Duration.ofMinutes(3);
 
-    /// The time after an owner's unannounced loss of contact in which a failover must not lose data.
+    /// The grace period after a volume's node unexpectedly becomes unreachable. A failover that loses data within
+    /// this period violates the simulation's invariants.
     private static final Duration SILENCE_GRACE = Duration.ofSeconds(20);
 
     /// The time that a machine needs to find the leader after coming back.
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(15);
 
-    /// Limits an avoidable outage that was not announced. The longest legitimate waits are for a frozen disk, and
-    /// for a server after a blackout.
+    /// The longest unplanned service downtime that the simulation accepts while a usable copy of the volume
+    /// exists. The limit covers the slowest legitimate failovers, which wait for a frozen disk or for a server
+    /// after a power cut.
     private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
 
+    /// The longest service downtime that the simulation tolerates while a failover is possible, after a planned
+    /// node stop or an unmounted disk.
     private static final Duration PLANNED_OUTAGE_MAX = Duration.ofSeconds(270);
 
-    /// The maximum lag behind the owner's last write at which a standby copy counts as usable: the accepted loss
-    /// of five minutes, less the margin that the leader must assume beyond the true last write.
+    /// The maximum replication lag at which a volume's standby replica counts as usable for a failover.
+    ///
+    /// The value is the accepted loss of five minutes, minus the leader's safety margin for the time of the last
+    /// write.
     private static final Duration USABLE_AGE = Duration.ofMinutes(4);
 
+    /// The maximum virtual time between two checks for data loss and outages.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+    /// The simulated cluster under test.
     private final SimulatedSwarm swarm;
+    /// The name of the volume whose failovers are checked.
     private final String volumeName;
+    /// Tests whether a machine meets all requirements of the volume's service.
     private final Predicate<SimulatedMachine> meetsNeeds;
     /// The time at which each node announced a planned stop; the epoch if the leader has not confirmed the
     /// announcement.
     private final Map<Id<Node>, Instant> announcements = new TreeMap<>();
+    /// The checked volume, as last seen in the cluster state.
     private Volume volume;
+    /// The last time at which the volume's node was disconnected or had an unreadable disk, or at which the volume
+    /// moved to another node.
     private Instant ownerFaultyAt = Instant.EPOCH;
-    /// The last time at which the volume's owner had been connected and readable for [#RECONNECT_TIME].
+    /// The last time at which the node that stores the volume was stable, which means connected and readable for
+    /// at least [#RECONNECT_TIME].
     private Instant ownerSettledAt = Instant.EPOCH;
-    /// The start of the current outage that a usable copy could have ended.
+    /// The time since which the volume has been unavailable although a usable copy exists for a failover.
     private Instant avoidableSince;
+    /// Records whether the current outage results from an announced stop or an unmounted disk. The simulation
+    /// tolerates a longer downtime in these cases.
     private boolean isPlannedOutage;
+    /// Records whether the volume's node could reach the leader at the previous check.
     private boolean wasOwnerConnected = true;
+    /// The leader at the previous check, for detecting a change of leader.
     private Optional<SimulatedMachine> leader = Optional.empty();
+    /// The total number of acknowledged test rows lost in failovers.
     private long discardedRows;
+    /// The number of test rows lost in the latest failover, which a failback regains.
     private long lastDiscardedRows;
 
     /// Creates the checker for an existing volume.
@@ -110,6 +132,7 @@ final class FailoverInvariants {
         }
     }
 
+    /// Returns the simulation's virtual time.
     private Instant now() {
         return swarm.world().now();
     }
@@ -121,14 +144,17 @@ final class FailoverInvariants {
                 .orElseThrow();
     }
 
+    /// Returns the machine that holds the primary copy of the checked volume.
     private SimulatedMachine owner() {
         return machine(volume.owner().orElseThrow());
     }
 
+    /// Returns the simulated volume storage of a machine.
     private SimulatedVolumes disk(SimulatedMachine machine) {
         return swarm.volumeInvariants().diskOf(machine.id());
     }
 
+    /// Returns whether the machine's daemon runs, is not hung, and can reach the leader.
     private boolean isConnected(SimulatedMachine machine) {
         return machine.isUp()
                 && !swarm.agentOn(machine).isHung()
@@ -137,6 +163,8 @@ final class FailoverInvariants {
                         .isPresent();
     }
 
+    /// Tracks when the node that stores the volume was last faulty and last stable, for validating failovers. Also
+    /// discards the shutdown notices of machines that are running.
     private void observeOwner() {
         if (!isConnected(owner())) {
             ownerFaultyAt = now();
@@ -150,8 +178,8 @@ final class FailoverInvariants {
         announcements.keySet().removeIf(node -> machine(node).isUp());
     }
 
-    /// Checks that a change of the volume's owner lost no rows within a grace period, and no more than the leader
-    /// stated.
+    /// Checks that a simulated volume's failover lost no more data than the leader reported. During the grace
+    /// period for the previous node, no data may be lost at all.
     private void checkLoss(Volume next) {
         SimulatedMachine target = machine(next.owner().orElseThrow());
         Optional<SimulatedStandbys.StandbyCopy> standby =
@@ -194,7 +222,8 @@ final class FailoverInvariants {
         }
     }
 
-    /// Checks that the service has not been down for too long while the owner or a standby could serve.
+    /// Checks that the service has not been down for too long while the volume's primary copy or a standby replica
+    /// was usable.
     private void checkOutage() {
         boolean isServed = disk(owner()).lastWriteAt().plusSeconds(1).isAfter(now());
         boolean isNeeded = swarm.view().servicesMounting(volumeName).stream()
@@ -222,6 +251,8 @@ final class FailoverInvariants {
         }
     }
 
+    /// Returns whether a machine could run the volume's service: connected, active, with a healthy disk and all
+    /// requirements met.
     private boolean isSuitable(SimulatedMachine machine) {
         return isConnected(machine)
                 && machine.disk() == DiskState.HEALTHY
@@ -229,6 +260,7 @@ final class FailoverInvariants {
                 && swarm.view().nodes().require(machine.id()).spec().availability() == Node.Availability.ACTIVE;
     }
 
+    /// Returns whether a suitable node has a replica of the volume that is recent enough for a failover.
     private boolean hasUsableStandby() {
         return volume.standbys()
                 .all()

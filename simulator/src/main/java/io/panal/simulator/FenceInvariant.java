@@ -11,23 +11,30 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// Checks the guarantees of fencing: a fenced slot never has two running tasks, and no task runs that the cluster
-/// state regards as fenced off.
+/// Checks the protection against split brain (fencing) in a simulation. A protected replica never has two running
+/// tasks, and no task still runs once the leader regards the task as stopped.
 final class FenceInvariant {
+    /// Supplies the newest committed cluster state.
     private final Supplier<View> state;
+    /// The running tasks with split-brain protection, by `SERVICE.SLOT`, for detecting two tasks of the same
+    /// replica.
     private final Map<String, Id<Task>> runningTaskBySlot = new TreeMap<>();
+    /// The names of the services that may run two tasks of the same replica at once.
     private final Set<String> exemptServices = new TreeSet<>();
 
     FenceInvariant(Supplier<View> state) {
         this.state = state;
     }
 
-    /// Exempts a service from the check for two tasks in a slot. A service that is not always fenced may still
-    /// have a task from the unfenced period.
+    /// Exempts a service from the check that no replica has two running tasks. The exemption is needed because a
+    /// task may remain from a period without fencing (split-brain protection).
     void exempt(String service) {
         exemptServices.add(service);
     }
 
+    /// Records the start of a task with split-brain protection.
+    ///
+    /// @throws InvariantViolation if another task of the same replica still runs
     void onTaskStarted(Assignment order, SimulatedMachine machine) {
         if (order.fence() == 0 || exemptServices.contains(order.service().name())) {
             return;
@@ -43,7 +50,7 @@ final class FenceInvariant {
 
     /// Records that a task has just stopped running.
     ///
-    /// @throws InvariantViolation if the cluster state already regarded the task as fenced off
+    /// @throws InvariantViolation if the cluster state already regarded the task as stopped by fencing
     void onTaskEnded(Id<Task> id) {
         runningTaskBySlot.values().remove(id);
         View view = state.get();

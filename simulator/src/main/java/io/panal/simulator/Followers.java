@@ -12,19 +12,28 @@ import java.util.stream.Stream;
 
 /// Replicates a simulated Raft leader's entries to the other members, and tracks each member's progress.
 final class Followers {
+    /// The delay before a failed AppendEntries request is retried.
     private static final Duration RESEND_DELAY = Duration.ofMillis(500);
 
+    /// All members of the simulated Raft group.
     private final RaftGroup replicas;
+    /// The leading Raft member, whose entries are replicated.
     private final Replica replica;
+    /// The log replication progress of each Raft member.
     private final Map<MemberId, Progress> progressByMember = new TreeMap<>();
 
     /// The leader's replication state for a member: Raft's next and match index, and the time of the last
     /// response.
     private static final class Progress {
+        /// The zero-based index of the next Raft entry to send to the follower.
         private int nextIndex;
+        /// The number of log entries that the member is known to have (Raft's match index).
         private int matched;
+        /// The time of the follower's last response, or of the first attempt at contact.
         private Instant lastResponseAt;
+        /// Records whether an AppendEntries request to the follower awaits a response.
         private boolean hasRequestInFlight;
+        /// Records whether the follower has responded at least once in this term.
         private boolean hasResponded;
 
         Progress(int next, Instant now) {
@@ -38,10 +47,12 @@ final class Followers {
         this.replica = replica;
     }
 
+    /// Discards the replication progress of all members.
     void clear() {
         progressByMember.clear();
     }
 
+    /// Returns a member's log replication progress, which is created on first use.
     private Progress progressOf(MemberId member) {
         return progressByMember.computeIfAbsent(
                 member, _ -> new Progress(replica.log().length(), replica.now()));
@@ -69,6 +80,7 @@ final class Followers {
         return other == null ? 0 : other.matched;
     }
 
+    /// Records that a member has stored at least `length` log entries.
     void advanceMatchIndex(MemberId member, int length) {
         Progress other = progressOf(member);
         other.matched = Math.max(other.matched, length);
@@ -79,11 +91,14 @@ final class Followers {
         receivers().filter(member -> !member.equals(replica.id())).forEach(member -> replicateTo(member, isHeartbeat));
     }
 
+    /// Returns the Raft members that get log entries, including joining members that are catching up.
     private Stream<MemberId> receivers() {
         return Stream.concat(replica.members().stream(), replica.leaderState().reconfiguration().staged().stream())
                 .distinct();
     }
 
+    /// Sends a follower the next entries or a snapshot, unless a request is in flight. An up-to-date follower gets
+    /// only heartbeats.
     private void replicateTo(MemberId to, boolean isHeartbeat) {
         Progress progress = progressOf(to);
         Optional<Replica> receiver =
@@ -103,6 +118,7 @@ final class Followers {
         sendAppendRequest(to, receiver.get(), AppendRequest.forFollower(progress.nextIndex, snapshot, replica));
     }
 
+    /// Sends an AppendEntries request over the simulated network, and retries after a failure.
     private void sendAppendRequest(MemberId to, Replica receiver, AppendRequest request) {
         replicas.network()
                 .<AppendRequest.Response>call(
@@ -122,6 +138,8 @@ final class Followers {
                         }));
     }
 
+    /// Updates a follower's progress and the commit index after an AppendEntries response. Steps down on a newer
+    /// term.
     private void onAppendResponse(MemberId member, long inTerm, AppendRequest.Response response) {
         if (!replica.leads(inTerm)) {
             return;

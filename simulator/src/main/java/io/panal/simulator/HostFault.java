@@ -5,6 +5,7 @@ import java.util.List;
 /// A fault that affects a single simulated machine, and lasts until the swarm is healed and the machine runs
 /// again.
 enum HostFault {
+    /// Drops all packets to and from the machine.
     ISOLATED,
     /// Drops all packets to the machine, while outgoing packets arrive.
     DEAF,
@@ -12,12 +13,17 @@ enum HostFault {
     MUTE,
     /// Drops all packets between the machine and the leader, while other machines stay reachable.
     CUT_FROM_LEADER,
+    /// Drops a random share of the packets to and from the machine.
     LOSES_PACKETS,
+    /// Stops the machine's daemon, while the containers keep running.
     DAEMON_KILLED,
+    /// Stops the whole machine, including the containers.
     POWER_LOST;
 
+    /// The share of packets that [#LOSES_PACKETS] drops, in thousandths.
     private static final int PACKET_LOSS_PER_MILLE = 400;
 
+    /// Injects this fault into a machine of the simulated cluster.
     void apply(SimulatedSwarm swarm, SimulatedMachine machine) {
         List<SimulatedMachine> one = List.of(machine);
         List<SimulatedMachine> others = swarm.machines().stream()
@@ -40,6 +46,7 @@ enum HostFault {
         }
     }
 
+    /// Drops `perMille` thousandths of the packets between two groups of machines, in both directions.
     private static void dropBothWays(
             SimulatedSwarm swarm, List<SimulatedMachine> firstGroup, List<SimulatedMachine> secondGroup, int perMille) {
         swarm.drop(firstGroup, secondGroup, perMille);

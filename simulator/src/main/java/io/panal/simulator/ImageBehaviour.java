@@ -10,6 +10,7 @@ import java.util.UUID;
 
 /// Configures how the containers of each image behave in a simulation. By default a container runs until stopped.
 public final class ImageBehaviour {
+    /// The scripted behaviour of simulated images, by image name without a tag.
     private final Map<String, Script> scripts = new TreeMap<>();
 
     /// The scripted behaviour of a simulated image: a failing pull, an exit, or a health check.

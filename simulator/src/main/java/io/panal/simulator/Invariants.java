@@ -25,6 +25,7 @@ import java.util.TreeSet;
 
 /// Checks the rules that must hold for every committed cluster state, whatever faults occur.
 final class Invariants {
+    /// The highest IPv4 address, 255.255.255.255, as a number.
     private static final long LAST_ADDRESS = 0xFFFF_FFFFL;
 
     /// The services that have ever used the order `start-first`, and so may have two live tasks in a slot.
@@ -94,6 +95,7 @@ final class Invariants {
         }
     }
 
+    /// Adds an attachment's IPv4 addresses, as numbers, to the network's set in `owned`.
     private static void collectAddresses(Task.Attachment attachment, Map<Id<Network>, Set<Long>> owned) {
         for (String text : attachment.addresses()) {
             long address = Ipv4Addresses.parse(text);
@@ -104,8 +106,8 @@ final class Invariants {
         }
     }
 
-    /// Checks that no object has an address in a deleted network or on a deleted node, and that a removed network
-    /// stays only while tasks use the network.
+    /// Checks that every allocated IP address belongs to an existing network and node. Also checks that a removed
+    /// network stays in the cluster state only while tasks use the network.
     private static void checkLeasesHaveOwners(View view) {
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
@@ -140,6 +142,9 @@ final class Invariants {
         }
     }
 
+    /// Throws [InvariantViolation] if the network is missing from the cluster state.
+    ///
+    /// @param owner the object with an address in the network, for the message
     private static void requireNetworkExists(Id<Network> network, String owner, View view) {
         if (view.networks().find(network).isEmpty()) {
             throw new InvariantViolation("every lease has an owner: %s has an address in network %s, which is gone"
@@ -147,6 +152,7 @@ final class Invariants {
         }
     }
 
+    /// Records a service that uses the update order `start-first`, and so may have two live tasks for a replica.
     private void recordIfStartFirst(Service service) {
         boolean isStartFirst = isStartFirst(service.spec())
                 || service.previousSpec().filter(Invariants::isStartFirst).isPresent();
@@ -155,6 +161,7 @@ final class Invariants {
         }
     }
 
+    /// Returns whether the service's updates or rollbacks use the order `start-first`.
     private static boolean isStartFirst(ServiceSpec spec) {
         return spec.updateConfig()
                         .filter(config -> config.order() == ServiceSpec.Order.START_FIRST)
@@ -164,6 +171,7 @@ final class Invariants {
                         .isPresent();
     }
 
+    /// Checks that a task's actual and desired states never move backwards, and that the task never changes nodes.
     private static void checkStatesOnlyAdvance(Task previous, Task current) {
         boolean goesBack = current.status().state().compareTo(previous.status().state()) < 0
                 || current.desiredState().compareTo(previous.desiredState()) < 0;
@@ -183,6 +191,7 @@ final class Invariants {
         }
     }
 
+    /// Checks that a newly scheduled task was not placed on a paused or drained node.
     private static void checkAssignedNodeIsActive(Optional<Task> previous, Task current, View after) {
         boolean isNewlyAssigned = current.status().state() == TaskState.ASSIGNED
                 && previous.filter(Task::isAssigned).isEmpty();
@@ -198,6 +207,8 @@ final class Invariants {
         }
     }
 
+    /// Checks that each replica of a service has at most one live task, or two with the update order
+    /// `start-first`.
     private void checkLiveTasksPerSlot(Id<Service> service, View view) {
         int liveTasksMax = everStartFirst.contains(service) ? 2 : 1;
         Map<String, Integer> filled = new TreeMap<>();
@@ -216,8 +227,8 @@ final class Invariants {
         }
     }
 
-    /// Adds the addresses of all tasks to `allocated`, and fails on a duplicate. Only the tasks of the same slot
-    /// with a volume may share an address, and at most one such task may be live.
+    /// Checks that no task IP address is allocated twice, and adds the addresses to `allocated`. As an exception,
+    /// tasks of the same replica slot with a volume may share an address, if at most one of the tasks is live.
     private static void addUniqueTaskAddresses(View view, Set<String> allocated) {
         Set<SlotAddress> ofSlots = new LinkedHashSet<>();
         view.volumes().all().forEach(volume -> ofSlots.addAll(volume.addresses()));
@@ -241,6 +252,7 @@ final class Invariants {
         ofSlots.forEach(address -> addUniqueAddresses(address.attachment(), allocated));
     }
 
+    /// Checks that no IP address, subnet or VXLAN ID is allocated twice.
     private static void checkAddressesAreUnique(View view) {
         TreeSet<String> allocated = new TreeSet<>();
         addUniqueTaskAddresses(view, allocated);
@@ -265,17 +277,20 @@ final class Invariants {
         }
     }
 
+    /// Adds an attachment's IP addresses to `allocated`, and throws [InvariantViolation] on a duplicate.
     private static void addUniqueAddresses(Task.Attachment attachment, Set<String> allocated) {
         for (String address : attachment.addresses()) {
             addUnique("address", attachment.network() + " " + withoutPrefix(address), allocated);
         }
     }
 
+    /// Strips the prefix length from an address in CIDR notation.
     private static String withoutPrefix(String address) {
         int slash = address.indexOf('/');
         return slash < 0 ? address : address.substring(0, slash);
     }
 
+    /// Checks that no ingress port is published twice, and that no host port is used twice on a node.
     private static void checkPortsAreUnique(View view) {
         TreeSet<String> allocated = new TreeSet<>();
         for (Service service : view.services().all()) {
@@ -304,6 +319,7 @@ final class Invariants {
         }
     }
 
+    /// Returns ` on ADDRESS` for a port that is bound to a specific address, or an empty string.
     private static String bindAddressSuffix(PortConfig port) {
         return port.address().isEmpty() ? "" : " on " + port.address();
     }

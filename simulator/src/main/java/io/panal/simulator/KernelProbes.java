@@ -11,14 +11,18 @@ import java.util.TreeMap;
 /// Simulates how a manager probes the kernels of all connected hosts once a second. A kernel responds as long as
 /// the host has power and network, whatever the daemon does.
 final class KernelProbes {
+    /// The time between two simulated liveness probes of each connected host.
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
-    /// The time without a response from a host after which the leader gets the results of the probes.
+    /// The time for which a host must be silent before the probe results are reported to the leader.
     private static final Duration QUIET_PERIOD = Duration.ofMillis(2_500);
     /// The time without a response after which the manager closes the connection to a host.
     private static final Duration CLOSE_AFTER = Duration.ofSeconds(15);
 
+    /// The simulated cluster whose hosts are probed.
     private final SimulatedSwarm swarm;
+    /// The manager that sends the liveness probes.
     private final SimulatedManagerRole manager;
+    /// The time at which each connected host last responded to a liveness probe.
     private final Map<Id<Node>, Instant> lastResponseAt = new TreeMap<>();
 
     KernelProbes(SimulatedSwarm swarm, SimulatedManagerRole manager) {
@@ -43,6 +47,7 @@ final class KernelProbes {
         swarm.world().schedule(PROBE_INTERVAL, this::probePeriodically);
     }
 
+    /// Simulates a liveness probe, and records the response time if the host is reachable and connected.
     private void probe(SimulatedMachine machine, Instant now) {
         if (!manager.machine().isUp()) {
             lastResponseAt.clear();
@@ -56,6 +61,7 @@ final class KernelProbes {
         }
     }
 
+    /// Returns whether the machine's daemon has a connection to the probing manager, as a manager or as an agent.
     private boolean isConnected(SimulatedMachine machine) {
         boolean isManager = swarm.managerOn(machine).isPresent();
         boolean hasSession = swarm.agentOn(machine)

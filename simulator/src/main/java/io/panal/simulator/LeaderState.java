@@ -23,16 +23,27 @@ import java.util.stream.Collectors;
 /// Implements the leader role of a simulated Raft member: appends entries, and commits the entries that a majority
 /// has stored.
 final class LeaderState {
+    /// The time between two Raft heartbeats to the followers.
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(2_500);
+    /// The longest wait for a majority to acknowledge a test entry, when the leader checks which members are
+    /// alive.
     private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(4);
 
+    /// All members of the simulated Raft group.
     private final RaftGroup replicas;
+    /// The Raft member that acts as the leader.
     private final Replica replica;
+    /// Replicates log entries to the other members.
     private final Followers followers;
+    /// Executes Raft membership changes.
     private final Reconfiguration reconfiguration;
+    /// The callbacks that wait until proposed entries are applied.
     private final CommitCallbacks callbacks = new CommitCallbacks();
+    /// The time at which this leader last sent heartbeats.
     private Instant lastHeartbeatAt = World.BEGINNING;
+    /// The zero-based log index of this leader's first entry in the current term.
     private int firstIndexOfTerm;
+    /// Records whether this member leads and has applied all entries of previous leaders.
     private boolean isReady;
 
     LeaderState(RaftGroup replicas, Replica replica) {
@@ -42,10 +53,12 @@ final class LeaderState {
         this.followers = new Followers(replicas, replica);
     }
 
+    /// Returns the tracker of log replication to the other members.
     Followers followers() {
         return followers;
     }
 
+    /// Returns the executor of Raft membership changes.
     Reconfiguration reconfiguration() {
         return reconfiguration;
     }
@@ -55,6 +68,7 @@ final class LeaderState {
         return isReady;
     }
 
+    /// Appends the term's first entry and sends heartbeats, after this member has won an election.
     void beginTerm() {
         followers.clear();
         firstIndexOfTerm = replica.log().length();
@@ -134,11 +148,13 @@ final class LeaderState {
         reconfiguration.onMembershipApplied(members);
     }
 
+    /// Runs the callback that waits for the Raft entry with the one-based index `length`.
     void onApplied(int length) {
         callbacks.onApplied(length);
     }
 
-    /// Notifies the manager of the leadership once the term's first entry is applied.
+    /// Tells the simulated manager to start acting as leader, once the first Raft entry of the new term has been
+    /// applied.
     void becomeReadyIfCaughtUp() {
         if (replica.role() == Role.LEADER && !isReady && replica.log().applied() > firstIndexOfTerm) {
             isReady = true;
@@ -184,7 +200,8 @@ final class LeaderState {
         append(new RaftEntry.Content.NoOp());
     }
 
-    /// Transfers the leadership to the eligible member with the most log entries, if that member is reachable.
+    /// Transfers the Raft leadership to the eligible member with the most log entries. Does nothing if that member
+    /// is unreachable.
     void handOver(Predicate<Id<Node>> isEligible) {
         replica.members().stream()
                 .filter(member -> !member.equals(replica.id()) && isEligible.test(member.node()))
@@ -199,6 +216,7 @@ final class LeaderState {
                                 () -> next.candidate().startElection(true)));
     }
 
+    /// Returns the voting Raft members and which are reachable, or [Voters#UNKNOWN] if this member does not lead.
     Voters voters() {
         if (replica.role() != Role.LEADER) {
             return Voters.UNKNOWN;
@@ -216,6 +234,8 @@ final class LeaderState {
         return replica.members().stream().filter(filter).map(MemberId::node).collect(Collectors.toSet());
     }
 
+    /// Adds or removes a Raft member, transfers the leadership, or checks which members respond. The manager gets
+    /// the result as an event.
     void executeMembershipEffect(ManagerEffect.OfMembers order) {
         Consumer<MembershipChange.Event> ended =
                 outcome -> respond(new ManagerEvent.ChangeEnded(outcome instanceof MembershipChange.Done));
@@ -235,8 +255,8 @@ final class LeaderState {
         }
     }
 
-    /// Polls until a majority of `members` has `length` entries, or the deadline passes, and then reports the
-    /// up-to-date nodes to the manager.
+    /// Finds out which Raft members are alive and up to date, and reports those nodes to the manager. Polls until
+    /// a majority of `members` has `length` log entries, or the deadline passes.
     private void awaitRollCall(List<Id<Node>> members, int length, Instant end) {
         Set<Id<Node>> present = memberNodesMatching(member -> followers.matchIndex(member) >= length);
         if (Voters.isMajority(present, members) || !isReady || end.isBefore(replica.now())) {
@@ -246,6 +266,7 @@ final class LeaderState {
         }
     }
 
+    /// Delivers the result of a membership operation to the local manager, asynchronously.
     private void respond(ManagerEvent event) {
         replica.schedule(Duration.ZERO, () -> {
             replica.manager().reportVotersIfChanged();

@@ -6,6 +6,7 @@ import java.util.Optional;
 
 /// Builds the commands that `docker swarm unlock-key --rotate` and `docker swarm update --autolock` send.
 final class LockSettings {
+    /// The empty join tokens with which a cluster update keeps the current tokens.
     private static final Cluster.JoinTokens UNCHANGED_TOKENS = new Cluster.JoinTokens("", "");
 
     private LockSettings() {}

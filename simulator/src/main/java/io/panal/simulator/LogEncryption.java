@@ -13,27 +13,39 @@ import java.util.TreeMap;
 /// Simulates the encryption and compaction of a manager's Raft log: the data keys, the snapshots that replace
 /// entries and, on the leader, the steps of [KeyRotation].
 final class LogEncryption {
+    /// The time between two checks for the next step of a key rotation.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     /// The number of applied entries between two snapshots. Much lower than in the daemon, so that many members
     /// receive a snapshot.
     private static final int SNAPSHOT_ENTRIES = 60;
 
+    /// The number of applied entries that stay in the log after a regular snapshot.
     private static final int ENTRIES_KEPT_FOR_SLOW_FOLLOWERS = 20;
 
+    /// The simulated Raft member whose log is encrypted.
     private final Replica replica;
+    /// The log encryption keys that this member has.
     private ManagerKeys keys = ManagerKeys.NONE;
+    /// This member's latest Raft snapshot; initially without entries.
     private Snapshot snapshot = new Snapshot(List.of(), 0, ManagerKeys.NONE, Optional.empty());
     /// The number of entries at the log's start that exist only in the snapshot.
     private int purgedLength;
-    /// The log position of the last `Settle` step of a key rotation, after which old keys must not decrypt
-    /// anything.
+    /// The log position of the latest `Settle` step of a key rotation. Later entries must be unreadable with the
+    /// old keys.
     private int settledAt;
-    /// The log position that announced the newest key. A member that has committed this many entries has that key.
+    /// The Raft log length at which the newest encryption key was distributed. Any member that has committed this
+    /// many entries has the key.
     private int knownAt;
 
+    /// The number of Raft entries that each follower has committed. During a key rotation, this number shows
+    /// whether the follower has received the new encryption key.
     private final Map<MemberId, Integer> committedByMember = new TreeMap<>();
+    /// The hash of the swarm's unlock key at the previous poll, or 0 without autolock. Detects a changed unlock
+    /// key, which triggers a rotation of the Raft log's encryption key.
     private long desiredKeyPurpose;
+    /// Records whether a proposed step of a key rotation still awaits the commit.
     private boolean isStepInFlight;
+    /// The time of the last check for the next step of a key rotation.
     private Instant lastRotationCheckAt = World.BEGINNING;
 
     /// A simulated Raft snapshot, which replaces the first entries of the log.
@@ -42,10 +54,12 @@ final class LogEncryption {
     /// @param batches the number of replaced entries that change the cluster state
     /// @param seal the key that encrypts the snapshot; empty for the initial snapshot without content
     record Snapshot(List<RaftEntry> entries, int batches, ManagerKeys keys, Optional<ManagerKeys.KeyTag> seal) {
+        /// Returns the number of Raft entries that this snapshot replaces.
         int length() {
             return entries.size();
         }
 
+        /// Returns the Raft term of the snapshot's last entry.
         long lastTerm() {
             return entries.getLast().term();
         }
@@ -55,11 +69,13 @@ final class LogEncryption {
         this.replica = replica;
     }
 
+    /// Returns the log encryption keys that this member has.
     ManagerKeys keys() {
         return keys;
     }
 
-    /// Adds the data keys that a joining member receives, or the first key of a new log.
+    /// Adds encryption keys for the simulated Raft log: the keys that a joining member receives, or the first key
+    /// of a new log.
     void addKeys(ManagerKeys receivedKeys) {
         keys = keys.merge(receivedKeys);
     }
@@ -121,11 +137,13 @@ final class LogEncryption {
         return length < purgedLength ? Optional.of(snapshot) : Optional.empty();
     }
 
+    /// Records that a follower has committed `length` entries, and so has the keys that these entries announce.
     void recordCommitIndex(MemberId member, int length) {
         committedByMember.merge(member, length, Math::max);
     }
 
-    /// Takes a snapshot when due or required by a key rotation, and advances the rotation once a second.
+    /// Runs the periodic maintenance of a simulated Raft log. Takes a snapshot when due or required by an
+    /// encryption key rotation, and proposes the rotation's next step once a second.
     void tick(int applied, int batches) {
         if (settledAt > snapshot.length()) {
             takeSnapshot(applied, batches, applied);
@@ -138,11 +156,13 @@ final class LogEncryption {
         }
     }
 
+    /// Takes an encrypted snapshot of the applied entries, and marks the first `purgedUntil` entries as purged.
     private void takeSnapshot(int applied, int batches, int purgedUntil) {
         snapshot = new Snapshot(replica.log().between(0, applied), batches, keys, Optional.of(keys.currentKeyTag()));
         purgedLength = Math.max(purgedLength, purgedUntil);
     }
 
+    /// Proposes the next step in the rotation of the log's encryption key, if this member leads and a step is due.
     private void proposeNextRotationStep() {
         long known = desiredKeyPurpose;
         // The member learns the state's new settings a moment later.
@@ -159,7 +179,8 @@ final class LogEncryption {
         }
     }
 
-    /// Returns a positive hash of the swarm's unlock key, or 0 without autolock.
+    /// Returns a number that identifies the swarm's current unlock key, for detecting that the Raft log's
+    /// encryption key must be rotated. The number is a positive hash, or 0 without autolock.
     private long currentKeyPurpose() {
         return replica.manager()
                 .view()
@@ -169,6 +190,7 @@ final class LogEncryption {
                 .orElse(0L);
     }
 
+    /// Returns whether every Raft member, including a joining member, has the newest log encryption key.
     private boolean isNewestKeyKnownToAll() {
         return KeyRotation.mayJoin(replica.leaderState().reconfiguration().joinerNewestKey(), keys.newest())
                 && replica.members().stream()
@@ -176,8 +198,9 @@ final class LogEncryption {
                                 member.equals(replica.id()) || committedByMember.getOrDefault(member, -1) >= knownAt);
     }
 
-    /// Returns whether the newest key is in use and fits the swarm's unlock key, and old keys can no longer
-    /// decrypt anything on this disk.
+    /// Returns whether the rotation of the Raft log's encryption key has finished on this manager. The newest key
+    /// must be in use and match the swarm's unlock key. Nothing on this disk may still be encrypted with an old
+    /// key.
     boolean isRotationComplete() {
         long purpose = currentKeyPurpose();
         return keys.used() == keys.newest()

@@ -9,12 +9,17 @@ import java.util.Optional;
 /// Checks that faults of a minority of followers never disturb the majority: the leader stays, in the same term,
 /// and responds to reads.
 final class MajorityInvariant {
+    /// The time in which the leader must respond to a read despite faulty followers.
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
-    /// The wait after the faults have ended, which is longer than every timeout that a fault may have started.
+    /// The time for which the simulation continues after the faults, to expose delayed effects. Longer than every
+    /// timeout that a fault may have started.
     private static final Duration SETTLE_TIME = Duration.ofSeconds(15);
 
+    /// The simulated cluster under test.
     private final SimulatedSwarm swarm;
+    /// The leader from before the faults, which must stay the leader.
     private final SimulatedManagerRole leader;
+    /// The Raft term from before the faults, which must not change.
     private final long term;
 
     /// Records the current leader and term, which must not change.
@@ -54,6 +59,8 @@ final class MajorityInvariant {
         check();
     }
 
+    /// Throws [InvariantViolation] unless the original leader still leads in the same term, and responds to a
+    /// read.
     private void check() {
         List<Response> responses = new ArrayList<>();
         swarm.read(leader, READ_TIMEOUT, responses::add);

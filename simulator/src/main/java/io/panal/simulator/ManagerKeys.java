@@ -28,14 +28,17 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
         held = Collections.unmodifiableNavigableMap(new TreeMap<>(held));
     }
 
+    /// Returns the key set of a new Raft log, with only encryption key number 1.
     static ManagerKeys first(long secret) {
         return new ManagerKeys(new TreeMap<>(Collections.singletonMap(1, new Key(secret, 0))), 1, 1);
     }
 
+    /// Returns the number of the newest encryption key, or 0 without keys.
     int newest() {
         return held.isEmpty() ? 0 : held.lastKey();
     }
 
+    /// Returns the identity of the key that encrypts new log entries and snapshots.
     KeyTag currentKeyTag() {
         Key key = held.get(used);
         if (key == null) {
@@ -44,12 +47,13 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
         return new KeyTag(used, key);
     }
 
+    /// Returns whether this key set contains the key with which an entry or snapshot was encrypted.
     boolean canDecrypt(KeyTag seal) {
         return seal.key().equals(held.get(seal.number()));
     }
 
-    /// Returns the keys after a step of a key rotation. As in the daemon, the first of two keys with the same
-    /// number wins.
+    /// Returns the Raft log's encryption keys after one step of a key rotation. As in the real daemon, a new key
+    /// is ignored if a key with the same number exists.
     ManagerKeys withStep(KeyRotation.Step step, long secret) {
         return switch (step) {
             case KeyRotation.Step.Know(int id, long purpose) -> {
@@ -70,6 +74,9 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
         return new ManagerKeys(all, Math.max(used, others.used), Math.max(settled, others.settled));
     }
 
+    /// Summarizes these keys as the input from which [KeyRotation] chooses the next step.
+    ///
+    /// @param isKnownToAll whether all Raft members have the newest key
     KeyRotation.Keys toRotationState(boolean isKnownToAll) {
         return new KeyRotation.Keys(
                 newest(), used, settled, held.lastEntry().getValue().purpose(), isKnownToAll);

@@ -10,17 +10,25 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Executes the effects of a [LeaderRequest] for a simulated manager, until there is a response.
+/// Forwards a simulated manager's command or read to the leader, and waits and retries as [LeaderRequest] decides,
+/// until there is a response.
 final class PendingRequest {
+    /// The time between two checks while waiting for a new leader or a newer cluster state.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+    /// The simulated cluster in which the request is sent.
     private final SimulatedSwarm swarm;
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The manager that forwards the request to the leader.
     private final SimulatedManagerRole requester;
+    /// The start count of the requester's daemon when the request began. A restart cancels the request.
     private final int incarnation;
+    /// The state machine that decides when to send the request to the leader, wait or give up.
     private final LeaderRequest request;
+    /// Receives the request's final response.
     private final Consumer<Response> callback;
-    /// The sequence number of the current effect, by which late results of earlier effects are ignored.
+    /// The sequence number of the current send or wait, used to ignore late results of earlier steps.
     private int step;
 
     private PendingRequest(
@@ -41,6 +49,8 @@ final class PendingRequest {
         new PendingRequest(swarm, requester, request, callback).onEvent(0, new LeaderRequest.Begun());
     }
 
+    /// Passes the result of step `ofStep` to the request's state machine, and starts the next send or wait.
+    /// Ignores a stale result.
     private void onEvent(int ofStep, LeaderRequest.Event event) {
         if (ofStep != step || !requester.machine().isRunningIncarnation(incarnation)) {
             return;
@@ -67,6 +77,8 @@ final class PendingRequest {
         }
     }
 
+    /// Polls in virtual time until the condition holds or the deadline passes, and then passes `event` to the
+    /// request's state machine.
     private void await(int ofStep, BooleanSupplier condition, Instant until, Supplier<LeaderRequest.Event> event) {
         if (condition.getAsBoolean() || !until.isAfter(world.now())) {
             onEvent(ofStep, event.get());
@@ -78,6 +90,7 @@ final class PendingRequest {
         }
     }
 
+    /// Sends a command to the presumed leader. An empty command requests a leadership confirmation for a read.
     private void sendToLeader(int ofStep, Optional<Command> command) {
         Optional<SimulatedManagerRole> leader = swarm.log().leaderSeenBy(requester);
         if (requester.isLeading()) {
@@ -99,6 +112,8 @@ final class PendingRequest {
         }
     }
 
+    /// Handles a forwarded request on the leader: submits the command or, without a command, confirms the
+    /// leadership for a read.
     private void respond(SimulatedManagerRole leader, Optional<Command> command, Consumer<LeaderRequest.Event> reply) {
         if (!leader.isLeading()) {
             reply.accept(new LeaderRequest.LeaderNotReached(

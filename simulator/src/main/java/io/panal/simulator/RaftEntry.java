@@ -30,6 +30,8 @@ record RaftEntry(long term, Content content, Optional<ManagerKeys.KeyTag> seal) 
                         .toList();
             }
 
+            /// Returns whether a majority of the Raft members agrees, and during joint consensus also a
+            /// majority of the previous members.
             boolean isMajority(Predicate<MemberId> agrees) {
                 return isMajorityOf(members, agrees) && (previous.isEmpty() || isMajorityOf(previous, agrees));
             }

@@ -18,13 +18,20 @@ import java.util.function.Consumer;
 /// Simulates Raft with a separate copy of the log for each manager. Leaders are elected by votes, and the daemon's
 /// own logic around the real log runs here too.
 final class RaftGroup extends SimulatedLog {
+    /// The delay that makes a membership operation run as a separate simulation event.
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// Carries the Raft messages between members.
     private final SimulatedNetwork network;
+    /// The simulated Raft member of each manager node.
     private final Map<Id<Node>, Replica> replicas = new TreeMap<>();
+    /// The number of Raft members ever created, used to make member IDs unique.
     private int createdCount;
+    /// The one-based log index of the newest committed membership entry.
     private int committedMembersIndex;
+    /// The voters in the newest committed Raft membership.
     private List<MemberId> committedMembers = List.of();
 
     RaftGroup(World world, SimulatedNetwork network) {
@@ -32,6 +39,7 @@ final class RaftGroup extends SimulatedLog {
         this.network = network;
     }
 
+    /// Returns the simulation's virtual clock and event queue.
     World world() {
         return world;
     }
@@ -40,10 +48,12 @@ final class RaftGroup extends SimulatedLog {
         return network;
     }
 
+    /// Returns a node's Raft member, or empty if the node has no log.
     Optional<Replica> of(Id<Node> node) {
         return Optional.ofNullable(replicas.get(node));
     }
 
+    /// Returns a manager's Raft member, which must exist.
     private Replica of(SimulatedManagerRole manager) {
         return of(manager.machine().id())
                 .orElseThrow(() -> new IllegalStateException("no manager: " + manager.machine()));
@@ -94,8 +104,8 @@ final class RaftGroup extends SimulatedLog {
         return members;
     }
 
-    /// Creates a closed Raft member with a new member ID for a manager. The very first member founds the group
-    /// alone; a leader adds the others.
+    /// Creates a manager's Raft member with a new member ID, without starting the member. The very first member
+    /// founds the group alone; a leader adds the others.
     Replica create(SimulatedManagerRole manager) {
         createdCount++;
         MemberId id = new MemberId(manager.machine().id(), Integer.toString(createdCount));
@@ -114,6 +124,7 @@ final class RaftGroup extends SimulatedLog {
         }
     }
 
+    /// Returns the voters in the newest committed Raft membership.
     List<MemberId> committedMembers() {
         return committedMembers;
     }
@@ -128,7 +139,8 @@ final class RaftGroup extends SimulatedLog {
         drop(replica);
     }
 
-    /// Takes a member's log out of use, even a damaged log whose member still has a vote.
+    /// Discards a simulated member's Raft log, and checks that no committed entry is lost. Also accepts the
+    /// damaged log of a member that is still a voter.
     ///
     /// @throws InvariantViolation if the log is the last copy of a committed entry
     void drop(Replica replica) {

@@ -15,17 +15,22 @@ import java.util.function.Consumer;
 /// Executes Raft membership changes for a simulated leader. Only one change runs at a time, and a new member votes
 /// only after catching up with the log.
 final class Reconfiguration {
+    /// The time that a joining Raft member has to catch up with the leader's log.
     private static final Duration CATCH_UP_TIMEOUT = Replica.ELECTION_TIMEOUT_MAX.multipliedBy(3);
+    /// The rejection of a Raft membership change while another change is running.
     private static final MembershipChange.Failed CHANGE_IN_PROGRESS =
             new MembershipChange.Failed("another change is under way");
 
+    /// All members of the simulated Raft group.
     private final RaftGroup replicas;
+    /// The leading Raft member, which executes the membership changes.
     private final Replica replica;
     /// The desired membership while new members catch up with the log; otherwise empty.
     private List<MemberId> staged = List.of();
 
+    /// The deadline by which joining Raft members must have caught up with the log.
     private Instant stagedUntil = World.BEGINNING;
-    /// The number of the newest data key that the joining node had when catching up began.
+    /// The number of the joining node's newest log encryption key, at the start of the catch-up.
     private int joinerNewestKey;
 
     /// The callback that receives the outcome of the membership change in progress.
@@ -36,15 +41,18 @@ final class Reconfiguration {
         this.replica = replica;
     }
 
+    /// Returns the desired Raft membership while new members catch up with the log; otherwise an empty list.
     List<MemberId> staged() {
         return staged;
     }
 
-    /// Returns the number of the joining node's newest data key, or `Integer.MAX_VALUE` if no node is joining.
+    /// Returns the number of the newest Raft log encryption key that the joining manager has; `Integer.MAX_VALUE`
+    /// if no manager is joining.
     int joinerNewestKey() {
         return staged.isEmpty() ? Integer.MAX_VALUE : joinerNewestKey;
     }
 
+    /// Discards the membership change in progress, without notifying the requester.
     void clear() {
         staged = List.of();
         pendingCallback = Optional.empty();
@@ -63,6 +71,8 @@ final class Reconfiguration {
         onEvent(change, new MembershipChange.PauseEnded(), done);
     }
 
+    /// Passes an event to a membership change's state machine, and executes the next step. `done` receives the
+    /// final outcome.
     private void onEvent(MembershipChange change, MembershipChange.Event event, Consumer<MembershipChange.Event> done) {
         switch (change.on(event, replica.now()).getFirst()) {
             case MembershipChange.ListMembers _ -> onEvent(change, readMembership(), done);
@@ -82,6 +92,8 @@ final class Reconfiguration {
         return replica.role() == Role.LEADER ? CHANGE_IN_PROGRESS : new MembershipChange.NotLeader(replica.leader());
     }
 
+    /// Changes the Raft membership from `present` to `desired` by joint consensus, after new members have caught
+    /// up.
     private void replaceMembers(
             List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> callback) {
         if (!replica.leaderState().isReady()) {
@@ -97,13 +109,14 @@ final class Reconfiguration {
         }
     }
 
+    /// Returns whether a member has all committed log entries.
     private boolean isCaughtUp(MemberId member) {
         return replica.leaderState().followers().matchIndex(member)
                 >= replica.log().committed();
     }
 
-    /// Replicates the log to the joining members, and retries the change after a tick. Fails if a joining member
-    /// lacks a data key or does not catch up in time.
+    /// Lets joining Raft members catch up with the log before becoming voters, and retries the membership change
+    /// after one timer tick. Fails if a joining member lacks a log encryption key or does not catch up in time.
     private void stage(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> callback) {
         if (!staged.equals(desired)) {
             stagedUntil = replica.now().plus(CATCH_UP_TIMEOUT);
@@ -126,8 +139,8 @@ final class Reconfiguration {
         });
     }
 
-    /// Returns the number of the newest data key that all joining nodes have, or `Integer.MAX_VALUE` if all are
-    /// members already.
+    /// Returns the ID of the newest Raft log encryption key that all joining nodes have, or `Integer.MAX_VALUE` if
+    /// all are members already.
     private int newestKeyOf(List<MemberId> joining) {
         return joining.stream()
                 .filter(member -> !replica.members().contains(member))
@@ -137,8 +150,9 @@ final class Reconfiguration {
                 .orElse(Integer.MAX_VALUE);
     }
 
-    /// Advances a membership change, which takes two log entries. After the joint entry, appends the final entry.
-    /// After the final entry, previous members no longer count, and the requester gets the response.
+    /// Advances a Raft membership change by joint consensus, after one of the change's two log entries was
+    /// applied. After the joint entry, appends the final entry. After the final entry, the previous members no
+    /// longer count, and the requester gets the response.
     void onMembershipApplied(RaftEntry.Content.Members membership) {
         if (membership.previous().isEmpty()) {
             respond(new MembershipChange.Done());
@@ -148,6 +162,7 @@ final class Reconfiguration {
         }
     }
 
+    /// Passes the outcome of the current membership change to the waiting callback, if any.
     private void respond(MembershipChange.Event outcome) {
         Optional<Consumer<MembershipChange.Event>> pending = pendingCallback;
         pendingCallback = Optional.empty();

@@ -16,32 +16,50 @@ import java.util.function.Predicate;
 ///
 /// Uses the daemon's timeouts (`RatisSettings`). [SimulatedCandidate] decides when the member starts an election.
 final class Replica {
+    /// The interval at which a simulated Raft member checks timers.
     static final Duration TICK = Duration.ofMillis(100);
     static final Duration ELECTION_TIMEOUT_MIN = Duration.ofSeconds(5);
     static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(7);
+    /// The time for which a member must be missing from the Raft membership to count as removed.
     private static final Duration REMOVED_AFTER = Duration.ofSeconds(3);
 
+    /// All members of the simulated Raft group.
     private final RaftGroup replicas;
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The simulated manager that applies this Raft member's committed entries.
     private final SimulatedManagerRole manager;
     private final MemberId id;
+    /// This member's copy of the Raft log.
     private final ReplicaLog log;
+    /// Runs this member's Raft elections.
     private final SimulatedCandidate candidate;
+    /// Holds this member's log encryption keys and snapshot.
     private final LogEncryption encryption;
+    /// Decides which nodes may send Raft calls to this member.
     private final SimulatedLogAdmission admission;
+    /// Appends and commits entries while this member is the Raft leader.
     private final LeaderState leaderState;
 
+    /// This member's current Raft term.
     private long term;
+    /// The candidate for which this member has voted in the current term, if any.
     private Optional<MemberId> vote = Optional.empty();
+    /// This member's Raft role: follower, candidate or leader.
     private Role role = Role.FOLLOWER;
+    /// The current Raft leader according to this member, if known.
     private Optional<Id<Node>> leader = Optional.empty();
+    /// The time at which the election timer was last reset, usually by a message from the leader.
     private Instant lastLeaderContactAt = World.BEGINNING;
+    /// Records whether this Raft member is running.
     private boolean isOpen;
 
     /// Counts how often this member was closed, so that timers from before a close are ignored.
     private int epoch;
 
+    /// Records whether the Raft membership has listed this member at any time since the last start.
     private boolean wasMember;
+    /// The time at which this member disappeared from the Raft membership; otherwise `Instant.MAX`.
     private Instant missingSince = Instant.MAX;
 
     Replica(RaftGroup replicas, SimulatedManagerRole manager, MemberId id, List<MemberId> founders) {
@@ -60,6 +78,7 @@ final class Replica {
         }
     }
 
+    /// Returns the simulated manager that applies this Raft member's committed entries.
     SimulatedManagerRole manager() {
         return manager;
     }
@@ -68,54 +87,67 @@ final class Replica {
         return id;
     }
 
+    /// Returns this member's copy of the Raft log.
     ReplicaLog log() {
         return log;
     }
 
+    /// Returns the component that runs this member's Raft elections.
     SimulatedCandidate candidate() {
         return candidate;
     }
 
+    /// Returns the component with this member's log encryption keys and snapshot.
     LogEncryption encryption() {
         return encryption;
     }
 
+    /// Returns the filter that decides which nodes may send Raft calls to this member.
     SimulatedLogAdmission admission() {
         return admission;
     }
 
+    /// Returns the component that appends and commits entries while this member leads.
     LeaderState leaderState() {
         return leaderState;
     }
 
+    /// Returns whether this Raft member is a follower, a candidate or the leader.
     Role role() {
         return role;
     }
 
+    /// Returns this member's current Raft term.
     long term() {
         return term;
     }
 
+    /// Returns the simulation's virtual time.
     Instant now() {
         return world.now();
     }
 
+    /// Returns the next number from the simulation's seeded generator.
     long randomLong() {
         return world.random().nextLong();
     }
 
+    /// Returns whether this member is a running Raft leader that has applied all entries of previous leaders.
     boolean isReady() {
         return leaderState.isReady() && manager.machine().isUp();
     }
 
+    /// Returns whether this member is still the Raft leader in the given term.
     boolean leads(long inTerm) {
         return role == Role.LEADER && term == inTerm;
     }
 
+    /// Returns the Raft leader according to this member; empty if unknown or if the daemon is down.
     Optional<Id<Node>> leader() {
         return manager.machine().isUp() ? leader : Optional.empty();
     }
 
+    /// Returns the time since the leader's last message; zero on the leader, or without a leader.
     Duration timeSinceLeaderContact() {
         return leader.isPresent() && role != Role.LEADER
                 ? Duration.between(lastLeaderContactAt, world.now())
@@ -127,6 +159,7 @@ final class Replica {
         return log.members().all();
     }
 
+    /// Returns whether the agreeing members form a quorum of the current Raft membership.
     boolean isMajority(Predicate<MemberId> agrees) {
         return log.members().isMajority(agrees);
     }
@@ -144,16 +177,18 @@ final class Replica {
         schedule(TICK, this::tick);
     }
 
+    /// Returns whether this Raft member is running.
     boolean isOpen() {
         return isOpen;
     }
 
-    /// Returns whether this member was once listed in its own log, and has been missing from the membership for
-    /// [#REMOVED_AFTER].
+    /// Returns whether this simulated member has been removed from the Raft group: the member was once in the
+    /// member list, and has been missing for [#REMOVED_AFTER].
     boolean isRemoved() {
         return missingSince.isBefore(world.now().minus(REMOVED_AFTER));
     }
 
+    /// Stops this Raft member and cancels all timers. The log, term and vote are kept.
     void close() {
         isOpen = false;
         epoch++;
@@ -178,6 +213,8 @@ final class Replica {
         schedule(Duration.ofMillis(2).multipliedBy(manager.machine().slowness()), action);
     }
 
+    /// Runs the periodic Raft work: election timeout, heartbeats, snapshots, and detection of this member's
+    /// removal.
     private void tick() {
         schedule(TICK, this::tick);
         candidate.tick(role == Role.FOLLOWER
@@ -209,6 +246,7 @@ final class Replica {
         lastLeaderContactAt = world.now();
     }
 
+    /// Clears this follower's known leader, if that leader is `lostLeader`.
     void forgetLeader(Id<Node> lostLeader) {
         leader = leader.filter(node -> role == Role.LEADER || !node.equals(lostLeader));
     }
@@ -226,12 +264,14 @@ final class Replica {
         }
     }
 
+    /// Makes this member the Raft leader after a won election.
     void becomeLeader() {
         role = Role.LEADER;
         leader = Optional.of(id.node());
         leaderState.beginTerm();
     }
 
+    /// Grants or denies a Raft vote or pre-vote.
     SimulatedCandidate.Vote onVoteRequest(SimulatedCandidate.VoteRequest ballot) {
         boolean isGranted = decideVote(ballot);
         return new SimulatedCandidate.Vote(term, isGranted);
@@ -263,6 +303,8 @@ final class Replica {
         return !isBehind;
     }
 
+    /// Handles a leader's AppendEntries request. Rejects a stale term, or entries that do not continue the local
+    /// log.
     AppendRequest.Response onAppendRequest(Id<Node> from, AppendRequest request) {
         if (request.term() < term) {
             return new AppendRequest.Response(term, false, 0, log.committed());

@@ -10,10 +10,15 @@ import java.util.OptionalInt;
 
 /// A simulated manager's Raft log on disk, with the numbers of committed and of applied entries.
 final class ReplicaLog {
+    /// All members of the simulated Raft group.
     private final RaftGroup replicas;
+    /// The Raft member that owns this log.
     private final Replica replica;
+    /// All Raft entries in order, including uncommitted entries.
     private final List<RaftEntry> entries = new ArrayList<>();
+    /// The number of committed entries.
     private int committed;
+    /// The number of entries applied to the state machine.
     private int applied;
     /// The number of applied entries that contain a batch of changes to the cluster state.
     private int batches;
@@ -30,14 +35,17 @@ final class ReplicaLog {
         applied = 1;
     }
 
+    /// Returns the number of entries, committed or not.
     int length() {
         return entries.size();
     }
 
+    /// Returns the number of committed entries.
     int committed() {
         return committed;
     }
 
+    /// Returns the number of entries applied to the state machine.
     int applied() {
         return applied;
     }
@@ -52,10 +60,12 @@ final class ReplicaLog {
         return length == 0 ? 0 : entries.get(length - 1).term();
     }
 
+    /// Returns the Raft term of the last entry, or 0 for an empty log.
     long lastTerm() {
         return termOf(entries.size());
     }
 
+    /// Returns the entries from the zero-based index `from` to the exclusive index `until`.
     List<RaftEntry> between(int from, int until) {
         return List.copyOf(entries.subList(from, until));
     }
@@ -76,6 +86,7 @@ final class ReplicaLog {
         return place >= 0 && place < committed && members().previous().isEmpty();
     }
 
+    /// Appends an uncommitted entry to the log.
     void add(RaftEntry entry) {
         entries.add(entry);
     }
@@ -106,6 +117,9 @@ final class ReplicaLog {
         return OptionalInt.of(at);
     }
 
+    /// Deletes the entries from the zero-based `index` on.
+    ///
+    /// @throws InvariantViolation if a committed entry would be deleted
     private void truncateFrom(int index) {
         if (index < committed) {
             throw new InvariantViolation("committed entries stay: %s must drop entry %d"
@@ -137,6 +151,7 @@ final class ReplicaLog {
         applyCommitted();
     }
 
+    /// Applies all newly committed entries to the manager's state, the Raft membership and the encryption keys.
     void applyCommitted() {
         while (applied < committed) {
             RaftEntry entry = entries.get(applied);
@@ -161,6 +176,7 @@ final class ReplicaLog {
         replica.leaderState().becomeReadyIfCaughtUp();
     }
 
+    /// Reports the new Raft voters to the local manager, unless joint consensus is still in progress.
     private void notifyMembershipChange(RaftEntry.Content.Members membership) {
         if (membership.previous().isEmpty()) {
             replica.schedule(Duration.ZERO, replica.manager()::reportVotersIfChanged);

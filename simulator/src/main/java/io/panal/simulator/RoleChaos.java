@@ -11,13 +11,20 @@ import java.util.SplittableRandom;
 /// Runs a randomized test of promotions and demotions from a seed, with partitions, full disks, damaged logs,
 /// wrong clocks, and a crash after any step of a node. [RaftGroup] checks each erased log.
 public final class RoleChaos {
+    /// The time after the last fault in which all records of each node's role must agree.
     private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(30);
+    /// The probability, in thousandths, that a daemon crashes after a step of a promotion or demotion.
     private static final int CRASHES_PER_MILLE = 120;
+    /// The offsets from which an injected clock error is chosen.
     private static final List<Integer> CLOCK_SKEW_DAYS = List.of(-100, 70, 100);
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The seeded generator that chooses the test's role changes and faults.
     private final SplittableRandom random;
+    /// The simulated cluster under test.
     private final SimulatedSwarm swarm;
+    /// The timestamped descriptions of all role changes and faults so far, for failure messages.
     private final List<String> eventLog = new ArrayList<>();
 
     private RoleChaos(long seed) {
@@ -51,6 +58,7 @@ public final class RoleChaos {
         }
     }
 
+    /// Promotes or demotes a node, or injects a fault, in each step, while daemons crash at random.
     private void runRandomSteps(int steps) {
         for (SimulatedMember member : swarm.members()) {
             member.issueCertificate(world.now());
@@ -72,6 +80,7 @@ public final class RoleChaos {
         }
     }
 
+    /// Promotes a random node if a worker, or demotes the node if a manager.
     private void toggleRandomRole() {
         SimulatedMachine machine = pickRandom(swarm.machines());
         Node.Role role = swarm.view().nodes().require(machine.id()).isManager() ? Node.Role.WORKER : Node.Role.MANAGER;
@@ -82,6 +91,7 @@ public final class RoleChaos {
                         response -> recordEvent(response.getClass().getSimpleName() + " " + role, machine)));
     }
 
+    /// Injects a random fault into the member, the leader or the network, or ends all faults.
     private void injectFault(SimulatedMember member) {
         SimulatedMachine machine = member.machine();
         switch (random.nextInt(12)) {
@@ -126,6 +136,7 @@ public final class RoleChaos {
         }
     }
 
+    /// Ends all network, disk and clock faults, and restarts stopped daemons.
     private void heal() {
         recordEvent("heal", "all");
         swarm.heal();
@@ -190,6 +201,7 @@ public final class RoleChaos {
         return all.get(random.nextInt(all.size()));
     }
 
+    /// Appends a description with the virtual time and the affected machine to the test's event log.
     private void recordEvent(String description, Object machine) {
         eventLog.add("%d ms %s: %s"
                 .formatted(Duration.between(World.BEGINNING, world.now()).toMillis(), machine, description));

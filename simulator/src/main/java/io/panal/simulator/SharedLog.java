@@ -24,17 +24,28 @@ import java.util.stream.Collectors;
 /// After a change of leader, the new leader may or may not commit the previous leader's last proposal, before
 /// anything else.
 final class SharedLog extends SimulatedLog {
+    /// The interval at which the simulated log checks the leadership and replicates entries.
     private static final Duration TICK = Duration.ofMillis(100);
+    /// The number of timer ticks between two reports of the voters' reachability to the leader.
     private static final int TICKS_PER_MEMBERSHIP_REPORT = 10;
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// Determines the reachability and delays between managers.
     private final SimulatedNetwork network;
+    /// The managers that count towards the quorum.
     private final List<SimulatedManagerRole> voters = new ArrayList<>();
+    /// The proposed batches that are neither committed nor lost yet.
     private final List<Proposal> pendingProposals = new ArrayList<>();
+    /// The most recently elected manager, if any.
     private Optional<SimulatedManagerRole> leader = Optional.empty();
+    /// The time of the next election; empty while a leader has a quorum.
     private Optional<Instant> nextElectionAt = Optional.empty();
+    /// The current Raft term.
     private long term;
+    /// Counts the timer ticks with a leader, to pace the membership reports.
     private long ticks;
+    /// Disables random commit timeouts and random election winners.
     private boolean isFaultFree = true;
 
     /// A batch that a leader has proposed, and that is not yet committed or lost.
@@ -63,6 +74,7 @@ final class SharedLog extends SimulatedLog {
         return leader;
     }
 
+    /// Adds a manager to the voters at once.
     void join(SimulatedManagerRole manager) {
         voters.add(manager);
         reportMembershipToLeader();
@@ -109,6 +121,7 @@ final class SharedLog extends SimulatedLog {
         reportMembershipToLeader();
     }
 
+    /// Notifies the leader if the set of voters or the reachability of a voter has changed.
     private void reportMembershipToLeader() {
         leader.filter(SimulatedManagerRole::isLeading).ifPresent(SimulatedManagerRole::reportVotersIfChanged);
     }
@@ -136,12 +149,14 @@ final class SharedLog extends SimulatedLog {
         }
     }
 
+    /// Returns whether a batch is an empty periodic commit that only renews the tasks' fencing leases
+    /// (time-limited permissions to run).
     private boolean isLeaseRenewal(Batch batch) {
         return batch.changes().isEmpty() && !view().tasksFenced().isEmpty();
     }
 
-    /// Commits a proposal once the leader reaches a majority. With faults, the leader sometimes gets a timeout,
-    /// whether or not the batch was committed.
+    /// Commits a proposed batch to the simulated Raft log, retrying until the leader can reach a majority. With
+    /// fault injection, the leader sometimes gets a timeout, whether or not the batch was committed.
     private void tryCommit(Proposal proposal) {
         boolean leads = leader.filter(proposal.proposer()::equals).isPresent() && proposal.term() == term;
         if (!pendingProposals.contains(proposal) || !leads) {
@@ -167,6 +182,7 @@ final class SharedLog extends SimulatedLog {
         replicate();
     }
 
+    /// Commits a batch, and marks the simulation as not idle, unless the batch is only a periodic lease renewal.
     private void commitAndMarkActivity(Batch changes) {
         commit(changes);
         if (!isLeaseRenewal(changes)) {
@@ -193,6 +209,7 @@ final class SharedLog extends SimulatedLog {
         });
     }
 
+    /// Returns whether the manager can reach more than half of the voters.
     private boolean hasMajority(SimulatedManagerRole manager) {
         long reached = voters.stream()
                 .filter(other -> network.reaches(manager.machine(), other.machine()))
@@ -226,12 +243,14 @@ final class SharedLog extends SimulatedLog {
         }
     }
 
+    /// Ends a manager's leadership if the manager has been replaced or lacks a quorum.
     private void stepDown(SimulatedManagerRole manager) {
         if (manager.isLeading() && !mayLead(manager)) {
             manager.onLeadershipLost();
         }
     }
 
+    /// Returns whether the manager is the elected leader and reaches a quorum.
     private boolean mayLead(SimulatedManagerRole manager) {
         return hasMajority(manager) && leader.filter(manager::equals).isPresent();
     }
@@ -259,6 +278,8 @@ final class SharedLog extends SimulatedLog {
         });
     }
 
+    /// Starts a new term, led by an eligible manager that reaches a quorum, if any. Pending proposals are
+    /// committed or lost.
     private void elect(Predicate<Id<Node>> isEligible) {
         List<SimulatedManagerRole> candidates = voters.stream()
                 .filter(manager -> manager.machine().isUp()

@@ -28,35 +28,57 @@ import java.util.function.Supplier;
 /// Simulates the worker side of a machine's daemon: runs the real [Agent] with simulated containers, volumes and a
 /// connection to the leader.
 final class SimulatedAgent {
+    /// The time between heartbeats until the leader has sent the configured period.
     private static final Duration INITIAL_HEARTBEAT_PERIOD = Duration.ofSeconds(5);
+    /// The longest wait for the leader to confirm the daemon's planned stop.
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+    /// The minimum timer delay, so that virtual time always advances.
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// Carries the messages between this agent and the managers.
     private final SimulatedNetwork network;
+    /// The simulated host on which this agent runs.
     private final SimulatedMachine machine;
+    /// This host's simulated container runtime.
     private final SimulatedContainers containers;
+    /// This host's simulated volume storage.
     private final SimulatedVolumes volumes;
+    /// Supplies the managers that this agent may ask for the leader.
     private final Supplier<List<SimulatedManagerRole>> managers;
+    /// The production agent state machine, which is replaced at each daemon exit.
     private Agent agent = new Agent();
+    /// The current connection to the leader, if any.
     private Optional<SimulatedLink> link = Optional.empty();
+    /// The time between two heartbeats to the leader.
     private Duration heartbeatPeriod = INITIAL_HEARTBEAT_PERIOD;
+    /// Records whether an attempt to find the leader is already scheduled.
     private boolean isSeekingLeader;
+    /// The host requirements, such as bind mount sources, that the leader has asked this node to check.
     private HostChecklist checklist = HostChecklist.NONE;
+    /// The last reported results of checking host requirements, such as bind mount sources.
     private HostCheckResults hostChecks = HostCheckResults.NONE;
+    /// The root CAs and the certificate issuer that this node currently uses.
     private Node.TlsInfo tls = new Node.TlsInfo("", "", "");
+    /// This node's latest status for the leader: Raft log ID, manager address and health conditions.
     private Membership.Report report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "");
+    /// Receives the leader's instructions about this node's role and Raft membership.
     private Consumer<Membership.Orders> membershipListener = _ -> {};
     /// The deferred actions of a hung agent, which run when the agent resumes; empty while the agent is not hung.
     private Optional<List<Runnable>> backlog = Optional.empty();
 
+    /// Records whether the next renewal of the tasks' leases (time-limited permissions to run) is scheduled.
     private boolean isRenewing;
 
     /// The message that announced the daemon's planned stop, which each new session repeats.
     private Optional<Upward> stopAnnouncement = Optional.empty();
 
+    /// Records whether the leader has confirmed the daemon's announced stop.
     private boolean isStopConfirmed;
+    /// Numbers the wake-up timers, so that only the newest timer fires.
     private long timerGeneration;
+    /// The machine's clock offset at the previous event, for detecting clock jumps.
     private Duration skew = Duration.ZERO;
 
     /// Creates a machine's agent, which stays idle until started.
@@ -88,14 +110,17 @@ final class SimulatedAgent {
         return machine;
     }
 
+    /// Returns this host's simulated container runtime.
     SimulatedContainers containers() {
         return containers;
     }
 
+    /// Returns the current connection to the leader, if any.
     Optional<SimulatedLink> link() {
         return link;
     }
 
+    /// Sets the callback for the leader's instructions about this node's role and Raft membership.
     void passOrdersTo(Consumer<Membership.Orders> receiver) {
         membershipListener = receiver;
     }
@@ -141,6 +166,7 @@ final class SimulatedAgent {
         seekLeader();
     }
 
+    /// Discards the agent's in-memory state, and breaks the connection to the leader. Containers keep running.
     void onDaemonExit() {
         volumes.onDaemonExit();
         containers.fence().onDaemonExit();
@@ -173,6 +199,7 @@ final class SimulatedAgent {
         });
     }
 
+    /// Returns whether the agent is suspended by [#hang].
     boolean isHung() {
         return backlog.isPresent();
     }
@@ -182,6 +209,8 @@ final class SimulatedAgent {
         backlog.ifPresentOrElse(waiting -> waiting.add(action), action);
     }
 
+    /// Asks the leader to renew the tasks' leases (time-limited permissions to run), and schedules the next
+    /// renewal.
     private void requestLeases() {
         Optional<LeaseRequest> request = containers.fence().leases().request(machine.uptime(), _ -> true);
         request.ifPresent(
@@ -216,6 +245,8 @@ final class SimulatedAgent {
         return network.reaches(machine, manager.machine()) ? manager.knownLeader() : Optional.empty();
     }
 
+    /// Opens a session with a manager and starts heartbeats. Searches for the leader again if the manager is
+    /// unreachable.
     private void dial(SimulatedManagerRole manager) {
         if (!network.reaches(machine, manager.machine())) {
             seekLeader();
@@ -228,6 +259,7 @@ final class SimulatedAgent {
         scheduleHeartbeat(opened);
     }
 
+    /// Sends periodic heartbeats to the leader for as long as the connection is current.
     private void scheduleHeartbeat(SimulatedLink connection) {
         schedule(heartbeatPeriod, () -> {
             if (link.filter(connection::equals).isPresent()) {
@@ -238,6 +270,8 @@ final class SimulatedAgent {
         });
     }
 
+    /// Checks the host requirements that the leader has listed, such as bind mount sources, and reports changed
+    /// results.
     private void checkHost() {
         Map<HostRequirement, Boolean> isMet = new LinkedHashMap<>();
         for (HostRequirement requirement : checklist.all()) {
@@ -262,10 +296,12 @@ final class SimulatedAgent {
         });
     }
 
+    /// Handles a message from the leader, or queues the message while the agent is hung.
     void onMessage(SimulatedLink connection, Downward message) {
         runOrDefer(() -> handleMessage(connection, message));
     }
 
+    /// Dispatches a message from the leader by type. Ignores messages from a previous connection.
     private void handleMessage(SimulatedLink connection, Downward message) {
         if (link.filter(connection::equals).isEmpty()) {
             return;
@@ -285,6 +321,7 @@ final class SimulatedAgent {
         }
     }
 
+    /// Applies the desired state that the leader has sent to this node: tasks, volumes, role and CAs.
     private void onOrders(String session, Assignments assignments) {
         heartbeatPeriod = assignments.heartbeat();
         if (containers.fence().leases().onOrders(assignments.tasks(), machine.uptime()) || !isRenewing) {
@@ -313,11 +350,13 @@ final class SimulatedAgent {
         }
     }
 
+    /// Returns the node description for the leader, with the current TLS information.
     private Node.Description description() {
         Node.Description host = machine.description();
         return host.withTlsInfo(tls);
     }
 
+    /// Starts searching for the leader again if the current connection has closed.
     void onLinkClosed(SimulatedLink closedLink) {
         runOrDefer(() -> {
             if (link.filter(closedLink::equals).isPresent()) {
@@ -345,6 +384,8 @@ final class SimulatedAgent {
                 }));
     }
 
+    /// Executes an action that the agent has requested: a message to the leader, or a container or network
+    /// operation.
     private void perform(AgentEffect effect) {
         switch (effect) {
             case AgentEffect.SendReports(String _, var reports) ->
@@ -364,6 +405,7 @@ final class SimulatedAgent {
         }
     }
 
+    /// Returns the time until `at` by this machine's clock, and at least 1 ms.
     private Duration delayTo(Instant at) {
         Duration left = Duration.between(machine.clock(), at);
         return left.compareTo(SHORTEST_DELAY) < 0 ? SHORTEST_DELAY : left;

@@ -17,19 +17,31 @@ import java.util.function.Consumer;
 /// Runs the Raft elections of a simulated manager. An election starts when [Candidacy] requests it, or after
 /// Raft's own election timeout.
 final class SimulatedCandidate {
+    /// The interval at which the election logic gets the current Raft status.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    /// The time after which a probe of an unreachable leader fails.
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(300);
     /// The time after the start at which a member notifies the other members that it is up.
     private static final Duration GREETING_DELAY = Duration.ofMillis(1_500);
 
+    /// All members of the simulated Raft group.
     private final RaftGroup replicas;
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The Raft member for which elections are run.
     private final Replica replica;
+    /// The responses to other members' Raft pre-vote requests that are being held back. The election logic in
+    /// [Candidacy] decides when to send the responses.
     private final List<Runnable> pendingPreVoteResponses = new ArrayList<>();
+    /// The production state machine that decides when to start an election.
     private Candidacy candidacy;
+    /// The time at which the Raft status was last polled for the election logic.
     private Instant lastPollAt = World.BEGINNING;
+    /// The randomized time without contact to a leader after which an election starts.
     private Duration electionTimeout = Replica.ELECTION_TIMEOUT_MAX;
+    /// Numbers the voting rounds, so that late votes of earlier rounds are ignored.
     private int currentRound;
+    /// Numbers the wake-up timers, so that only the newest timer fires.
     private long timerGeneration;
 
     /// A simulated Raft RequestVote message.
@@ -51,6 +63,7 @@ final class SimulatedCandidate {
         this.candidacy = new Candidacy(replica.id().node());
     }
 
+    /// Resets the election state, and schedules a notification of this member's start to the other members.
     void onDaemonStart() {
         candidacy = new Candidacy(replica.id().node());
         pendingPreVoteResponses.clear();
@@ -89,6 +102,7 @@ final class SimulatedCandidate {
         }
     }
 
+    /// Returns this member's Raft role, known leader and membership, as input for the election logic.
     private Candidacy.RaftStatus observeRaftState() {
         return new Candidacy.RaftStatus(
                 replica.role(),
@@ -97,10 +111,12 @@ final class SimulatedCandidate {
                 replica.members().stream().map(MemberId::node).sorted().toList());
     }
 
+    /// Notifies the election logic that another Raft member has just started.
     void onGreeting(Id<Node> sender) {
         onEvent(new Candidacy.PeerStarted(sender));
     }
 
+    /// Responds to a Raft vote request at once, or to a pre-vote when [Candidacy] allows.
     private void onVoteRequest(VoteRequest ballot, Consumer<Vote> reply) {
         Runnable response = () -> reply.accept(replica.onVoteRequest(ballot));
         if (ballot.isPreVote()) {
@@ -112,14 +128,18 @@ final class SimulatedCandidate {
         }
     }
 
+    /// Notifies the election logic that a new leader has begun sending AppendEntries requests.
     void onLeaderStreamOpened(Id<Node> from) {
         onEvent(new Candidacy.StreamBegan(from));
     }
 
+    /// Notifies the election logic that the Raft connection from another member has closed.
     void onStreamClosed(Id<Node> from) {
         onEvent(new Candidacy.StreamEnded(from));
     }
 
+    /// Passes an event to the election state machine, executes the resulting actions, and schedules the next
+    /// wake-up.
     private void onEvent(Candidacy.Event event) {
         if (!replica.isOpen()) {
             return;
@@ -137,6 +157,7 @@ final class SimulatedCandidate {
         });
     }
 
+    /// Executes an action of the election state machine, such as probing the leader or starting an election.
     private void perform(Candidacy.Effect effect) {
         switch (effect) {
             case Candidacy.QueryRaftStatus _ -> replica.schedule(Duration.ZERO, () -> onEvent(observeRaftState()));
@@ -155,6 +176,8 @@ final class SimulatedCandidate {
         }
     }
 
+    /// Simulates a connection attempt to the leader, and reports success, refusal or timeout to the election
+    /// logic.
     private void probeLeader(Id<Node> node) {
         Optional<SimulatedMachine> host =
                 replicas.of(node).map(other -> other.manager().machine());
@@ -187,6 +210,7 @@ final class SimulatedCandidate {
         requestVotes(!skipsPreVote);
     }
 
+    /// Becomes a Raft candidate, and sends a vote or pre-vote request to every other member.
     private void requestVotes(boolean isPreVote) {
         replica.becomeCandidate(!isPreVote);
         int round = currentRound;
@@ -237,10 +261,12 @@ final class SimulatedCandidate {
         });
     }
 
+    /// Returns whether this member is still a candidate in the given voting round and term.
     private boolean isRoundCurrent(int round, VoteRequest ballot) {
         return round == currentRound && replica.role() == Role.CANDIDATE && replica.term() == ballot.term();
     }
 
+    /// Makes this candidate a follower if a voter has responded with a newer Raft term.
     private void stepDownOnNewerTerm(int round, VoteRequest ballot, Vote vote) {
         if (isRoundCurrent(round, ballot) && vote.term() > replica.term()) {
             replica.becomeFollower(vote.term(), Optional.empty());

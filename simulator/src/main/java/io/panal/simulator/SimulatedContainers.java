@@ -25,35 +25,53 @@ import java.util.function.Consumer;
 /// daemon, but not a power loss.
 final class SimulatedContainers {
     private static final int KILLED_EXIT_CODE = 137;
+    /// The exit code of containers that were running when the machine lost power.
     private static final int POWER_LOSS_EXIT_CODE = 255;
     /// The start of Linux's default range of ephemeral ports.
     private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
+    /// The size of Linux's default range of ephemeral ports.
     private static final int EPHEMERAL_PORT_COUNT = 28_232;
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The simulated host on which the containers run.
     private final SimulatedMachine machine;
+    /// The scripted pull failures, exits and health checks of each image.
     private final ImageBehaviour images;
+    /// This host's simulated volumes, which the containers mount.
     private final SimulatedVolumes volumes;
+    /// Checks that a replica with split-brain protection never has two running tasks.
     private final FenceInvariant fenceInvariant;
+    /// Kills tasks whose lease (time-limited permission from the leader to run) has expired.
     private final SimulatedFence fence;
+    /// Passes container events and the results of container operations to the agent.
     private final Consumer<AgentEvent> listener;
+    /// The existing container of each task, running or not.
     private final Map<Id<Task>, Container> containers = new TreeMap<>();
+    /// The tasks that have ever started on this machine, for detecting a second start.
     private final TreeSet<Id<Task>> started = new TreeSet<>();
+    /// The tasks that the agent has ever tried to stop.
     private final TreeSet<Id<Task>> stopRequests = new TreeSet<>();
+    /// The network configuration that was last applied to the simulated kernel.
     private NetworkOrders appliedNetwork = NetworkOrders.NONE;
+    /// The ID of the leader session that sent the applied network configuration.
     private String kernelSession = "";
+    /// The version of the applied network configuration, for ignoring older updates of the same session.
     private long kernelGeneration;
+    /// The fake PID of the most recently started container.
     private long lastPid = 1000;
 
     /// The state of a task's simulated container.
     ///
     /// @param pid the PID, or 0 without a process
     private record Container(Assignment order, String id, Condition condition, long pid, int exitCode) {
+        /// Returns a copy with a new lifecycle state, PID and exit code.
         Container withState(Condition next, long process, int code) {
             return new Container(order, id, next, process, code);
         }
 
+        /// Returns whether the container has a process, healthy or not.
         boolean isRunning() {
             return condition == Condition.WARMING || condition == Condition.RUNNING || condition == Condition.UNHEALTHY;
         }
@@ -69,6 +87,7 @@ final class SimulatedContainers {
                     .toList();
         }
 
+        /// Returns the image reference from the task's spec.
         String image() {
             return order.spec().image();
         }
@@ -93,6 +112,8 @@ final class SimulatedContainers {
         this.listener = listener;
     }
 
+    /// Returns the watchdog that kills tasks whose lease (time-limited permission from the leader to run) has
+    /// expired.
     SimulatedFence fence() {
         return fence;
     }
@@ -138,10 +159,12 @@ final class SimulatedContainers {
         exit(task, KILLED_EXIT_CODE);
     }
 
+    /// Ends a task's running container with the given exit code, and notifies the agent.
     private void exit(Id<Task> task, int code) {
         exit(task, code, Condition.EXITED);
     }
 
+    /// Ends a task's running container with the given exit code and final state, and notifies the agent.
     private void exit(Id<Task> task, int code, Condition end) {
         Container container = containers.get(task);
         if (container != null && container.isRunning()) {
@@ -153,12 +176,14 @@ final class SimulatedContainers {
         }
     }
 
+    /// Passes an event to the agent, unless the daemon is down.
     private void notifyAgent(AgentEvent event) {
         if (machine.isUp()) {
             listener.accept(event);
         }
     }
 
+    /// Executes a container or network operation for the agent, after a simulated delay.
     void perform(AgentEffect effect) {
         switch (effect) {
             case AgentEffect.Prepare(Assignment order) ->
@@ -185,6 +210,8 @@ final class SimulatedContainers {
         }
     }
 
+    /// Applies the leader's network configuration to the simulated kernel, unless a newer version from the same
+    /// session is applied.
     private void connect(String session, long generation, NetworkOrders orders) {
         if (session.equals(kernelSession) && generation < kernelGeneration) {
             return;
@@ -218,6 +245,7 @@ final class SimulatedContainers {
         });
     }
 
+    /// Simulates pulling the requested images, and reports success or the first error to the agent.
     private void pull(AgentEffect.Pull pull) {
         String error = pull.request().images().stream()
                 .flatMap(image -> images.pullErrorOf(image.reference()).stream())
@@ -227,6 +255,7 @@ final class SimulatedContainers {
                 pull.task(), new TaskStatus.Pull(pull.request().id(), error)));
     }
 
+    /// Creates a task's container, or reports a pull or mount error to the agent.
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
         String image = order.spec().image();
@@ -246,6 +275,7 @@ final class SimulatedContainers {
         notifyAgent(new AgentEvent.Prepared(task, made.id(), made.ports()));
     }
 
+    /// Returns Docker's error message if the source of a task's bind mount is missing on this host.
     private Optional<String> missingBindSource(Assignment order) {
         return order.spec().mounts().stream()
                 .filter(ContainerSpec.Mount::isBind)
@@ -255,6 +285,8 @@ final class SimulatedContainers {
                 .map("invalid mount config for type \"bind\": bind source path does not exist: "::concat);
     }
 
+    /// Starts a task once any required lease (the leader's permission to run) is granted. Reports a refusal to the
+    /// agent.
     private void startWithLease(Id<Task> task) {
         switch (fence.leases().startPermission(task, machine.uptime())) {
             case GIVEN -> start(task);
@@ -263,6 +295,7 @@ final class SimulatedContainers {
         }
     }
 
+    /// Starts a task's created container, and schedules the image's scripted health changes and exit.
     private void start(Id<Task> task) {
         Container container = containers.get(task);
         if (container == null) {
@@ -302,6 +335,7 @@ final class SimulatedContainers {
         }
     }
 
+    /// Ends a task's container with exit code 0. Retries every second while the disk is frozen.
     private void stop(Id<Task> task) {
         Container container = containers.get(task);
         if (container == null) {

@@ -26,14 +26,20 @@ import java.util.regex.Pattern;
 /// Serves the Engine API of a simulated machine to the command line. Each request runs the simulation until there
 /// is a response.
 final class SimulatedEngine implements EngineTransport {
+    /// The Docker Engine API version in the response headers.
     private static final String API_VERSION = "1.41";
+    /// Matches the API version at the start of a request path, such as `/v1.41`.
     private static final Pattern VERSION_PREFIX = Pattern.compile("^/v\\d+\\.\\d+");
 
+    /// The error message for a request while the swarm has no leader.
     private static final String NO_LEADER =
             Responses.NO_LEADER instanceof Unavailable(String reason) ? reason : "no leader";
 
+    /// The simulated cluster that executes the API requests.
     private final SimulatedSwarm swarm;
+    /// The simulated host whose Engine API is served.
     private final SimulatedMachine machine;
+    /// The production handler of the Engine API's swarm endpoints.
     private final ClusterApi api;
 
     SimulatedEngine(SimulatedSwarm swarm, SimulatedMachine machine) {
@@ -59,6 +65,7 @@ final class SimulatedEngine implements EngineTransport {
                 ""));
     }
 
+    /// Handles an Engine API request, and runs the simulation until any resulting command has completed.
     private Response respond(ApiRequest request) {
         if (request.path().equals("/_ping")) {
             return response(200, "OK");
@@ -85,6 +92,7 @@ final class SimulatedEngine implements EngineTransport {
                 : response(result);
     }
 
+    /// Handles `/swarm/init` on an existing manager, where only `ForceNewCluster` can succeed.
     private Response handleSwarmInit(ApiRequest request, SimulatedManagerRole manager) {
         boolean isForced = Codec.JSON
                 .parse(request.body().getBytes(StandardCharsets.UTF_8))
@@ -95,6 +103,7 @@ final class SimulatedEngine implements EngineTransport {
                 : json(503, Map.of("message", "This node is already part of a swarm."));
     }
 
+    /// Returns the body of `GET /info`, with the node's name and swarm status.
     private Map<String, Object> info() {
         Optional<SimulatedManagerRole> manager = swarm.managerOn(machine);
         Map<String, Object> swarmInfo = new TreeMap<>(Map.of(
@@ -123,6 +132,7 @@ final class SimulatedEngine implements EngineTransport {
                         Map.of("Descriptor", Map.of("digest", ImageBehaviour.digest(image)), "Platforms", List.of())));
     }
 
+    /// Converts an API handler's result to an HTTP response.
     private Response response(ApiResult result) {
         return switch (result) {
             case ApiResult.HttpResult(int status, var body) ->
@@ -135,10 +145,12 @@ final class SimulatedEngine implements EngineTransport {
         };
     }
 
+    /// Builds an HTTP response with `value` as the JSON body.
     private static Response json(int status, Object value) {
         return response(status, new String(Codec.JSON.write(value), StandardCharsets.UTF_8));
     }
 
+    /// Builds an HTTP response with the Engine API's version headers.
     private static Response response(int status, String body) {
         return new Response(
                 status,

@@ -8,15 +8,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Holds the fencing leases of a simulated machine, and runs the watcher that kills a task when the lease expires,
-/// with or without a daemon.
+/// Simulates a node's protection against split brain. A watchdog kills a task when the task's lease from the
+/// leader expires, with or without a daemon.
 final class SimulatedFence {
+    /// The time between two checks for tasks whose permission to run has expired.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The simulated host whose clock determines when a task's permission to run expires.
     private final SimulatedMachine machine;
+    /// Kills the container of a task whose permission to run has expired.
     private final Consumer<Id<Task>> kill;
+    /// The node's leases: time-limited permissions from the leader to run tasks. To prevent split brain, a task is
+    /// killed when the lease expires.
     private NodeLeases leases = new NodeLeases();
+    /// Records whether the next check for expired task leases is scheduled.
     private boolean isWatching;
 
     SimulatedFence(World world, SimulatedMachine machine, Consumer<Id<Task>> kill) {
@@ -25,12 +32,13 @@ final class SimulatedFence {
         this.kill = kill;
     }
 
+    /// Returns the time-limited permissions from the leader to run this node's tasks with split-brain protection.
     NodeLeases leases() {
         return leases;
     }
 
-    /// Resets the leases to the state that the next daemon reads from the watcher's files. A power loss deletes
-    /// these files.
+    /// Simulates the effect of a daemon exit on the tasks' leases (time-limited permissions to run). Only the data
+    /// in the watchdog's files survives for the next daemon. After a power loss, nothing survives.
     void onDaemonExit() {
         Map<Id<Task>, NodeLeases.Lease> files = machine.hasPower() ? leases.all() : Map.of();
         leases = new NodeLeases();

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 
 /// Creates fake CA keys, join tokens and unlock keys from unique names, without cryptography.
 record SimulatedKeys(Supplier<String> freshName) implements KeyMaker {
+    /// The X.509 subject of every fake CA.
     static final String SUBJECT = "CN=swarm-ca";
 
     @Override

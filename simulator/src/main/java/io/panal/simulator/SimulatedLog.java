@@ -21,12 +21,18 @@ import java.util.function.Consumer;
 /// Simulates the managers' replicated log, and keeps all batches that were ever committed. Each batch must obey
 /// the [Invariants], and lead all managers to the same state.
 abstract class SimulatedLog {
+    /// Validates the cluster state after each committed batch.
     private final Invariants invariants = new Invariants();
+    /// All committed batches of state changes, in log order.
     private final List<CommittedBatch> entries = new ArrayList<>();
+    /// The expected checksum of the cluster state after each entry, for detecting diverged managers.
     private final List<Long> digests = new ArrayList<>();
+    /// The newest committed cluster state.
     private View view = View.EMPTY;
+    /// The time at which any manager last proposed a batch.
     private Instant proposedAt = World.BEGINNING;
 
+    /// Starts the log's periodic election and replication timer, if the implementation needs a shared timer.
     abstract void start();
 
     /// Turns the log's own random faults off or on. Without faults, the first manager by name is elected, and the
@@ -42,13 +48,14 @@ abstract class SimulatedLog {
     /// Makes another manager the leader, without any fault.
     abstract void transferLeadership();
 
+    /// Returns the node IDs of the current Raft members.
     abstract NavigableSet<Id<Node>> members();
 
     /// Returns the voting members and their reachability, as the leader's Raft engine reports them.
     abstract Voters voters(SimulatedManagerRole leader);
 
-    /// Executes a leader's roll call, membership change or leadership transfer. The leader gets the result later,
-    /// as an event.
+    /// Executes a leader's liveness check of the Raft members, membership change or leadership transfer. The
+    /// leader gets the result later, as an event.
     abstract void executeMembershipEffect(SimulatedManagerRole leader, ManagerEffect.OfMembers order);
 
     /// Proposes a batch for commit. The proposer gets the outcome as an event with the same `number`.
@@ -64,7 +71,7 @@ abstract class SimulatedLog {
         return List.of();
     }
 
-    /// Records that some manager, which may be deposed, has proposed a batch.
+    /// Records the time of the latest Raft proposal by any manager, including a deposed leader.
     final void onProposal(Instant now) {
         proposedAt = now;
     }
@@ -79,10 +86,12 @@ abstract class SimulatedLog {
         return view;
     }
 
+    /// Returns the number of committed batches.
     final int length() {
         return entries.size();
     }
 
+    /// Returns the committed batch of state changes at a zero-based index.
     final Batch entry(int index) {
         return entries.get(index).decoded();
     }
@@ -117,6 +126,7 @@ abstract class SimulatedLog {
     /// @param decoded the batch that the managers parse from the serialized bytes
     private record CommittedBatch(Batch proposed, Batch decoded) {}
 
+    /// Appends a batch to the committed log, applies the batch to the cluster state, and checks the invariants.
     final void commit(Batch changes) {
         Batch batch = Codec.BINARY.read(Codec.BINARY.write(changes), Batch.class);
         View after = view.after(batch);
@@ -138,6 +148,7 @@ abstract class SimulatedLog {
         }
     }
 
+    /// Keeps only the first `length` committed batches, and resets the cluster state to `state`.
     final void truncateTo(int length, View state) {
         entries.subList(length, entries.size()).clear();
         digests.subList(length, digests.size()).clear();

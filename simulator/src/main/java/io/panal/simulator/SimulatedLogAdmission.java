@@ -12,8 +12,11 @@ import java.util.TreeSet;
 /// Admits or drops the Raft calls to a simulated member, as [LogAdmission] decides. A valid certificate does not
 /// suffice, because a certificate outlives a membership.
 final class SimulatedLogAdmission {
+    /// All members of the simulated Raft group.
     private final RaftGroup replicas;
+    /// The Raft member whose incoming calls are filtered.
     private final Replica replica;
+    /// The production logic that decides which nodes may send Raft calls.
     private LogAdmission admission = new LogAdmission(Set.of());
 
     SimulatedLogAdmission(RaftGroup replicas, Replica replica) {
@@ -21,23 +24,25 @@ final class SimulatedLogAdmission {
         this.replica = replica;
     }
 
-    /// Admits the members that a leader has named to this joining node.
+    /// Allows Raft calls to this joining node from the members that the leader has listed.
     void introduceMembers(List<MemberId> members) {
         admission.setMembersAtJoin(nodes(members));
     }
 
+    /// Discards the cached knowledge of which nodes may send Raft calls.
     void reset() {
         admission = new LogAdmission(Set.of());
     }
 
+    /// Returns the node IDs of the given Raft members.
     private static Set<Id<Node>> nodes(List<MemberId> members) {
         Set<Id<Node>> nodes = new TreeSet<>();
         members.forEach(member -> nodes.add(member.node()));
         return nodes;
     }
 
-    /// Runs the handler of a Raft call if the caller is admitted. May ask the other members for a newer
-    /// membership.
+    /// Runs the handler of an incoming Raft RPC, or drops the RPC if the caller is not authorized as a member. May
+    /// ask the other members for a newer member list.
     void onCall(Id<Node> caller, Runnable handler) {
         if (!replica.isOpen()) {
             return;
@@ -56,6 +61,7 @@ final class SimulatedLogAdmission {
         }
     }
 
+    /// Asks another node for the committed Raft membership, to update the set of allowed callers.
     private void queryMembership(Id<Node> other) {
         replicas.of(other)
                 .ifPresent(peer -> replicas.network()
@@ -67,6 +73,7 @@ final class SimulatedLogAdmission {
                                 _ -> {}));
     }
 
+    /// Returns this member's committed Raft membership; empty while stopped or during a membership change.
     private Optional<LogAdmission.PeerMembers> stableMembership() {
         return replica.isOpen() && replica.log().isMembershipStable()
                 ? Optional.of(new LogAdmission.PeerMembers(replica.log().indexOfMembers(), nodes(replica.members())))

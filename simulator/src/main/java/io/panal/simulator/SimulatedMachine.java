@@ -15,23 +15,39 @@ import java.util.TreeSet;
 
 /// A host of the simulated cluster: the state of the power, daemon, clock, disk and certificate.
 public final class SimulatedMachine {
+    /// The CPU capacity of every simulated machine, in billionths of a CPU.
     private static final long NANO_CPUS = 4_000_000_000L;
+    /// The memory capacity of every simulated machine.
     private static final long MEMORY_BYTES = 8L << 30;
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The host name, such as `docker-swarm-manager-1`.
     private final String name;
+    /// The machine's IP address.
     private final String address;
     private final Id<Node> id;
+    /// The host paths that a test has removed, to make bind mounts fail. All other paths exist.
     private final Set<String> missingPaths = new TreeSet<>();
+    /// The injected offset of this machine's wall clock.
     private Duration skew = Duration.ZERO;
+    /// The simulation time at which the current clock drift rate was set.
     private Instant driftSince = World.BEGINNING;
+    /// The reading of the machine's monotonic clock when the current drift rate was set.
     private Duration uptimeAtDriftStart = Duration.ZERO;
+    /// The rate by which the machine's clocks run too fast, in thousandths; negative for too slow.
     private int driftPerMille;
+    /// Grows with each exit of the daemon, so that callbacks of an earlier process can be ignored.
     private int incarnation = 1;
+    /// Records whether the machine's daemon is running.
     private boolean isUp = true;
+    /// Records whether the host is powered on, with or without a running daemon.
     private boolean hasPower = true;
+    /// The factor by which the machine's disk is slower than normal.
     private int slowness = 1;
+    /// The health of the disk with the containers and volumes.
     private DiskState disk = DiskState.HEALTHY;
+    /// The validity period of the node's TLS certificate.
     private NodeFacts.Validity certificate = new NodeFacts.Validity(Instant.MIN, Instant.MAX, Instant.MAX);
 
     SimulatedMachine(World world, String name, String address) {
@@ -46,6 +62,7 @@ public final class SimulatedMachine {
         return name;
     }
 
+    /// Returns the machine's IP address.
     String address() {
         return address;
     }
@@ -83,10 +100,12 @@ public final class SimulatedMachine {
         driftPerMille = perMille;
     }
 
+    /// Returns the validity period of the node's TLS certificate.
     NodeFacts.Validity certificate() {
         return certificate;
     }
 
+    /// Replaces the node's simulated TLS certificate, which consists only of a validity period.
     void installCertificate(NodeFacts.Validity next) {
         certificate = next;
     }
@@ -97,10 +116,12 @@ public final class SimulatedMachine {
         return certificate.includes(other.clock()) && other.certificate.includes(clock());
     }
 
+    /// Returns the injected offset of this machine's wall clock.
     Duration skew() {
         return skew;
     }
 
+    /// Sets the offset of the machine's wall clock, replacing any previous offset.
     void skewClock(Duration offset) {
         skew = offset;
     }
@@ -110,14 +131,17 @@ public final class SimulatedMachine {
         return slowness;
     }
 
+    /// Returns the health of the disk with the containers and volumes.
     DiskState disk() {
         return disk;
     }
 
+    /// Injects or ends a fault of the disk with the containers and volumes.
     void changeDisk(DiskState next) {
         disk = next;
     }
 
+    /// Makes disk and container operations take `factor` times as long as normal.
     void slowDown(int factor) {
         slowness = factor;
     }
@@ -133,12 +157,13 @@ public final class SimulatedMachine {
         missingPaths.add(path);
     }
 
+    /// Restores a host path that [#removePath] has removed.
     void createPath(String path) {
         missingPaths.remove(path);
     }
 
-    /// Returns a number that grows with each exit of the daemon, by which callbacks of an earlier daemon process
-    /// are ignored.
+    /// Identifies the current run of the daemon, so that callbacks from an earlier run can be ignored. The number
+    /// grows each time the daemon exits.
     int incarnation() {
         return incarnation;
     }
@@ -148,11 +173,13 @@ public final class SimulatedMachine {
         return isUp && incarnation == number;
     }
 
+    /// Marks the daemon as stopped, and invalidates the daemon's pending callbacks.
     void onDaemonExit() {
         isUp = false;
         incarnation++;
     }
 
+    /// Returns whether the host is powered on, with or without a running daemon.
     boolean hasPower() {
         return hasPower;
     }
@@ -161,11 +188,13 @@ public final class SimulatedMachine {
         hasPower = false;
     }
 
+    /// Marks the host as powered on and the daemon as running.
     void onDaemonStart() {
         hasPower = true;
         isUp = true;
     }
 
+    /// Returns the host name, platform and resources that the node reports to the leader.
     Node.Description description() {
         return new Node.Description(
                 name,

@@ -31,27 +31,46 @@ import java.util.function.Consumer;
 /// Simulates the manager side of a machine's daemon: keeps a copy of the cluster state, and runs the real
 /// [Manager] and executes the resulting effects.
 final class SimulatedManagerRole {
+    /// The minimum timer delay, so that virtual time always advances.
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
+    /// The TCP port for Raft traffic between managers.
     private static final int CONSENSUS_PORT = 2377;
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The simulated Raft log, to which this manager proposes changes.
     private final SimulatedLog log;
+    /// The simulated host on which this manager runs.
     private final SimulatedMachine machine;
+    /// The callbacks that await the response to a submitted command, by request ID.
     private final Map<Long, Consumer<Response>> callbacksByRequest = new TreeMap<>();
+    /// The connections of the nodes' agents, by session ID.
     private final TreeMap<String, SimulatedLink> sessions = new TreeMap<>();
-    /// The events that queue up while the leader's turns are slowed down. The first event is being handled.
+    /// The events that queue up while a test slows this manager down. The first event is being handled.
     private final Deque<ManagerEvent> mailbox = new ArrayDeque<>();
+    /// The injected processing time of each upcoming event; empty at normal speed.
     private final Deque<Duration> slowTurns = new ArrayDeque<>();
+    /// Records the nodes' heartbeats and lease requests, even while the manager's event loop is busy.
     private LivenessLedger liveness;
+    /// The production manager state machine, which is replaced at each daemon exit.
     private Manager manager;
+    /// This manager's copy of the cluster state, which may lag behind the leader's.
     private View view = View.EMPTY;
+    /// The Raft members and reachability last passed to the [Manager], for detecting changes.
     private Voters lastReportedVoters = Voters.UNKNOWN;
+    /// The number of committed batches that this manager has applied.
     private int index;
+    /// The running checksum of this manager's cluster state, for detecting divergence between managers.
     private long digest;
+    /// Counts how often this manager's copy of the cluster state was deleted.
     private long stateResets;
+    /// The Raft term in which this manager leads, or 0 for a follower.
     private long leadingTerm;
+    /// The ID assigned to the most recently submitted command.
     private long lastRequestId;
+    /// Numbers the wake-up timers, so that only the newest timer fires.
     private long timerGeneration;
+    /// The machine's clock offset at the previous event, for detecting clock jumps.
     private Duration skew = Duration.ZERO;
 
     SimulatedManagerRole(World world, SimulatedLog log, SimulatedMachine machine) {
@@ -66,10 +85,12 @@ final class SimulatedManagerRole {
         return machine;
     }
 
+    /// Returns the `IP:PORT` at which other nodes reach this manager.
     String managerAddress() {
         return machine.address() + ":" + CONSENSUS_PORT;
     }
 
+    /// Returns this manager's copy of the cluster state, which may lag behind the leader's.
     View view() {
         return view;
     }
@@ -85,6 +106,7 @@ final class SimulatedManagerRole {
         return stateResets;
     }
 
+    /// Returns whether this manager is running and acts as the leader, even if already deposed.
     boolean isLeading() {
         return machine.isUp() && leadingTerm > 0;
     }
@@ -99,11 +121,13 @@ final class SimulatedManagerRole {
         return leadingTerm;
     }
 
+    /// Returns whether this manager acts as the leader in the given Raft term.
     boolean leads(long term) {
         return isLeading() && leadingTerm == term;
     }
 
-    /// Applies the committed batches up to `length`, and checks each resulting state against the other managers.
+    /// Applies the committed Raft entries to this manager's cluster state, until `length` entries are applied.
+    /// After each entry, checks that the state matches the other managers' state.
     void applyUpTo(int length) {
         while (index < length && machine.isUp()) {
             Batch batch = log.entry(index);
@@ -114,6 +138,7 @@ final class SimulatedManagerRole {
         }
     }
 
+    /// Makes the [Manager] start leading from the current cluster state, after an election.
     void onLeadershipGained(long term) {
         leadingTerm = term;
         reportVotersIfChanged();
@@ -122,6 +147,7 @@ final class SimulatedManagerRole {
         onEvent(new ManagerEvent.Led(term, view, machine.id(), chance, log.idleTime(world.now(), machine)));
     }
 
+    /// Deposes the [Manager] and closes all agent sessions. Does nothing on a follower.
     void onLeadershipLost() {
         if (isLeading()) {
             leadingTerm = 0;
@@ -168,6 +194,8 @@ final class SimulatedManagerRole {
         }
     }
 
+    /// Passes a command to this manager, without forwarding to the leader. The callback receives the response
+    /// later.
     void submit(Command command, Consumer<Response> callback) {
         lastRequestId++;
         callbacksByRequest.put(lastRequestId, callback);
@@ -184,7 +212,8 @@ final class SimulatedManagerRole {
         }
     }
 
-    /// Renews overdue fencing leases outside the leader's turn, periodically as long as turns are slow.
+    /// Periodically renews the tasks' overdue leases (time-limited permissions to run), bypassing the leader's
+    /// event loop for as long as the loop is slowed down.
     private void renewWhileSlow() {
         long term = leadingTerm;
         liveness.prune(view, sessions::containsKey);
@@ -202,6 +231,8 @@ final class SimulatedManagerRole {
         }
     }
 
+    /// Passes an event to the [Manager] and executes the resulting actions, or queues the event during an injected
+    /// slowdown.
     void onEvent(ManagerEvent event) {
         if (mailbox.isEmpty() && slowTurns.isEmpty()) {
             decide(event).forEach(this::perform);
@@ -214,6 +245,7 @@ final class SimulatedManagerRole {
         }
     }
 
+    /// Handles the oldest queued event with the injected delay, and then continues with the next event.
     private void handleQueuedEvent() {
         Manager busy = manager;
         List<ManagerEffect> effects = decide(mailbox.element());
@@ -235,6 +267,7 @@ final class SimulatedManagerRole {
         });
     }
 
+    /// Passes any clock jump and then the event to the [Manager], and returns the actions to execute.
     private List<ManagerEffect> decide(ManagerEvent event) {
         Duration jump = machine.skew().minus(skew);
         skew = machine.skew();
@@ -244,6 +277,7 @@ final class SimulatedManagerRole {
         return manager.on(event, machine.clock());
     }
 
+    /// Sets a timer for the [Manager]'s next deadline, replacing the previous timer.
     private void scheduleWakeUp() {
         timerGeneration++;
         long generation = timerGeneration;
@@ -255,11 +289,14 @@ final class SimulatedManagerRole {
                 }));
     }
 
+    /// Returns the time until `at` by this machine's clock, and at least 1 ms.
     private Duration delayTo(Instant at) {
         Instant earliest = machine.clock().plus(SHORTEST_DELAY);
         return Duration.between(machine.clock(), at.isAfter(earliest) ? at : earliest);
     }
 
+    /// Executes an action that the [Manager] has requested, such as a Raft proposal, a response or a message to an
+    /// agent.
     private void perform(ManagerEffect effect) {
         switch (effect) {
             case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
@@ -326,6 +363,7 @@ final class SimulatedManagerRole {
         }
     }
 
+    /// Submits the command that records a node's planned stop, and confirms a success to the node's agent.
     private void submitAndConfirmStop(SimulatedLink link, Command command) {
         submit(command, response -> {
             if (response instanceof Response.Done) {
@@ -334,6 +372,7 @@ final class SimulatedManagerRole {
         });
     }
 
+    /// Starts a session for a newly connected agent, or closes the connection if this manager does not lead.
     private void openSession(SimulatedLink link, Upward.Hello hello) {
         if (!isLeading()) {
             link.close();
@@ -348,6 +387,7 @@ final class SimulatedManagerRole {
         onEvent(new ManagerEvent.SessionOpened(node, session, hello.description(), hello.address(), hello.report()));
     }
 
+    /// Ends the agent session of a closed connection.
     void onLinkClosed(SimulatedLink link) {
         if (sessions.remove(link.session(), link)) {
             onEvent(new ManagerEvent.SessionClosed(link.agent().machine().id(), link.session()));

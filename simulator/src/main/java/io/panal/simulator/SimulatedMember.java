@@ -26,28 +26,46 @@ import java.util.function.Consumer;
 /// Simulates the certificate and the files that give a machine its swarm role, and executes the steps of
 /// [NodeReconciler] that change the role.
 final class SimulatedMember {
+    /// The time between checks of the node's role while a role change is waiting, or the leader is unreachable.
     private static final Duration WAITING_INTERVAL = Duration.ofMillis(500);
+    /// The time between checks of the node's role while nothing needs to change.
     private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(5);
 
+    /// All members of the simulated Raft group.
     private final RaftGroup replicas;
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The simulated host that is promoted or demoted.
     private final SimulatedMachine machine;
+    /// This node's agent, which holds the connection to the leader.
     private final SimulatedAgent agent;
+    /// The manager side of this node's daemon, which is idle on a worker.
     private final SimulatedManagerRole manager;
+    /// Runs after each step of a role change, so that a test can inject a crash.
     private Consumer<Step> afterStep = _ -> {};
 
+    /// The role, manager or worker, in the node's current TLS certificate.
     private Node.Role certificateRole;
+    /// Records whether the node's state file lists the node as a manager.
     private boolean isStoredAsManager;
+    /// Records whether the node's keys on disk are encrypted by autolock.
     private boolean isLocked;
+    /// Records whether the node's Raft log is corrupt.
     private boolean isDamaged;
+    /// Records whether writes to the node's Raft log and certificate files succeed.
     private boolean hasDiskSpace = true;
 
-    /// The leader's latest membership orders. This field and the following fields are lost when the daemon exits.
+    /// The leader's latest instructions about this node's role and Raft membership. This field and the following
+    /// fields are lost when the daemon exits.
     private Optional<Membership.Orders> orders = Optional.empty();
 
+    /// The retry backoff for the steps of a role change.
     private StepBackoff pauses = new StepBackoff();
+    /// The reason why the Raft log is not open: a regular close, corruption or a full disk.
     private Member closedLogState = Member.CLOSED;
+    /// The current step of the node's role change, or the reason for waiting.
     private MembershipAction next = Wait.NOTHING;
+    /// Numbers the reconciliation timers, so that only the newest timer fires.
     private long timerGeneration;
 
     SimulatedMember(RaftGroup replicas, SimulatedAgent agent, SimulatedManagerRole manager, Node.Role certificateRole) {
@@ -70,15 +88,17 @@ final class SimulatedMember {
         return machine;
     }
 
-    /// Returns the reconciler's last decision: the current step, or the reason for waiting.
+    /// Returns the current step of the node's promotion or demotion, or the reason for waiting.
     MembershipAction next() {
         return next;
     }
 
+    /// Sets the callback that runs after each step of a role change, so that a test can inject a crash.
     void afterEachStep(Consumer<Step> callback) {
         afterStep = callback;
     }
 
+    /// Returns this node's Raft member, or empty if the node has no log.
     private Optional<Replica> log() {
         return replicas.of(machine.id());
     }
@@ -91,10 +111,12 @@ final class SimulatedMember {
                         .isPresent();
     }
 
+    /// Starts reconciling the node's certificate and Raft log with the desired role.
     void onDaemonStart() {
         scheduleReconcile(Duration.ZERO);
     }
 
+    /// Closes the Raft log, and discards the in-memory state of any role change.
     void onDaemonExit() {
         closeLog(Member.CLOSED);
         orders = Optional.empty();
@@ -102,6 +124,7 @@ final class SimulatedMember {
         timerGeneration++;
     }
 
+    /// Simulates a full disk, which closes the Raft log, or frees the space again.
     void fillDisk(boolean isFull) {
         hasDiskSpace = !isFull;
         if (isFull && log().filter(Replica::isOpen).isPresent()) {
@@ -122,6 +145,7 @@ final class SimulatedMember {
                 issued.minus(Duration.ofHours(1)), issued.plus(Duration.ofDays(60)), issued.plus(Duration.ofDays(90))));
     }
 
+    /// Stops this node's Raft member and manager, and records the reason.
     private void closeLog(Member reason) {
         closedLogState = reason;
         if (log().filter(Replica::isOpen).isPresent()) {
@@ -131,6 +155,8 @@ final class SimulatedMember {
         }
     }
 
+    /// Collects the state of the node's session, certificate, disk and Raft log, from which [NodeReconciler]
+    /// chooses the next step.
     private NodeFacts facts() {
         Optional<Replica> open = log().filter(Replica::isOpen);
         Optional<Cluster> cluster = open.flatMap(_ -> manager.view().cluster());
@@ -150,6 +176,7 @@ final class SimulatedMember {
                 open.map(SimulatedMember::condition).orElse(closedLogState));
     }
 
+    /// Returns whether a running Raft member is listed in the membership, is not listed, or has been removed.
     private static Member condition(Replica open) {
         if (open.isRemoved()) {
             return Member.REMOVED;
@@ -157,6 +184,7 @@ final class SimulatedMember {
         return open.members().contains(open.id()) ? Member.LISTED : Member.UNLISTED;
     }
 
+    /// Schedules the next check of the node's role, replacing any pending check.
     private void scheduleReconcile(Duration delay) {
         long generation = ++timerGeneration;
         world.schedule(delay, () -> {
@@ -166,6 +194,7 @@ final class SimulatedMember {
         });
     }
 
+    /// Executes the next step towards the node's desired role, if any, and schedules the next check.
     private void reconcile() {
         NodeFacts facts = facts();
         next = NodeReconciler.next(
@@ -186,6 +215,7 @@ final class SimulatedMember {
         });
     }
 
+    /// Simulates one step of a role change, and passes to `completion` whether the step succeeded.
     private void perform(Step step, Consumer<Boolean> completion) {
         switch (step) {
             case STORE_SEAT -> completion.accept(tryWrite(() -> isStoredAsManager = log().isPresent()));
@@ -241,11 +271,13 @@ final class SimulatedMember {
         return hasDiskSpace;
     }
 
+    /// Starts this node's Raft member. Returns false if the log is missing or corrupt, or the disk is full.
     private boolean tryOpenLog() {
         closeLog(hasDiskSpace ? Member.DAMAGED : Member.FULL_DISK);
         return log().isPresent() && !isDamaged && tryWrite(log().orElseThrow()::open);
     }
 
+    /// Closes the Raft log, discards the log through `removal`, and clears this node's copy of the cluster state.
     private void removeLog(Consumer<Replica> removal) {
         closeLog(Member.CLOSED);
         removal.accept(log().orElseThrow());
@@ -283,6 +315,7 @@ final class SimulatedMember {
                         _ -> completion.accept(false));
     }
 
+    /// Returns whether this node is a manager or a worker in the given leader's cluster state.
     private Node.Role roleAccordingTo(SimulatedManagerRole leader) {
         return leader.view()
                         .nodes()
@@ -295,12 +328,15 @@ final class SimulatedMember {
 
     /// The Raft members and the log's data keys, which the leader sends to a joining manager.
     private record Introduction(List<MemberId> members, ManagerKeys keys) {
+        /// Gives a joining Raft member the list of allowed peers and the log's encryption keys.
         void applyTo(Replica joining) {
             joining.admission().introduceMembers(members);
             joining.encryption().addKeys(keys);
         }
     }
 
+    /// Fetches the Raft members and the log's encryption keys from the leader. `completion` receives false if the
+    /// call fails.
     private void requestIntroduction(Consumer<Boolean> completion, Consumer<Introduction> onIntroduction) {
         callLeader(
                 (leader, reply) -> replicas.confirmLeadership(leader, leads -> {
@@ -317,6 +353,7 @@ final class SimulatedMember {
                 onIntroduction);
     }
 
+    /// Asks the leader to add this node to the Raft group. `completion` receives whether the call succeeded.
     private void requestMembership(Replica joiner, Consumer<Boolean> completion) {
         var offer = new ManagerEvent.MemberOffered(
                 machine.id(), joiner.id().toString(), joiner.encryption().keys().newest());
@@ -336,6 +373,8 @@ final class SimulatedMember {
                 completion);
     }
 
+    /// Obtains a TLS certificate for the role from the leader. `completion` receives whether the certificate was
+    /// installed.
     private void requestCertificate(Node.Role role, Consumer<Boolean> completion) {
         this.<Instant>callLeader(
                 (leader, reply) -> reply.accept(

@@ -13,17 +13,25 @@ final class SimulatedNetwork {
     /// The loss rate, per mille, that drops every message.
     static final int TOTAL_LOSS = 1000;
 
+    /// The minimum one-way latency of a message.
     private static final long DELAY_MILLIS_MIN = 1;
+    /// The maximum one-way latency of a message in a healthy network.
     private static final long DEFAULT_DELAY_MILLIS_MAX = 4;
+    /// The time after which a remote call without a response fails.
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The groups of machines that are cut off from all other machines.
     private final List<List<SimulatedMachine>> partitions = new ArrayList<>();
     /// The message loss rate of each impaired direction, per mille.
     private final Map<Direction, Integer> losses = new HashMap<>();
 
+    /// The current maximum one-way latency of a message.
     private long delayMillisMax = DEFAULT_DELAY_MILLIS_MAX;
+    /// The network-wide probability that a message is lost, in thousandths.
     private int lossPerMille;
+    /// The probability that a request arrives twice, in thousandths.
     private int duplicatePerMille;
 
     /// The one-way network path from a sender to a receiver.
@@ -45,6 +53,7 @@ final class SimulatedNetwork {
         losses.put(new Direction(from, to), perMille);
     }
 
+    /// Ends all partitions, message loss and extra latency.
     void heal() {
         partitions.clear();
         losses.clear();
@@ -89,6 +98,10 @@ final class SimulatedNetwork {
         }
     }
 
+    /// Runs a remote call's handler and sends the response back, or refuses the connection if the receiver's
+    /// daemon is down.
+    ///
+    /// @param once the filter that lets only the first result reach the caller
     private <A> void deliverRequest(
             SimulatedMachine from,
             SimulatedMachine to,
@@ -134,16 +147,19 @@ final class SimulatedNetwork {
                 && (loss == 0 || !world.happens(loss));
     }
 
+    /// Returns whether two machines are in the same partition, and neither direction drops every message.
     private boolean isConnected(SimulatedMachine one, SimulatedMachine other) {
         return partitionIndexOf(one) == partitionIndexOf(other)
                 && loss(one, other) < TOTAL_LOSS
                 && loss(other, one) < TOTAL_LOSS;
     }
 
+    /// Returns the injected message loss rate of one direction, in thousandths.
     private int loss(SimulatedMachine from, SimulatedMachine to) {
         return losses.getOrDefault(new Direction(from, to), 0);
     }
 
+    /// Returns the index of the machine's network partition, or -1 for the group of unlisted machines.
     private int partitionIndexOf(SimulatedMachine machine) {
         for (int i = 0; i < partitions.size(); i++) {
             if (partitions.get(i).contains(machine)) {
@@ -153,6 +169,7 @@ final class SimulatedNetwork {
         return -1;
     }
 
+    /// Returns a random one-way latency for a message.
     Duration randomDelay() {
         return world.randomDuration(DELAY_MILLIS_MIN, delayMillisMax);
     }

@@ -9,20 +9,27 @@ import java.util.Optional;
 
 /// Simulates a backup repository, and records the backups that the nodes have really made.
 final class SimulatedRepository {
+    /// The successful backups, oldest first.
     private final List<Snapshot> snapshots = new ArrayList<>();
+    /// The scripted outcome of the next backups: success, failure or a hang.
     private Behaviour behaviour = Behaviour.WORKS;
+    /// The size that each simulated backup reports.
     private long sizeBytes = 1000;
 
     /// The scripted outcome of each backup or backup check.
     enum Behaviour {
+        /// Makes each backup succeed.
         WORKS,
+        /// Makes each backup fail because the repository is full.
         FAILS,
+        /// Makes each backup run for ever, without a result.
         HANGS
     }
 
     /// A completed backup of a volume, with the completion time and the leader's order.
     record Snapshot(String volume, Instant at, VolumeOrder.Backup order) {}
 
+    /// Sets whether later backups succeed, fail or hang.
     void changeBehaviour(Behaviour next) {
         behaviour = next;
     }
@@ -32,6 +39,7 @@ final class SimulatedRepository {
         sizeBytes = bytes;
     }
 
+    /// Returns the successful backups, oldest first.
     List<Snapshot> snapshots() {
         return List.copyOf(snapshots);
     }

@@ -14,21 +14,28 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Simulates the standby replicas of volumes on a machine. A replication round is captured on the source,
-/// committed here and reported at three separate times, so that either machine can fail in between.
+/// Simulates a machine's standby replicas of other nodes' volumes.
+///
+/// Each replication pass has three separate steps: read on the source, commit here, and report. Either machine can
+/// fail between the steps.
 final class SimulatedStandbys {
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// The simulated host that stores the volume replicas.
     private final SimulatedMachine machine;
+    /// Gives access to the other machines' volumes, as the sources of replication.
     private final VolumeInvariants invariants;
+    /// Runs an action after a delay, unless the daemon has exited by then.
     private final BiConsumer<Duration, Runnable> scheduler;
 
-    /// The standby copies on this machine's disk, keyed by volume ID followed by standby ID.
+    /// This machine's replicas of other nodes' volumes, keyed by volume ID followed by standby ID.
     private final Map<String, StandbyCopy> copies = new TreeMap<>();
 
-    /// The results of replication rounds, keyed by standby ID followed by round number. A result is empty while
-    /// the round runs.
+    /// The results of volume replication passes, keyed by standby ID followed by the pass number. A result is
+    /// empty while the pass runs.
     private final Map<String, Optional<VolumeReports.OrderStatus>> rounds = new TreeMap<>();
 
+    /// The desired state of this node's volumes, as last sent by the leader.
     private List<VolumeOrder> orders = List.of();
 
     /// A complete standby copy of a volume.
@@ -51,32 +58,38 @@ final class SimulatedStandbys {
         this.scheduler = scheduler;
     }
 
+    /// Discards the status of all replication passes. The volume replicas stay on disk.
     void onDaemonExit() {
         rounds.clear();
     }
 
+    /// Stores the desired state of this node's volumes, which the leader has sent.
     void onOrders(List<VolumeOrder> next) {
         orders = next;
     }
 
+    /// Returns whether this machine stores the volume's replica with the given standby ID.
     boolean has(Id<Volume> volume, String standby) {
         return copies.containsKey(volume + standby);
     }
 
+    /// Returns the volume's replica with the given standby ID, if stored on this machine.
     Optional<StandbyCopy> find(Id<Volume> volume, String standby) {
         return Optional.ofNullable(copies.get(volume + standby));
     }
 
+    /// Returns the number of volume replicas on this machine.
     int count() {
         return copies.size();
     }
 
+    /// Deletes and returns the volume's replica with the given standby ID, if present.
     Optional<StandbyCopy> remove(Id<Volume> volume, String standby) {
         return Optional.ofNullable(copies.remove(volume + standby));
     }
 
-    /// Starts the ordered replication round if not yet started, and returns the standby's status for the leader,
-    /// if any.
+    /// Starts the requested replication pass for a volume's replica, if not yet started. Returns the replica's
+    /// status for the leader, if any.
     Optional<VolumeReports.OrderStatus> reconcile(VolumeOrder order, VolumeOrder.KeepStandby keep) {
         if (machine.disk() == DiskState.UNMOUNTED) {
             return Optional.of(new VolumeReports.NoStandby(keep.standby()));
@@ -92,10 +105,12 @@ final class SimulatedStandbys {
                         : Optional.of(new VolumeReports.NoStandby(keep.standby())));
     }
 
+    /// Returns a random duration for one step of a replication pass, scaled by the disk's slowness.
     private Duration randomStepDelay() {
         return world.randomDuration(100, 1500).multipliedBy(machine.slowness());
     }
 
+    /// Returns the leader's instructions for all volumes that are replicated together in the given pass.
     private List<VolumeOrder> ordersOf(VolumeOrder.KeepStandby keep) {
         return orders.stream()
                 .filter(order -> order.role() instanceof VolumeOrder.KeepStandby other
@@ -104,8 +119,8 @@ final class SimulatedStandbys {
                 .toList();
     }
 
-    /// Reads all volumes of a standby from the source at the same moment, and later commits the copies atomically
-    /// and records the result.
+    /// Simulates one replication pass: reads a group of volumes from the source at the same moment, later commits
+    /// the copies atomically, and records the result.
     private void runRound(VolumeOrder.KeepStandby keep, Duration after) {
         SimulatedVolumes source = invariants.diskOf(keep.source().orElseThrow().node());
         Predicate<VolumeOrder.ServeStandby> allows = serve -> serve.standby().equals(keep.standby())

@@ -21,25 +21,40 @@ import java.util.function.Consumer;
 
 /// A swarm of simulated machines, to which tests submit commands and into which tests inject faults.
 public final class SimulatedSwarm {
+    /// The last octet of the first machine's IP address.
     private static final int FIRST_ADDRESS = 100;
+    /// The prefix length of the overlay networks' subnets.
     private static final int SUBNET_SIZE = 24;
+    /// The UDP port for VXLAN traffic.
     private static final int DATA_PATH_PORT = 4789;
+    /// The virtual time to wait for a command's response, an election or the swarm's formation.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    /// The virtual time in which a manager must catch up with the leader for a read.
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
     private final SimulatedNetwork network;
+    /// The managers' simulated Raft log.
     private final SimulatedLog log;
+    /// The scripted pull failures, exits and health checks of each image.
     private final ImageBehaviour images = new ImageBehaviour();
+    /// All simulated hosts in the order of creation, with the initial managers first.
     private final List<SimulatedMachine> machines = new ArrayList<>();
+    /// The manager side of each machine that is or may become a manager.
     private final List<SimulatedManagerRole> managers = new ArrayList<>();
+    /// The node agent of each machine, in the order of the machines.
     private final List<SimulatedAgent> agents = new ArrayList<>();
 
-    /// The role state of each machine if managers have separate Raft logs; empty with a [SharedLog].
+    /// The components that reconcile each machine's role as manager or worker. Used if managers have separate Raft
+    /// logs; empty with a [SharedLog].
     private final List<SimulatedMember> members = new ArrayList<>();
 
+    /// Checks that no change is lost after being acknowledged to a client.
     private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
+    /// Checks that the simulated volumes lose no acknowledged data.
     private final VolumeInvariants volumeInvariants = new VolumeInvariants();
+    /// Checks that a replica with split-brain protection never has two running tasks.
     private final FenceInvariant fenceInvariant = new FenceInvariant(this::view);
 
     private SimulatedSwarm(World world, SimulatedNetwork network, SimulatedLog log) {
@@ -64,6 +79,7 @@ public final class SimulatedSwarm {
         return new SimulatedSwarm(world, network, new RaftGroup(world, network)).populate(managers, workers);
     }
 
+    /// Creates the given numbers of manager and worker machines, forms the swarm, and returns this swarm.
     private SimulatedSwarm populate(int managers, int workers) {
         for (int i = 1; i <= managers; i++) {
             addMachine("docker-swarm-manager-" + i);
@@ -75,10 +91,12 @@ public final class SimulatedSwarm {
         return this;
     }
 
+    /// Creates a simulated host with the next free IP address.
     private void addMachine(String name) {
         machines.add(new SimulatedMachine(world, name, "192.168.66." + (FIRST_ADDRESS + machines.size())));
     }
 
+    /// Initializes the swarm on the first machine, joins the other machines, and waits until the swarm is idle.
     private void form(int managerCount) {
         for (int i = 0; i < machines.size(); i++) {
             SimulatedMachine machine = machines.get(i);
@@ -109,6 +127,8 @@ public final class SimulatedSwarm {
         settle();
     }
 
+    /// Creates the manager side of a machine's daemon. With simulated Raft, workers get a manager side too, for a
+    /// later promotion.
     private void setUpManagerRole(SimulatedAgent agent, boolean isManager) {
         SimulatedManagerRole manager = new SimulatedManagerRole(world, log, agent.machine());
         if (log instanceof RaftGroup replicas) {
@@ -126,10 +146,12 @@ public final class SimulatedSwarm {
         }
     }
 
+    /// Returns each machine's promotion and demotion state; empty unless Raft is fully simulated.
     List<SimulatedMember> members() {
         return List.copyOf(members);
     }
 
+    /// Returns a machine's promotion and demotion state; empty unless Raft is fully simulated.
     Optional<SimulatedMember> memberOn(SimulatedMachine machine) {
         return members.stream()
                 .filter(member -> member.machine().equals(machine))
@@ -144,6 +166,7 @@ public final class SimulatedSwarm {
                 .toList();
     }
 
+    /// Advances virtual time until all promotions and demotions are complete. Returns false after `limit`.
     boolean awaitRoleAgreement(Duration limit) {
         for (long second = 0;
                 second < limit.toSeconds() && !findRoleMismatches().isEmpty();
@@ -160,11 +183,13 @@ public final class SimulatedSwarm {
                 node.id(), node.meta().version().index(), node.withRole(role).spec());
     }
 
+    /// Builds the node object for the manager that initializes the swarm.
     private static Node firstManager(SimulatedMachine machine) {
         return Node.create(machine.id(), Node.Role.MANAGER, machine.address())
                 .withManagerAddress(machine.address() + ":2377");
     }
 
+    /// Builds the initial cluster object, with default settings and a fake CA.
     private Cluster newCluster() {
         return new Cluster(
                 new Id<>(world.freshName()),
@@ -181,6 +206,7 @@ public final class SimulatedSwarm {
                 Optional.empty());
     }
 
+    /// Waits until the first manager leads, and runs a setup command there, which must succeed.
     private void executeOnFirstManager(Command command) {
         SimulatedManagerRole first = managers.getFirst();
         if (!world.runUntil(first::isLeading, TIMEOUT) || !(await(first, command) instanceof Response.Done)) {
@@ -188,6 +214,7 @@ public final class SimulatedSwarm {
         }
     }
 
+    /// Returns the simulation's virtual clock and event queue.
     World world() {
         return world;
     }
@@ -218,11 +245,13 @@ public final class SimulatedSwarm {
         return managers.stream().filter(this::hasLog).toList();
     }
 
+    /// Returns whether the machine currently has a Raft log, and so is a manager.
     private boolean hasLog(SimulatedManagerRole manager) {
         return !(log instanceof RaftGroup replicas)
                 || replicas.of(manager.machine().id()).isPresent();
     }
 
+    /// Returns the manager side of a machine's daemon, or empty for a worker.
     Optional<SimulatedManagerRole> managerOn(SimulatedMachine machine) {
         return managers.stream()
                 .filter(manager -> manager.machine().equals(machine) && hasLog(manager))
@@ -233,6 +262,7 @@ public final class SimulatedSwarm {
         return agents.get(machines.indexOf(machine));
     }
 
+    /// Returns the managers' simulated Raft log.
     SimulatedLog log() {
         return log;
     }
@@ -315,6 +345,7 @@ public final class SimulatedSwarm {
         cutLinks();
     }
 
+    /// Breaks the connection of each agent that can no longer reach the agent's manager.
     private void cutLinks() {
         for (SimulatedAgent agent : agents) {
             agent.link()
@@ -331,10 +362,13 @@ public final class SimulatedSwarm {
         world.markActivity();
     }
 
+    /// Returns the checker that detects lost data in the simulated volumes.
     VolumeInvariants volumeInvariants() {
         return volumeInvariants;
     }
 
+    /// Returns the checker for split-brain protection, which detects a protected replica that has two running
+    /// tasks at once.
     FenceInvariant fenceInvariant() {
         return fenceInvariant;
     }

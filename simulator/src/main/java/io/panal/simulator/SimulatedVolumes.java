@@ -18,37 +18,52 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Simulates a machine's pinned volumes, whose content is just a count of rows. [VolumeCustody] decides each step,
-/// as in the daemon.
+/// Simulates the volumes that the swarm has bound to a machine. A volume's content is just a count of rows.
+/// [VolumeCustody] decides each step, as in the daemon.
 ///
 /// The volumes survive a power loss, while transfers and backups in progress end with the daemon.
 final class SimulatedVolumes {
+    /// The time between two comparisons of the local volumes with the desired state.
     private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(500);
+    /// The probability that a volume transfer fails at random, in thousandths.
     private static final int TRANSFER_FAILURES_PER_MILLE = 30;
 
+    /// The simulation's virtual clock and event queue.
     private final World world;
+    /// Determines whether a volume transfer can reach another machine.
     private final SimulatedNetwork network;
+    /// The simulated host that stores the volumes.
     private final SimulatedMachine machine;
+    /// Checks each write for lost data, and gives access to the other machines' volumes.
     private final VolumeInvariants invariants;
+    /// Sends volume status reports to the leader.
     private final Consumer<VolumeReports> leader;
+    /// This machine's failover replicas of other nodes' volumes.
     private final SimulatedStandbys standbys;
+    /// The volumes on this machine's disk, by name.
     private final Map<String, Copy> copies = new TreeMap<>();
 
-    /// The verified copies that wait to be installed, keyed by volume ID followed by transfer ID.
+    /// The volume copies that were received from other nodes and verified, but are not installed yet. Keyed by
+    /// volume ID followed by transfer ID.
     private final Map<String, Copy> receivedCopies = new TreeMap<>();
 
-    /// The running tasks that mount pinned volumes, by task ID.
+    /// The running tasks that mount volumes bound to this node, by task ID.
     private final Map<Id<Task>, Assignment> running = new TreeMap<>();
 
     /// The results of backups and transfers; a result is empty while the job runs.
     private final Map<String, Optional<VolumeReports.OrderStatus>> jobs = new TreeMap<>();
-    /// The row count of each volume at the time of installation on this machine, by volume name.
+    /// The amount of simulated data, in rows, that each volume had on arrival at this machine, by volume name.
     private final Map<String, Long> arrivedRows = new TreeMap<>();
 
+    /// The desired state of this node's volumes, as last sent by the leader.
     private List<VolumeOrder> orders = List.of();
+    /// The volume statuses last sent to the leader, to avoid sending duplicates.
     private List<VolumeReports.Report> lastReports = List.of();
+    /// The free disk space to report to the leader; empty unless a test has set a value.
     private Optional<Long> freeBytes = Optional.empty();
+    /// Records whether the next periodic reconciliation of the volumes is already scheduled.
     private boolean isReconcileScheduled;
+    /// The time at which a task last wrote to a volume on this machine.
     private Instant lastWriteAt = Instant.EPOCH;
 
     /// A machine's copy of a simulated volume.
@@ -58,6 +73,7 @@ final class SimulatedVolumes {
     /// @param data the history to which the content belongs
     /// @param rows the number of rows, which stands for the content
     record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Lineage data, long rows) {
+        /// Returns this simulated volume with another frozen flag. No task may start on a frozen volume.
         Copy withFrozen(boolean frozen) {
             return new Copy(volume, epoch, frozen, data, rows);
         }
@@ -78,6 +94,7 @@ final class SimulatedVolumes {
         invariants.add(machine.id(), this);
     }
 
+    /// Returns this machine's failover replicas of other nodes' volumes.
     SimulatedStandbys standbys() {
         return standbys;
     }
@@ -88,6 +105,7 @@ final class SimulatedVolumes {
         leader.accept(new VolumeReports(lastReports, Map.of(), freeBytes, List.of()));
     }
 
+    /// Discards the desired state and the running transfers and backups. The volumes' data stays.
     void onDaemonExit() {
         orders = List.of();
         jobs.clear();
@@ -95,10 +113,12 @@ final class SimulatedVolumes {
         isReconcileScheduled = false;
     }
 
+    /// Makes the next reconciliation resend all volume statuses to the newly connected leader.
     void onSessionOpened() {
         lastReports = List.of();
     }
 
+    /// Stores and applies the desired state of this node's volumes, which the leader has sent.
     void onOrders(List<VolumeOrder> next) {
         orders = next;
         standbys.onOrders(next);
@@ -140,10 +160,12 @@ final class SimulatedVolumes {
         }
     }
 
+    /// Stops the task's simulated writes to volumes.
     void onTaskEnded(Id<Task> task) {
         running.remove(task);
     }
 
+    /// Appends a test row to each of the task's volumes at random intervals, until the task ends.
     private void writeRowsPeriodically(Assignment task) {
         if (running.containsKey(task.task())) {
             for (Assignment.Claim claim :
@@ -161,6 +183,7 @@ final class SimulatedVolumes {
         }
     }
 
+    /// Returns whether this machine's disk accepts writes.
     boolean isWritable() {
         return machine.disk() == DiskState.HEALTHY;
     }
@@ -170,20 +193,24 @@ final class SimulatedVolumes {
         return lastWriteAt;
     }
 
+    /// Returns the number of test rows that a volume had when moved to this machine, or 0 if never moved here.
     long arrivedRows(String name) {
         return arrivedRows.getOrDefault(name, 0L);
     }
 
+    /// Returns this machine's copy of the named volume, if any.
     Optional<Copy> copy(String name) {
         return Optional.ofNullable(copies.get(name));
     }
 
+    /// Returns whether a running task on this machine mounts the named volume.
     private boolean isUsed(String name) {
         return running.values().stream()
                 .flatMap(task -> task.volumes().stream())
                 .anyMatch(claim -> claim.name().equals(name));
     }
 
+    /// Describes a volume's state on this machine's disk, from which [VolumeCustody] chooses the next step.
     private VolumeCustody.LocalState inspectLocalCopy(VolumeOrder order) {
         Optional<Copy> held = copy(order.name());
         return new VolumeCustody.LocalState(
@@ -199,7 +226,8 @@ final class SimulatedVolumes {
                 false);
     }
 
-    /// Executes each volume order, reports changed results to the leader, and schedules the next pass.
+    /// Brings each local volume towards the desired state, reports changed results to the leader, and schedules
+    /// the next pass.
     private void reconcile() {
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : orders) {
@@ -232,6 +260,8 @@ final class SimulatedVolumes {
         }
     }
 
+    /// Returns the status of a requested failback to the volume's previous node, if any. The failback fails if the
+    /// volume was written to since the failover.
     private Optional<VolumeReports.OrderStatus> checkFailback(VolumeOrder order) {
         if (!(order.role() instanceof VolumeOrder.Own ownership)) {
             return Optional.empty();
@@ -248,6 +278,7 @@ final class SimulatedVolumes {
                                 new Volume.Progress(0, 0, true)));
     }
 
+    /// Runs an action after a delay and then reconciles the volumes, unless the daemon has exited by then.
     private void scheduleAndReconcile(Duration delay, Runnable action) {
         int incarnation = machine.incarnation();
         world.schedule(delay, () -> {
@@ -258,8 +289,8 @@ final class SimulatedVolumes {
         });
     }
 
-    /// Executes the steps that [VolumeCustody] chooses for an order until no step is left, and returns the
-    /// volume's status, if any.
+    /// Creates, installs, freezes or deletes a local volume, as [VolumeCustody] decides, until the volume is in
+    /// the desired state. Returns the volume's status, if any.
     private Optional<VolumeReports.OrderStatus> applyCustodySteps(VolumeOrder order) {
         String name = order.name();
         VolumeCustody.LocalState held = inspectLocalCopy(order);
@@ -343,6 +374,7 @@ final class SimulatedVolumes {
         return jobs.getOrDefault(name + run, Optional.empty());
     }
 
+    /// Starts a simulated transfer of a volume from another node, and returns the result once finished.
     private Optional<VolumeReports.OrderStatus> receive(VolumeOrder order, VolumeOrder.Receive receive) {
         if (receive.phase() == Volume.Phase.STOPPING || !(receive.source() instanceof VolumeOrder.FromNode source)) {
             return Optional.empty();
@@ -371,6 +403,8 @@ final class SimulatedVolumes {
         return jobs.getOrDefault(job, Optional.empty());
     }
 
+    /// Returns whether the leader has authorized the source node to send a volume for the receiver's transfer and
+    /// phase.
     private static boolean allows(VolumeOrder.Own ownership, VolumeOrder.Receive receive) {
         return ownership
                 .send()

@@ -13,13 +13,17 @@ import java.util.regex.Pattern;
 ///
 /// A label is padded to the length of the ID, so that columns keep their width.
 final class StableIds {
+    /// Matches a short (12 characters) or full (25 characters) swarm object ID in command output.
     private static final Pattern ID = Pattern.compile("\\b[0-9a-z]{12}(?:[0-9a-z]{13})?\\b");
     private static final int SHORT_ID_LENGTH = 12;
 
+    /// Maps the short and the full ID of each known swarm object to the full ID.
     private final Map<String, String> fullIds = new TreeMap<>();
+    /// Maps each random ID to the sequence number that replaces the ID in the output, such as 1 for `id1`.
     private final Map<String, Integer> numbers = new TreeMap<>();
 
-    /// Registers the full and the short ID of every object in the cluster state for replacement.
+    /// Collects the random IDs to replace with stable labels in command output: the full and the short ID of every
+    /// object in the cluster state.
     void registerIds(View view) {
         for (Kind<?> kind : Kind.ALL) {
             for (Stored<?> object : view.table(kind).all()) {
@@ -30,6 +34,7 @@ final class StableIds {
         }
     }
 
+    /// Replaces each known object ID in command output with a placeholder that is stable between runs.
     String replaceIds(String text) {
         return ID.matcher(text).replaceAll(found -> {
             String id = fullIds.get(found.group());
@@ -38,6 +43,7 @@ final class StableIds {
         });
     }
 
+    /// Returns an ID's placeholder, such as `id1`, padded with dots to `length`.
     private String label(String id, int length) {
         int number = numbers.computeIfAbsent(id, _ -> numbers.size() + 1);
         String label = "id" + number;

@@ -28,13 +28,20 @@ import java.util.regex.Pattern;
 /// The first line describes the cluster. A line that starts with `> ` is a command: a real `docker` or `panal`
 /// command, or a simulator command that injects a fault or advances time. Lines that start with `#` are comments.
 public final class Transcript {
+    /// Matches the test script's line that sets the cluster's size, such as `nodes 3 managers, 2 workers`.
     private static final Pattern CLUSTER_LINE = Pattern.compile("nodes (\\d+) managers?(?:, (\\d+) workers?)?");
+    /// Matches a duration in a test script, such as `500ms` or `2m`.
     private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|s|m|h)");
+    /// The prefix that marks a line of the test script as a command.
     private static final String PROMPT = "> ";
 
+    /// The simulated cluster against which the test script runs.
     private final SimulatedSwarm swarm;
+    /// The real command line client, connected to the simulated daemons.
     private final Cli cli;
+    /// Replaces random IDs in command output with reproducible placeholders.
     private final StableIds labels = new StableIds();
+    /// The name of the machine whose daemon receives the script's CLI commands.
     private String currentHost;
 
     private Transcript(SimulatedSwarm swarm) {
@@ -74,11 +81,13 @@ public final class Transcript {
         return written.toString();
     }
 
+    /// Creates a simulated swarm with the manager and worker counts from a matched [#CLUSTER_LINE].
     private static SimulatedSwarm swarm(Matcher cluster, long seed) {
         String workers = Optional.ofNullable(cluster.group(2)).orElse("0");
         return SimulatedSwarm.of(new World(seed), Integer.parseInt(cluster.group(1)), Integer.parseInt(workers));
     }
 
+    /// Executes one CLI or simulator command of a test script, and returns the output.
     private String run(String line) {
         List<String> words = ShellWords.split(line)
                 .orElseThrow(() -> new IllegalArgumentException("a quote is not closed in: " + line));
@@ -100,11 +109,14 @@ public final class Transcript {
         };
     }
 
+    /// Runs a simulator command, and returns an empty string as the command's output.
     private static String runWithoutOutput(Runnable action) {
         action.run();
         return "";
     }
 
+    /// Runs a CLI command against the simulated swarm, and returns the output with stable IDs and any non-zero
+    /// exit code.
     private String runCli(List<String> words) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         var stream = new PrintStream(printed, true, StandardCharsets.UTF_8);
@@ -118,6 +130,7 @@ public final class Transcript {
         return text + end + (exitCode == 0 ? "" : "exit code " + exitCode + "\n");
     }
 
+    /// Returns a connection to the simulated daemon at the address. For an unknown host, every request fails.
     private EngineTransport dial(DaemonAddress endpoint) {
         String host = endpoint.place() instanceof DaemonAddress.Transport.Tcp tcp ? tcp.host() : "";
         return swarm.machine(host)
@@ -137,10 +150,12 @@ public final class Transcript {
         public void close() {}
     }
 
+    /// Returns the simulated machine with the given host name, which must exist.
     private SimulatedMachine machine(String name) {
         return swarm.machine(name).orElseThrow(() -> new IllegalArgumentException("no machine is called " + name));
     }
 
+    /// Parses machine names into network partitions, which a vertical bar separates.
     private List<List<SimulatedMachine>> parsePartitions(List<String> words) {
         List<List<SimulatedMachine>> groups = new ArrayList<>();
         groups.add(new ArrayList<>());

@@ -11,37 +11,50 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Checks that pinned volumes lose no data, by tracking the rows that simulated tasks have acknowledged.
+/// Checks that simulated volumes lose no data, by tracking the rows that tasks have written and acknowledged.
 ///
-/// A lineage of data begins when a node creates a volume empty, and all copies of that volume share the lineage.
+/// A lineage (history of the data) begins when a node creates a volume empty. All copies of that volume share the
+/// lineage.
 final class VolumeInvariants {
+    /// Counts how often each volume has started empty or from an older copy, by volume name.
     private final Map<String, Integer> lineageCounts = new TreeMap<>();
+    /// The number of permitted data losses, through a user's consent or a failover, by volume name.
     private final Map<String, Integer> acceptedLosses = new TreeMap<>();
+    /// The number of written test rows that each volume must not lose. Counted anew whenever the volume starts
+    /// empty or from an older copy.
     private final Map<Lineage, Long> acknowledgedRows =
             new TreeMap<>(Comparator.comparing(Lineage::volume).thenComparingInt(Lineage::number));
+    /// The simulated volume storage of each node.
     private final Map<Id<Node>, SimulatedVolumes> disks = new TreeMap<>();
 
-    /// The true capture time of each standby that was promoted in a failover, by standby ID.
+    /// The time at which the data of each promoted volume replica was read from the source, by standby ID.
     private final Map<String, Instant> captureTimes = new TreeMap<>();
-    /// The number of the newest lineage to which a task has written, for each fenced volume.
+    /// Detects split brain, in which a task writes to an old copy of a protected volume after a failover. Maps
+    /// each volume name to the newest generation (lineage number) of the data to which a task has written.
     private final Map<String, Integer> newestWrittenLineage = new TreeMap<>();
 
+    /// The names of the volumes that may have concurrent writers.
     private final Set<String> shared = new TreeSet<>();
+    /// The simulated backup repository that all nodes use.
     private final SimulatedRepository repository = new SimulatedRepository();
 
-    /// Identifies an unbroken history of a volume's content, across all copies.
+    /// Identifies a period in which a volume must lose no data, across all copies. A new period begins whenever
+    /// the volume starts empty or from a standby replica.
     ///
-    /// @param number the count of times that the volume has started empty or from a standby, including this time
+    /// @param number the period's sequence number, from 1
     record Lineage(String volume, int number) {}
 
+    /// Registers a node's simulated volume storage, so that other nodes can copy from there.
     void add(Id<Node> node, SimulatedVolumes disk) {
         disks.put(node, disk);
     }
 
+    /// Returns the simulated backup repository that all nodes use.
     SimulatedRepository repository() {
         return repository;
     }
 
+    /// Returns a node's simulated volume storage.
     SimulatedVolumes diskOf(Id<Node> node) {
         return Objects.requireNonNull(disks.get(node));
     }
@@ -52,6 +65,7 @@ final class VolumeInvariants {
         shared.add(volume);
     }
 
+    /// Returns whether the volume may have concurrent writers.
     boolean isShared(String volume) {
         return shared.contains(volume);
     }
@@ -61,7 +75,7 @@ final class VolumeInvariants {
         acceptedLosses.merge(volume, 1, Integer::sum);
     }
 
-    /// Returns a new lineage for a volume that a machine has created empty.
+    /// Starts a new data history for a volume that a machine has created empty.
     ///
     /// @throws InvariantViolation if that replaces data without a user's consent
     Lineage startEmptyLineage(String volume, SimulatedMachine machine) {
@@ -73,12 +87,14 @@ final class VolumeInvariants {
         return new Lineage(volume, number);
     }
 
-    /// Records that all tasks of a volume are fenced, so that a write to a replaced copy is a violation.
+    /// Records that all tasks of a volume have split-brain protection, so that a write to the old copy after a
+    /// failover is a violation.
     void markFenced(String volume) {
         newestWrittenLineage.put(volume, 0);
     }
 
-    /// Starts a new lineage from a promoted standby's rows, which may differ from the previous owner's rows.
+    /// Makes a promoted standby replica's content the new baseline for the data loss checks. That content may
+    /// differ from the data on the volume's previous node.
     ///
     /// @throws InvariantViolation if the standby's volumes were captured at different times
     Lineage onFailover(String standby, SimulatedStandbys.StandbyCopy standbyCopy) {
@@ -92,7 +108,8 @@ final class VolumeInvariants {
         return branch(standbyCopy.copy());
     }
 
-    /// Starts a new lineage of a volume, in which exactly the rows of the given copy count as acknowledged.
+    /// Makes the given copy's content the new baseline for a volume's data loss checks. Exactly the rows of that
+    /// copy then count as acknowledged writes.
     Lineage branch(SimulatedVolumes.Copy copy) {
         String volume = copy.data().volume();
         acceptDataLoss(volume);
@@ -101,16 +118,18 @@ final class VolumeInvariants {
         return next;
     }
 
-    /// Returns the true capture time of each standby that was promoted in a failover, by standby ID.
+    /// Returns how recent the data of each failover was: the time at which the promoted replica was copied from
+    /// the source, by standby ID.
     Map<String, Instant> captureTimes() {
         return Collections.unmodifiableMap(captureTimes);
     }
 
-    /// Records that a task appends a row to a copy, which must contain every acknowledged row. A second writer on
-    /// another copy violates this rule with the next row.
+    /// Records a simulated write of one row to a copy of a volume, and checks that the copy has lost no
+    /// acknowledged row. The check also detects a second writer on another copy, at the next write.
     ///
     /// @param rows the number of rows in the copy before the write
-    /// @throws InvariantViolation if the copy lacks rows, or is fenced and was replaced by a standby
+    /// @throws InvariantViolation if the copy lacks rows, or has split-brain protection and was replaced by a
+    ///     standby replica
     void recordWrite(Lineage data, long rows, SimulatedMachine machine) {
         long expectedRows = acknowledgedRows.getOrDefault(data, 0L);
         if (rows != expectedRows) {

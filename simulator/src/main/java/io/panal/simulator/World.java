@@ -13,15 +13,23 @@ import java.util.function.BooleanSupplier;
 ///
 /// The same seed and the same calls give the same history.
 public final class World {
+    /// The virtual time at which every simulation starts.
     static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
 
+    /// The simulation's future events, ordered by virtual time.
     private final PriorityQueue<ScheduledEvent> eventQueue =
             new PriorityQueue<>(Comparator.comparing(ScheduledEvent::at).thenComparingLong(ScheduledEvent::number));
+    /// The seeded generator that makes the simulation reproducible.
     private final SplittableRandom random;
+    /// Generates reproducible unique IDs for simulated objects and sessions.
     private final IdGenerator names;
+    /// The simulation's current virtual time.
     private Instant now = BEGINNING;
+    /// The virtual time of the last change, for detecting that the simulation is idle.
     private Instant lastActivityAt = BEGINNING;
+    /// The number of the last scheduled event. The numbers order events with the same time.
     private long lastSequenceNumber;
+    /// The number of scheduled actions that must run before the simulation counts as idle.
     private int pendingWorkCount;
 
     /// An action that is scheduled for a virtual time.
@@ -57,10 +65,12 @@ public final class World {
         return perMille > 0 && random.nextInt(1000) < perMille;
     }
 
+    /// Returns a seeded random duration between the inclusive bounds.
     Duration randomDuration(long leastMillis, long mostMillis) {
         return Duration.ofMillis(random.nextLong(leastMillis, mostMillis + 1));
     }
 
+    /// Schedules an action to run after a delay in virtual time.
     void schedule(Duration delay, Runnable action) {
         lastSequenceNumber++;
         eventQueue.add(new ScheduledEvent(now.plus(delay), lastSequenceNumber, action));
@@ -114,6 +124,7 @@ public final class World {
                 () -> pendingWorkCount == 0 && !lastActivityAt.plus(quiet).isAfter(now), timeout);
     }
 
+    /// Advances the virtual clock to the earliest scheduled event, and runs the event.
     private void runNextEvent() {
         ScheduledEvent event = eventQueue.remove();
         now = event.at();

@@ -12,13 +12,17 @@ import java.util.Map;
 /// A client opens connections and sends calls concurrently, so a call may arrive before the session or build
 /// exists. See [#require].
 final class AwaitedObjects<T> {
+    /// Limits how long a lookup waits for a build or session to be registered.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// Limits the finished objects that stay registered for slow clients.
+    /// The maximum number of finished builds that stay registered, so that a slow client's lookup still succeeds.
     private static final int RETIRED_MAX = 16;
 
+    /// The name of the registered objects in error messages: `build` or `session`.
     private final String kindName;
     private final Map<String, T> objectsById = new HashMap<>();
+    /// The IDs of finished builds, oldest first. These builds stay registered so that a slow client's lookup still
+    /// succeeds.
     private final ArrayDeque<String> retired = new ArrayDeque<>();
 
     /// Creates an empty registry.
@@ -28,6 +32,8 @@ final class AwaitedObjects<T> {
         this.kindName = kindName;
     }
 
+    /// Registers an object and wakes the waiting lookups. A duplicate ID fails with the gRPC status
+    /// `ALREADY_EXISTS`.
     synchronized void add(String id, T object) {
         if (objectsById.putIfAbsent(id, object) != null) {
             throw Status.ALREADY_EXISTS
@@ -41,8 +47,8 @@ final class AwaitedObjects<T> {
         objectsById.remove(id);
     }
 
-    /// Schedules an object for removal. Unlike with [#remove], a slow client still finds the object until 16 more
-    /// have been retired.
+    /// Removes an object with a delay, so that a slow client can still look the object up. Unlike with [#remove],
+    /// the object stays until this method has been called for 16 more objects.
     synchronized void retire(String id) {
         retired.add(id);
         if (retired.size() > RETIRED_MAX) {

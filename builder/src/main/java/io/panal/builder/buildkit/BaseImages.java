@@ -28,12 +28,17 @@ import java.util.function.Consumer;
 /// A base image for a foreign platform is stored in the build cache, and never replaces the tag of the image that
 /// runs on this host.
 public final class BaseImages implements Build.BaseImageResolver {
+    /// Pulls base images into this host's image store.
     private final LocalImages images;
     private final ImageStore store;
+    /// Looks up stored images by name or ID.
     private final Builds builds;
+    /// Forces a registry query even for locally stored images (`--pull`).
     private final boolean alwaysPulls;
+    /// Runs image pulls with the build client's credentials and progress display.
     private final PullRunner client;
-    /// The cache names of the images that this build has already pulled.
+    /// Keeps a build from pulling the same base image twice. Holds the names under which the pulled images are
+    /// cached.
     private final Set<String> pulledImages = ConcurrentHashMap.newKeySet();
 
     /// Runs image pulls with the build client's credentials, and reports the progress to that client.
@@ -42,7 +47,7 @@ public final class BaseImages implements Build.BaseImageResolver {
         void run(Reference name, Pull pull) throws IOException, InterruptedException;
     }
 
-    /// An image pull that still needs credentials and a progress callback.
+    /// A callback that pulls a base image with the given registry credentials, and reports progress.
     public interface Pull {
         /// Pulls the image, and blocks until the image is stored.
         void run(RegistryCredentials credentials, Consumer<PullProgress> progress)

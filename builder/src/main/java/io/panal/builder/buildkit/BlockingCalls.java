@@ -21,6 +21,7 @@ final class BlockingCalls {
         void run(ClientStream<T> client) throws IOException, InterruptedException;
     }
 
+    /// Serves a single-response gRPC call by running the blocking handler on a new virtual thread.
     static <T> void serveUnary(StreamObserver<T> client, UnaryHandler<T> handler) {
         serveStreaming(client, responses -> responses.send(handler.handle()));
     }
@@ -48,12 +49,14 @@ final class BlockingCalls {
 
     /// The response stream of a gRPC call, with backpressure: sending blocks until the client is ready for more.
     static final class ClientStream<T> {
+        /// The gRPC stream that delivers responses to the client.
         private final ServerCallStreamObserver<T> client;
 
         private ClientStream(ServerCallStreamObserver<T> client) {
             this.client = client;
         }
 
+        /// Sends a gRPC response, blocking until the client is ready for more or has cancelled the call.
         synchronized void send(T message) throws InterruptedException {
             while (!client.isReady() && !client.isCancelled()) {
                 wait();
@@ -61,6 +64,7 @@ final class BlockingCalls {
             client.onNext(message);
         }
 
+        /// Wakes a blocked [#send] when gRPC can accept more responses.
         private synchronized void wake() {
             notifyAll();
         }

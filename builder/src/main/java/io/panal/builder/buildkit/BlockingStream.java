@@ -16,15 +16,19 @@ import java.util.Optional;
 /// @param <Q> the type of the messages that the engine sends
 /// @param <A> the type of the messages that the client sends
 final class BlockingStream<Q, A> implements Closeable {
-    /// The number of messages requested in advance. Requesting each message separately would take as long as the
-    /// transfer.
+    /// The number of incoming gRPC messages to request in advance. One request per message would double the
+    /// transfer time.
     private static final int PREFETCH_MESSAGES = 128;
 
+    /// The underlying asynchronous gRPC call to the build client.
     private final ClientCall<Q, A> call;
+    /// The messages from the build client that have not been read yet.
     private final ArrayDeque<A> arrived = new ArrayDeque<>();
-    /// The number of messages read since more were last requested from gRPC.
+    /// Counts consumed messages for gRPC flow control: the number read since this stream last requested more
+    /// messages.
     private int readSinceRequest;
 
+    /// The final status of the gRPC call; empty while the call is open.
     private Optional<Status> closeStatus = Optional.empty();
 
     BlockingStream(Channel channel, MethodDescriptor<Q, A> method) {

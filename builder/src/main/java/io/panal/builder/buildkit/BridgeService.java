@@ -21,9 +21,13 @@ import java.io.IOException;
 /// Implements BuildKit's gateway service (`LLBBridge`), which a client calls during a build. buildx decides what
 /// to build, and requests each image separately.
 final class BridgeService extends LLBBridgeImplBase {
+    /// The running and recently finished builds, by build ID.
     private final AwaitedObjects<BuildJob> jobs;
+    /// Builds the requested images from Dockerfiles.
     private final Frontend frontend;
+    /// Looks up stored images by name or ID.
     private final Builds builds;
+    /// Describes this engine's build capabilities to BuildKit clients.
     private final Worker worker;
     private final ImageStore store;
 
@@ -35,12 +39,13 @@ final class BridgeService extends LLBBridgeImplBase {
         this.worker = worker;
     }
 
-    /// Handles a gateway request within the build that the request's header identifies.
+    /// Handles a BuildKit gateway request for one running build.
     private interface JobHandler<T> {
         /// Computes the response to a request that belongs to `job`.
         T handle(BuildJob job) throws IOException, InterruptedException;
     }
 
+    /// Serves a gRPC call by running the handler on the build named in the call's headers.
     private <T> void respond(StreamObserver<T> client, JobHandler<T> handler) {
         String build = CallHeaders.current().build();
         BlockingCalls.serveUnary(
@@ -69,6 +74,8 @@ final class BridgeService extends LLBBridgeImplBase {
         });
     }
 
+    /// Builds the requested Dockerfile. For a request without a frontend, returns the stored image named in the
+    /// LLB definition.
     private StoredImage buildOrFindImage(BuildJob job, SolveRequest request) throws IOException, InterruptedException {
         if (request.getFrontend().isEmpty()) {
             String name = LlbDefinitions.image(request.getDefinition());

@@ -16,11 +16,16 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Holds the state of one BuildKit build, in which the client requests images and finally selects an image as the
 /// result.
 final class BuildJob {
+    /// The ID of the client's BuildKit session; empty if there is no session.
     private final String session;
+    /// Allows `RUN` commands to use this host's network.
     private final boolean hasHostNetwork;
     private final BuildProgress progress = new BuildProgress();
+    /// The images built so far, by the result ID that the client received.
     private final Map<String, StoredImage> results = new ConcurrentHashMap<>();
+    /// Holds the client's final `Return` message, which selects the build's result, for [#awaitResult].
     private final BlockingQueue<ReturnRequest> returnRequest = new ArrayBlockingQueue<>(1);
+    /// The reason why the build was rejected, if any. All further requests for the build fail with this exception.
     private volatile Optional<BuildException> refusal = Optional.empty();
 
     /// Creates a build without results.
@@ -32,6 +37,7 @@ final class BuildJob {
         this.hasHostNetwork = hasHostNetwork;
     }
 
+    /// Returns whether `RUN` commands may use this host's network.
     boolean hasHostNetwork() {
         return hasHostNetwork;
     }
@@ -42,7 +48,8 @@ final class BuildJob {
         refusal = Optional.of(reason);
     }
 
-    /// Returns this job, or throws the reason that was passed to [#refuse].
+    /// Checks that the build was not rejected, and returns this job. For a rejected build, throws the exception
+    /// that was passed to [#refuse].
     BuildJob requireAccepted() throws BuildException {
         if (refusal.isPresent()) {
             throw refusal.get();
@@ -50,6 +57,8 @@ final class BuildJob {
         return this;
     }
 
+    /// Returns this build's client session, waiting for the client to connect. A build without a session gets an
+    /// empty placeholder.
     BuildSession session(AwaitedObjects<BuildSession> sessions) throws InterruptedException {
         return session.isEmpty() ? BuildSession.none() : sessions.require(session);
     }
@@ -65,6 +74,7 @@ final class BuildJob {
         return id;
     }
 
+    /// Returns the built image that [#addResult] registered under this ID, or throws if the ID is unknown.
     StoredImage result(String id) throws IOException {
         StoredImage image = results.get(id);
         if (image == null) {
@@ -97,6 +107,7 @@ final class BuildJob {
         };
     }
 
+    /// Returns the built image with this result ID; empty for an empty ID.
     private Optional<StoredImage> image(String id) throws IOException {
         return id.isEmpty() ? Optional.empty() : Optional.of(result(id));
     }

@@ -19,11 +19,16 @@ import java.util.UUID;
 
 /// Buffers a build's progress updates for the client. Any number of threads may write, and a single thread reads.
 final class BuildProgress {
+    /// The size of unread progress updates above which build steps block, or older log output is dropped.
     private static final int PENDING_BYTES_MAX = 1 << 20;
 
+    /// The progress updates that the client has not read yet, merged into one message.
     private StatusResponse.Builder pendingUpdates = StatusResponse.newBuilder();
+    /// The approximate serialized size of the unread progress updates.
     private long pendingBytes;
+    /// Records whether a client has begun to read the progress. Only then does a full buffer block build steps.
     private boolean hasReader;
+    /// Records whether the build has ended or the reading client has disconnected.
     private boolean ended;
 
     /// Returns the progress updates since the last call, blocking until there is an update.
@@ -125,7 +130,9 @@ final class BuildProgress {
     /// Reports the state, progress and output of one entry (a BuildKit vertex) in the client's progress display.
     final class Task implements AutoCloseable {
         private final Timestamp startedAt = now();
+        /// The initial state of this entry in the client's progress display: ID, name and start time.
         private final Vertex vertex;
+        /// Records whether this progress entry has been reported as completed or failed.
         private boolean ended;
 
         private Task(String name) {
@@ -136,10 +143,12 @@ final class BuildProgress {
                     .build();
         }
 
+        /// Sends the new state of this progress entry to the build client.
         private void publishVertex(Vertex state) {
             publish(StatusResponse.newBuilder().addVertexes(state).build());
         }
 
+        /// Returns the random digest that identifies this entry in BuildKit progress messages.
         String digest() {
             return vertex.getDigest();
         }
@@ -174,12 +183,16 @@ final class BuildProgress {
                     .build());
         }
 
+        /// Reports this progress entry as successful.
+        ///
+        /// @param cached whether the result came from the build cache
         void complete(boolean cached) {
             ended = true;
             publishVertex(
                     vertex.toBuilder().setCached(cached).setCompleted(now()).build());
         }
 
+        /// Reports this progress entry to the build client as failed.
         void fail(String message) {
             ended = true;
             publishVertex(vertex.toBuilder()
@@ -199,7 +212,7 @@ final class BuildProgress {
 
     /// An operation that appears as a task in the client's progress display.
     interface TaskAction<T> {
-        /// Runs the operation, which may report progress to `task`. An exception marks the task as failed.
+        /// Runs a part of a build, which may report progress to `task`. An exception marks the task as failed.
         T run(Task task) throws IOException, InterruptedException;
     }
 

@@ -23,12 +23,18 @@ import java.util.Optional;
 /// Closing this object removes the sockets.
 final class BuildSecrets implements Build.SecretProvider, Closeable {
     private static final Logger LOG = System.getLogger(BuildSecrets.class.getName());
+    /// The buffer size for relaying requests to the client's SSH agent.
     private static final int CHUNK_BYTES = 1 << 14;
+    /// Limits one build's concurrent connections to forwarded SSH agents.
     private static final int AGENT_CONNECTIONS_MAX = 64;
 
+    /// The connection to the build client, which provides the secrets and SSH agents.
     private final BuildSession session;
+    /// The directory for the Unix sockets of forwarded SSH agents.
     private final Path directory;
+    /// The open SSH forwarding sockets, by the agent ID of `docker build --ssh`.
     private final Map<String, AgentSocket> agents = new HashMap<>();
+    /// Limits the concurrent connections across all SSH agent sockets of the build.
     private final Budget connectionBudget = new Budget(AGENT_CONNECTIONS_MAX);
 
     /// A listening Unix socket that forwards connections to an SSH agent of the client.
@@ -89,6 +95,7 @@ final class BuildSecrets implements Build.SecretProvider, Closeable {
         }
     }
 
+    /// Copies the SSH agent's responses to a build command's connection, and finally closes the connection.
     private static void relayResponses(BlockingStream<BytesMessage, BytesMessage> agent, SocketChannel connection) {
         try (connection) {
             for (Optional<BytesMessage> next = agent.read(); next.isPresent(); next = agent.read()) {

@@ -37,13 +37,16 @@ import java.util.function.LongConsumer;
 ///
 /// Source of the headers: BuildKit's `session/filesync`, `session/sshforward` and `session/upload`.
 final class BuildSession {
-    /// The gRPC method that exports a directory. The client expects file sync packets under the method name that
-    /// otherwise transfers a single file's bytes.
+    /// The gRPC method that exports a directory to the client. The method has the same name as the single-file
+    /// export, but transfers file sync packets.
     private static final MethodDescriptor<Packet, Packet> SEND_DIRECTORY = FileSyncGrpc.getDiffCopyMethod().toBuilder()
             .setFullMethodName(FileSendGrpc.getDiffCopyMethod().getFullMethodName())
             .build();
 
+    /// The gRPC channel for calls from the engine to the build client.
     private final Channel client;
+    /// The client's cache key for the build context, equal for all sessions that send the same directory. Empty
+    /// disables caching.
     private final String sharedKey;
 
     /// Creates a session on a gRPC channel to the client.
@@ -111,6 +114,7 @@ final class BuildSession {
         }
     }
 
+    /// Copies files of the client into a tar archive, reusing unchanged files from the previous build context.
     private void fetchFiles(FileSelection requested, Path archive, ContextChanges changes, LongConsumer progress)
             throws IOException, InterruptedException {
         Channel channel = withHeaders(Map.of(
@@ -145,6 +149,7 @@ final class BuildSession {
         }
     }
 
+    /// Returns the gRPC header that selects one of the client's `--output` destinations by index.
     private static Map<String, List<String>> exporterHeaders(int number) {
         return Map.of("buildkit-attachable-exporter-id", List.of(String.valueOf(number)));
     }

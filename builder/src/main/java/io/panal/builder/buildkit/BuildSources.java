@@ -23,14 +23,21 @@ final class BuildSources {
     /// `build/opt.go`.
     private static final String UPLOAD_URL_PREFIX = "http://buildkit-session";
 
+    /// Marks a `--build-context` value as a directory on the client.
     private static final String LOCAL_PREFIX = "local:";
+    /// Marks a `--build-context` value as an image reference.
     private static final String IMAGE_PREFIX = "docker-image://";
+    /// Marks a `--build-context` value as the result of another build of the same client.
     private static final String INPUT_PREFIX = "input:";
 
+    /// Looks up the client sessions that provide the build's files.
     private final Sessions sessions;
     private final BuildProgress progress;
+    /// The build's directory for temporary archives.
     private final Path directory;
+    /// The client's build options, which name the Dockerfile and the contexts.
     private final FrontendOptions options;
+    /// Provides the client's credentials for fetching remote contexts.
     private final Build.SecretProvider secrets;
 
     /// Looks up client sessions by ID.
@@ -107,6 +114,7 @@ final class BuildSources {
         return sessions.find(id.substring(id.indexOf(':') + 1));
     }
 
+    /// Fetches a build context from a URL or from the client's stdin into a tar archive.
     private void fetchRemoteContext(String address, Path archive) throws IOException, InterruptedException {
         if (!address.startsWith(UPLOAD_URL_PREFIX)) {
             boolean keepsHistory = Booleans.isTrue(options.text("build-arg:BUILDKIT_CONTEXT_KEEP_GIT_DIR"));
@@ -122,6 +130,7 @@ final class BuildSources {
         Files.delete(sent);
     }
 
+    /// Fetches the Dockerfile and any Dockerfile-specific `.dockerignore` from the client.
     private SmallFiles fetchDockerfile() throws IOException, InterruptedException {
         List<String> requested = List.of(options.dockerfileName(), options.dockerfileName() + DOCKERIGNORE);
         return progress.runAsTask(
@@ -132,6 +141,7 @@ final class BuildSources {
                         "transferring dockerfile:"));
     }
 
+    /// Fetches files such as the Dockerfile from the client into memory, and reports the progress under `label`.
     private SmallFiles fetchSmallFiles(BuildSession.FileSelection requested, BuildProgress.Task task, String label)
             throws IOException, InterruptedException {
         Path archive = directory.resolve("small.tar");
@@ -143,6 +153,7 @@ final class BuildSources {
         }
     }
 
+    /// Fetches the selected files from the client into a tar archive, and reports the progress under `label`.
     private void copy(BuildSession.FileSelection requested, Path archive, BuildProgress.Task task, String label)
             throws IOException, InterruptedException {
         TransferProgress transferred = new TransferProgress(task, label);
@@ -154,9 +165,13 @@ final class BuildSources {
     private static final class TransferProgress {
         private static final long REPORT_INTERVAL_NANOS = 100_000_000;
 
+        /// The entry of the client's progress display that shows this transfer.
         private final BuildProgress.Task task;
+        /// The text shown before the byte count, such as `transferring context:`.
         private final String label;
+        /// The `System.nanoTime()` of the last progress report.
         private long lastReportNanos = System.nanoTime();
+        /// The number of bytes transferred so far.
         private long bytes;
 
         TransferProgress(BuildProgress.Task task, String label) {
@@ -164,6 +179,7 @@ final class BuildSources {
             this.label = label;
         }
 
+        /// Records the total bytes transferred so far, and reports the total at most ten times a second.
         void onProgress(long current) {
             bytes = current;
             if (System.nanoTime() - lastReportNanos > REPORT_INTERVAL_NANOS) {
@@ -172,6 +188,7 @@ final class BuildSources {
             }
         }
 
+        /// Reports the transfer as finished, with the final byte count.
         void complete() {
             task.reportProgress(label, bytes, 0, true);
         }
@@ -187,6 +204,7 @@ final class BuildSources {
         return special.isPresent() ? IgnoreFile.patterns(special.get()) : fetchIgnorePatterns(name);
     }
 
+    /// Fetches the `.dockerignore` patterns of the client's named directory; empty if the file is missing.
     private List<String> fetchIgnorePatterns(String name) throws IOException, InterruptedException {
         SmallFiles ignoreFile = progress.runAsTask(
                 "[internal] load " + DOCKERIGNORE,

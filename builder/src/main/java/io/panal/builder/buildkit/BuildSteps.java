@@ -14,10 +14,12 @@ import java.util.regex.Pattern;
 /// Reports the steps of a Dockerfile to a BuildKit client, each as a separate entry (vertex) of the progress
 /// display.
 final class BuildSteps implements Build.ProgressListener {
+    /// Matches a `FROM` instruction, for counting the stages of a Dockerfile.
     private static final Pattern FROM_LINE = Pattern.compile("(?im)^[ \\t]*FROM[ \\t]");
 
     private final BuildProgress progress;
     private final Source dockerfile;
+    /// The platform prefix of step titles, with a trailing space; empty for a single-platform build.
     private final String platform;
     private final Set<VisibleStep> runningSteps = ConcurrentHashMap.newKeySet();
     /// Records whether a step has failed. Only the first failure is displayed, because later failures are
@@ -100,6 +102,7 @@ final class BuildSteps implements Build.ProgressListener {
 
     /// Reports a step that changes files as a task in the client's progress display.
     private final class VisibleStep implements Build.Step {
+        /// This step's entry in the client's progress display.
         private final BuildProgress.Task task;
 
         VisibleStep(Build.Heading heading) {

@@ -22,14 +22,21 @@ import java.util.Optional;
 ///
 /// The transport is created lazily for the first client, because many hosts never build.
 public final class Buildkit implements Closeable {
+    /// The value of the `Upgrade` header for HTTP/2 without TLS.
     private static final String HTTP_2 = "h2c";
+    /// The content type of the response that upgrades a connection.
     private static final String MEDIA_TYPE = "application/vnd.docker.raw-stream";
 
+    /// The connected client sessions, by session ID.
     private final AwaitedObjects<BuildSession> sessions = new AwaitedObjects<>("session");
+    /// Caches recent build contexts, so that clients send only changed files.
     private final ContextStore contexts;
+    /// Runs the builds requested through `POST /build?version=2` instead of gRPC.
     private final LegacyBuildEndpoint legacyBuilds;
     private final StepCache cache;
+    /// The gRPC services offered to build clients: `Control` and `LLBBridge`.
     private final List<BindableService> services;
+    /// Runs gRPC over upgraded connections; empty until the first build client connects.
     private Optional<GrpcTransport> transport = Optional.empty();
 
     /// The identity that this engine reports to build clients, and the location of cached contexts.
@@ -54,6 +61,7 @@ public final class Buildkit implements Closeable {
                 new BridgeService(jobs, frontend, builds, worker, images.store()));
     }
 
+    /// Returns the gRPC transport, which is created on first use.
     private synchronized GrpcTransport transport() throws IOException {
         if (transport.isEmpty()) {
             transport = Optional.of(new GrpcTransport(services, new CallHeaders.Interceptor()));
@@ -111,6 +119,7 @@ public final class Buildkit implements Closeable {
         }
     }
 
+    /// Registers a client's connection as a build session, and blocks until the connection closes.
     private void runSession(CallHeaders headers, Duplex client) throws IOException {
         try {
             transport()
@@ -122,6 +131,7 @@ public final class Buildkit implements Closeable {
         }
     }
 
+    /// Upgrades an HTTP connection to `h2c`, and returns the raw streams. Rejects other protocols with status 400.
     private static Duplex upgrade(Exchange exchange) throws IOException {
         String requested = exchange.header("Upgrade").orElse("");
         if (!requested.equals(HTTP_2)) {

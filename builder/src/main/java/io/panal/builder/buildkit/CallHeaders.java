@@ -13,6 +13,7 @@ import io.grpc.ServerInterceptor;
 /// @param session the ID of the session that the call opens, if any
 /// @param key the session's shared key, see [BuildSession]
 record CallHeaders(String build, String session, String key) {
+    /// The gRPC context key for the headers of the call being dispatched.
     private static final Context.Key<CallHeaders> CURRENT =
             Context.keyWithDefault("headers", new CallHeaders("", "", ""));
 

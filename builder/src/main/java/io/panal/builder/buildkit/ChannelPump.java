@@ -23,11 +23,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 /// HTTP/2 flow control bounds the buffered data: a sender pauses until the receiver has read.
 final class ChannelPump extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = System.getLogger(ChannelPump.class.getName());
+    /// The buffer size for copying between the client's connection and the Netty channel.
     private static final int CHUNK_BYTES = 1 << 16;
     /// Limits the bytes written to the channel before waiting for completion. Waiting after every write would cost
     /// more than the write.
     private static final int UNCONFIRMED_BYTES_MAX = 1 << 20;
 
+    /// Passes the Netty channel to [#run] once the channel is active.
     private final BlockingQueue<Channel> connected = new ArrayBlockingQueue<>(1);
     /// The buffers waiting to be sent to the client. An empty element marks the end of the stream.
     private final BlockingQueue<Optional<ByteBuf>> outbound = new LinkedBlockingQueue<>();
@@ -63,6 +65,7 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// Writes the Netty channel's output to the client's connection until the channel closes.
     private void copyToClient(OutputStream client) throws IOException, InterruptedException {
         byte[] piece = new byte[CHUNK_BYTES];
         for (Optional<ByteBuf> next = outbound.take(); next.isPresent(); next = outbound.take()) {
@@ -82,6 +85,7 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// Writes the client's bytes to the Netty channel until the connection ends, then closes the channel.
     private static void copyFromClient(Duplex client, Channel channel) {
         byte[] piece = new byte[CHUNK_BYTES];
         int unconfirmedBytes = 0;

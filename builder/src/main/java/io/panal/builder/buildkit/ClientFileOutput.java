@@ -8,8 +8,10 @@ import java.io.IOException;
 
 /// An output stream that sends an exported file to the build client in gRPC messages of at most 64 KiB.
 final class ClientFileOutput extends BlockOutput {
+    /// The maximum amount of file data in one gRPC message.
     static final int CHUNK_BYTES = 1 << 16;
 
+    /// The gRPC stream on which the build client receives the exported file.
     private final BlockingStream<BytesMessage, BytesMessage> client;
 
     ClientFileOutput(BlockingStream<BytesMessage, BytesMessage> client) {

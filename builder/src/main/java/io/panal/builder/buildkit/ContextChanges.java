@@ -17,18 +17,24 @@ import java.util.Optional;
 ///
 /// Both file lists are sorted by path, so neither is held in memory.
 final class ContextChanges implements Closeable {
+    /// The cursor over the previous build context's files; empty if no context was cached.
     private final Optional<PreviousContext> previous;
+    /// Records each file's metadata and archive offsets for the next build; empty if the context is not cached.
     private final Optional<DataOutputStream> newFileList;
 
     /// A cursor over the sorted file list of the previous build context, with each file's byte range in the
     /// archive.
     private static final class PreviousContext implements Closeable {
+        /// Reads the metadata and archive offsets of the previous build context's files, in path order.
         private final DataInputStream list;
+        /// The tar archive of the previous build context, from which unchanged files are copied.
         private final FileChannel archive;
         /// The first file of the previous context that has not been compared yet. The path is empty after the
         /// last file.
         private Stat next = Stat.getDefaultInstance();
+        /// The offset of the current file's tar entry in the archive of the previous build context.
         private long start;
+        /// The archive offset at which the tar entry of the file under the cursor ends.
         private long end;
 
         PreviousContext(ContextStore.Context context) throws IOException {
@@ -37,6 +43,7 @@ final class ContextChanges implements Closeable {
             advance();
         }
 
+        /// Reads the next file's metadata and archive offsets from the file list.
         private void advance() throws IOException {
             Stat read = Stat.parseDelimitedFrom(list);
             next = read == null ? Stat.getDefaultInstance() : read;
@@ -68,12 +75,14 @@ final class ContextChanges implements Closeable {
         this.newFileList = list;
     }
 
-    /// Returns a comparison that treats all files as new and records nothing, for a directory that is not cached.
+    /// Returns a no-op change detector for a build context directory that is not cached. The detector treats all
+    /// files as new, and records nothing.
     static ContextChanges none() {
         return new ContextChanges(Optional.empty(), Optional.empty());
     }
 
-    /// Opens a comparison with the previous context, which also writes the file list of the new context.
+    /// Starts detecting which files have changed since the previous build context. The comparison also writes the
+    /// file list of the new context.
     ///
     /// @param before the previous context, if any
     static ContextChanges between(Optional<ContextStore.Context> before, ContextStore.Context now) throws IOException {
@@ -96,6 +105,7 @@ final class ContextChanges implements Closeable {
         return one.size() < other.size();
     }
 
+    /// Returns the sort key of a path byte, so that a slash sorts before all other characters.
     private static int sortRank(byte letter) {
         return letter == '/' ? 0 : letter & 0xff;
     }

@@ -18,11 +18,15 @@ import java.util.UUID;
 /// The contexts are deleted when the daemon restarts and when the disk is nearly full.
 final class ContextStore {
     private static final System.Logger LOG = System.getLogger(ContextStore.class.getName());
+    /// The maximum number of cached build contexts.
     private static final int CONTEXTS_MAX = 8;
     /// The percentage of the disk that must be free for contexts to be cached.
     private static final int FREE_PERCENT_MIN = 15;
 
+    /// The directory for the archives and file lists of build contexts.
     private final Path directory;
+    /// The latest build context of each client directory, oldest first. The key is the session's shared key plus
+    /// the directory name.
     private final LinkedHashMap<String, Context> latestByKey = new LinkedHashMap<>();
 
     /// Creates an empty store, deleting the contexts that a previous daemon left.
@@ -40,9 +44,13 @@ final class ContextStore {
     /// The reference-counted archive and file list of a build context. Both files are deleted once the context is
     /// closed by all users and is not cached.
     final class Context implements Closeable {
+        /// The tar file with the build context's files.
         private final Path archive;
+        /// The index file with the metadata and archive offsets of each file in the build context.
         private final Path fileList;
+        /// The number of builds that have this context open.
         private int referenceCount = 1;
+        /// Marks this context as cached for the next build of the same directory, which prevents deletion.
         private boolean isLatest;
 
         private Context(String name) {
@@ -50,10 +58,12 @@ final class ContextStore {
             fileList = directory.resolve(name + ".list");
         }
 
+        /// Returns the tar file with the build context's files.
         Path archive() {
             return archive;
         }
 
+        /// Returns the index file with the metadata and archive offsets of each file in the build context.
         Path fileList() {
             return fileList;
         }
@@ -66,6 +76,7 @@ final class ContextStore {
             }
         }
 
+        /// Deletes this build context's files if the context is neither open nor cached.
         private void deleteUnused() throws IOException {
             if (referenceCount == 0 && !isLatest) {
                 Files.deleteIfExists(archive);
@@ -73,6 +84,7 @@ final class ContextStore {
             }
         }
 
+        /// Marks this build context as no longer cached. The files are deleted once no build uses the context.
         private void evict() throws IOException {
             isLatest = false;
             deleteUnused();
@@ -119,11 +131,12 @@ final class ContextStore {
         return bytes;
     }
 
-    /// Returns the free space of the disk that holds the contexts and the images.
+    /// Returns the free space of the disk that holds the cached build contexts and the images.
     long freeBytes() throws IOException {
         return Files.getFileStore(Files.createDirectories(directory)).getUsableSpace();
     }
 
+    /// Returns the total size of the cached build context archives.
     synchronized long sizeBytes() throws IOException {
         long bytes = 0;
         for (Context context : latestByKey.values()) {

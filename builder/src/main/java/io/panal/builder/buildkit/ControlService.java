@@ -32,14 +32,21 @@ import java.util.Optional;
 /// Implements BuildKit's `Control` gRPC service: starts builds, streams progress, and lists and prunes the build
 /// cache.
 final class ControlService extends ControlImplBase {
+    /// The BuildKit entitlement that lets `RUN` commands use the host's network.
     private static final String HOST_NETWORK = "network.host";
 
+    /// The running and recently finished builds, by build ID.
     private final AwaitedObjects<BuildJob> jobs;
+    /// The connected client sessions, by session ID.
     private final AwaitedObjects<BuildSession> sessions;
+    /// Builds the requested images from Dockerfiles.
     private final Frontend frontend;
+    /// Tags or pushes built images, or sends the output to the client.
     private final Exports exports;
     private final StepCache cache;
+    /// Describes this engine's version and build capabilities to BuildKit clients.
     private final Worker worker;
+    /// Registers a connection that is tunnelled through gRPC as a build session.
     private final SessionOpener sessionOpener;
 
     /// Turns a client's connection into a session that builds can use.
@@ -97,6 +104,8 @@ final class ControlService extends ControlImplBase {
         });
     }
 
+    /// Validates and runs a build, exports the image, and returns the exporters' metadata, such as the image
+    /// digest.
     private Map<String, String> solve(SolveRequest request, BuildJob job) throws IOException, InterruptedException {
         List<Exporter> exporters = exporters(request);
         try {
@@ -140,6 +149,8 @@ final class ControlService extends ControlImplBase {
                 .build());
     }
 
+    /// Rejects raw LLB, source policies, entitlements other than host networking, and cache exports other than
+    /// `inline`.
     private static void requireSupportedFeatures(SolveRequest request) throws BuildException {
         if (request.getFrontend().isEmpty() && request.getDefinition().getDefCount() > 0) {
             throw UnsupportedFeatures.requiresBuildkit("a build from BuildKit's own instructions (LLB)");

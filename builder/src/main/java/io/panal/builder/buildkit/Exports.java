@@ -50,8 +50,11 @@ final class Exports {
             "(?s)(push-by-digest|registry\\.insecure|rewrite-timestamp|prefer-nondist-layers)=(?!false$).*"
                     + "|tar=false");
 
+    /// Gives access to an image's files for the `local` and `tar` outputs.
     private final Containers containers;
+    /// Reads and pushes this host's images.
     private final LocalImages images;
+    /// Tags built images and provides temporary directories.
     private final Builds builds;
 
     Exports(Containers containers, LocalImages images, Builds builds) {
@@ -88,6 +91,7 @@ final class Exports {
         }
     }
 
+    /// Validates an exporter's compression and annotation options. Rejects index annotations for an image archive.
     private static void validateImageForm(Exporter exporter) throws BuildException {
         ImageForm form = OutputForms.of(exporter.getAttrsMap());
         if (isArchive(exporter)
@@ -97,6 +101,7 @@ final class Exports {
         }
     }
 
+    /// Returns whether the exporter sends an image tarball to the client (type `docker` or `oci`).
     private static boolean isArchive(Exporter exporter) {
         return Set.of("docker", "oci").contains(exporter.getType());
     }
@@ -127,8 +132,9 @@ final class Exports {
     ///
     /// @param number the exporter's index in the client's request
     private record ImageOutput(int number, Exporter exporter, ImageForm form) {
-        /// Returns whether a single-platform image needs an OCI index to hold annotations. In Docker, the
-        /// image already has an index for provenance.
+        /// Returns whether a single-platform image must be wrapped in an OCI index to hold the requested
+        /// annotations. Docker needs no such step, because Docker's builds already have an index for
+        /// provenance.
         boolean needsIndex() {
             return !isArchive(exporter)
                     && form.annotations().stream()
@@ -220,6 +226,7 @@ final class Exports {
         return responseMetadata(image, pushed, annotations);
     }
 
+    /// Parses comma-separated image names, adding the default tag where a tag is missing.
     private static List<Reference> parseNames(String text) throws IOException {
         List<Reference> names = new ArrayList<>();
         for (String name : text.isEmpty() ? List.<String>of() : List.of(text.split(",", -1))) {
@@ -273,6 +280,8 @@ final class Exports {
     /// A directory of a `local` or `tar` output, and the image whose files are exported there.
     private record OutputDirectory(String directory, StoredImage image) {}
 
+    /// Returns the directories of a `local` or `tar` output: one per platform with `platform-split`, otherwise
+    /// only `.`.
     private List<OutputDirectory> outputDirectories(StoredImage image, Exporter exporter) throws IOException {
         boolean isMulti = Frontend.isMultiPlatform(image);
         boolean isSplit = Booleans.isTrue(exporter.getAttrsOrDefault("platform-split", String.valueOf(isMulti)));
@@ -288,6 +297,10 @@ final class Exports {
         return parts;
     }
 
+    /// Sends the root file systems of built images to the client.
+    ///
+    /// @param isDirectory whether the client receives a directory instead of a tarball
+    /// @param output the exporter's index in the client's request
     private void exportFiles(
             BuildProgress progress, BuildSession session, List<OutputDirectory> parts, boolean isDirectory, int output)
             throws IOException, InterruptedException {

@@ -6,13 +6,19 @@ import java.util.Optional;
 
 /// Converts file types and permissions from and to Go's `FileMode`. Source: Go's `io/fs`.
 final class FileModes {
+    /// The bit of Go's `FileMode` that marks a directory.
     private static final int DIRECTORY = 1 << 31;
+    /// The bit of Go's `FileMode` that marks a symlink.
     private static final int SYMBOLIC_LINK = 1 << 27;
+    /// The bit of Go's `FileMode` that marks a block or character device.
     private static final int DEVICE = 1 << 26;
+    /// The bit of Go's `FileMode` that marks a named pipe.
     private static final int PIPE = 1 << 25;
+    /// The bit of Go's `FileMode` that marks a Unix socket.
     private static final int SOCKET = 1 << 24;
     private static final int SETUID = 1 << 23;
     private static final int SETGID = 1 << 22;
+    /// The bit of Go's `FileMode` that distinguishes a character device from a block device.
     private static final int CHARACTER = 1 << 21;
     private static final int STICKY = 1 << 20;
 

@@ -24,18 +24,28 @@ final class FileReceiver {
     /// block until the engine reads.
     private static final int PENDING_REQUESTS_MAX = 128;
 
+    /// The gRPC stream on which the build client sends files.
     private final BlockingStream<Packet, Packet> client;
+    /// The tar archive into which the received files are written.
     private final RandomAccessArchive archive;
+    /// Finds the unchanged files in the previous build context, which need no transfer.
     private final ContextChanges changes;
+    /// The callback for the number of bytes received so far.
     private final LongConsumer progress;
+    /// The new and changed files whose content must be requested from the client.
     private final List<RequestedFile> requested = new ArrayList<>();
+    /// The total size of the packets received so far, for progress reports.
     private long arrivedBytes;
 
     /// A file whose content has not arrived completely.
     private static final class RequestedFile {
+        /// The file's index in the client's file list, which identifies the file in packets.
         private final int id;
+        /// The file's tar header, with the expected size.
         private final TarEntry entry;
+        /// The byte offset of the space reserved for the file's content in the archive.
         private final long contentOffset;
+        /// The number of content bytes written to the archive so far.
         private long arrivedBytes;
 
         RequestedFile(int id, TarEntry entry, long contentOffset) {
@@ -68,6 +78,7 @@ final class FileReceiver {
         receiver.finish();
     }
 
+    /// Reads the metadata of all the client's files, and adds an archive entry for each file.
     private void receiveFileList() throws IOException, InterruptedException {
         int id = 0;
         for (Packet next = readPacket(); next.hasStat(); next = readPacket()) {
@@ -75,6 +86,8 @@ final class FileReceiver {
         }
     }
 
+    /// Adds a listed file to the archive. An unchanged file is copied from the previous context; other content is
+    /// queued for transfer.
     private void add(int id, Stat file) throws IOException {
         long start = archive.end();
         Optional<RandomAccessArchive.Range> unchanged = changes.findUnchanged(file);
@@ -93,6 +106,7 @@ final class FileReceiver {
         changes.record(file, start, archive.end());
     }
 
+    /// Reads the client's next packet and reports progress. Throws on an error packet or at the end of the stream.
     private Packet readPacket() throws IOException, InterruptedException {
         Packet packet =
                 client.read().orElseThrow(() -> new IOException("the client ended before it had sent all files"));
@@ -105,6 +119,7 @@ final class FileReceiver {
         return packet;
     }
 
+    /// Requests the new and changed files from the client in batches, and writes the chunks to the archive.
     private void receiveContents() throws IOException, InterruptedException {
         Map<Integer, RequestedFile> open = new HashMap<>();
         int requestCount = 0;
@@ -142,6 +157,7 @@ final class FileReceiver {
         file.arrivedBytes += count;
     }
 
+    /// Throws if fewer bytes arrived than the client listed for the file.
     private static void requireComplete(RequestedFile file) throws IOException {
         if (file.arrivedBytes < file.entry.sizeBytes()) {
             throw new IOException(
@@ -149,6 +165,7 @@ final class FileReceiver {
         }
     }
 
+    /// Sends the final packet of the transfer, and waits for the client to end the stream.
     private void finish() throws IOException, InterruptedException {
         client.write(Packet.newBuilder().setType(PacketType.PACKET_FIN).build());
         client.finish();

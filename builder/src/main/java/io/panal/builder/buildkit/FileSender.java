@@ -23,9 +23,12 @@ import java.util.Optional;
 
 /// Sends the files of a tar archive to a directory on the client's host. [FileReceiver] describes the protocol.
 final class FileSender {
+    /// The maximum amount of file data in one packet.
     private static final int CHUNK_BYTES = 32 << 10;
 
+    /// The gRPC stream on which the build client requests and receives files.
     private final BlockingStream<Packet, Packet> client;
+    /// The archive's entries, sorted by path. The client requests content by the index in this list.
     private final List<IndexedEntry> files = new ArrayList<>();
 
     /// A tar entry and the location of the entry's content.
@@ -38,6 +41,7 @@ final class FileSender {
         this.client = client;
     }
 
+    /// Sends the files of a tar archive to a directory of the build client, and blocks until the transfer ends.
     static void send(BlockingStream<Packet, Packet> client, Path archive) throws IOException, InterruptedException {
         FileSender sender = new FileSender(client);
         sender.indexArchive(archive);
@@ -47,6 +51,7 @@ final class FileSender {
         }
     }
 
+    /// Builds the sorted list of the tar archive's files, with the offset of each file's content.
     private void indexArchive(Path archive) throws IOException {
         Map<String, IndexedEntry> known = new HashMap<>();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(archive), 1 << 16)) {
@@ -70,6 +75,8 @@ final class FileSender {
         files.sort(Comparator.comparing(file -> file.path().replace('/', '\0')));
     }
 
+    /// Strips leading `./` and slashes, and trailing slashes, from a tar entry name. The root becomes the empty
+    /// string.
     private static String normalizePath(String name) {
         return name.replaceFirst("^(\\.?/)+", "").replaceFirst("^\\.$", "").replaceFirst("/+$", "");
     }
@@ -93,6 +100,7 @@ final class FileSender {
         send(Packet.newBuilder().setType(PacketType.PACKET_STAT));
     }
 
+    /// Sends each file that the client requests from the archive `content`, until the stream ends.
     private void serveContentRequests(FileChannel content) throws IOException, InterruptedException {
         for (Optional<Packet> next = client.read(); next.isPresent(); next = client.read()) {
             Packet packet = next.get();
@@ -110,6 +118,7 @@ final class FileSender {
         }
     }
 
+    /// Sends one file from the archive to the client in chunks, followed by an empty packet as the end marker.
     private void sendContent(IndexedEntry file, int id, FileChannel from) throws IOException, InterruptedException {
         long left = file.entry().sizeBytes();
         long at = file.contentOffset();

@@ -22,17 +22,24 @@ import java.util.regex.Pattern;
 
 /// Builds a Dockerfile with the files and secrets of the client's session.
 final class Frontend {
+    /// Captures the frontend image in a Dockerfile's leading `# syntax=` line.
     private static final Pattern SYNTAX_DIRECTIVE =
             Pattern.compile("(?i)\\A(?:#[^\\n]*\\n)*?#\\s*syntax\\s*=\\s*(\\S+)");
     /// Matches the image name of the standard Dockerfile frontend, `docker/dockerfile`, in any registry.
     private static final Pattern STANDARD_FRONTEND = Pattern.compile("(.*/)?docker/dockerfile(-upstream)?([:@].*)?");
 
+    /// The prefix of the internal image names under which multi-platform build results are stored.
     private static final String MULTI_PLATFORM_PREFIX = ImageStore.BUILD_RESULT + "platforms-";
 
+    /// The container runtime in which build steps run.
     private final Containers containers;
+    /// Pulls base images and stores multi-platform results.
     private final LocalImages images;
+    /// Provides temporary directories, image lookup and the runner for `RUN` commands.
     private final Builds builds;
+    /// The connected client sessions, by session ID.
     private final AwaitedObjects<BuildSession> sessions;
+    /// Caches recent build contexts, so that clients send only changed files.
     private final ContextStore contexts;
 
     /// The engine components on which [Frontend] depends.
@@ -117,6 +124,8 @@ final class Frontend {
         return result.names().stream().anyMatch(name -> name.startsWith(MULTI_PLATFORM_PREFIX));
     }
 
+    /// Builds the Dockerfile for one platform. A failure is thrown as a gRPC status with the failed Dockerfile
+    /// lines.
     private static StoredImage run(Build build, Build.Environment surroundings, BuildSteps steps)
             throws InterruptedException {
         try {
@@ -126,6 +135,7 @@ final class Frontend {
         }
     }
 
+    /// Rejects a request that selects a BuildKit frontend other than the standard Dockerfile frontend.
     private static void requireDockerfileFrontend(String frontend, FrontendOptions options) throws BuildException {
         boolean known = frontend.equals("dockerfile.v0")
                 || (frontend.equals("gateway.v0")
@@ -138,6 +148,7 @@ final class Frontend {
         requireStandardFrontend(options.group("build-arg:").getOrDefault("BUILDKIT_SYNTAX", ""));
     }
 
+    /// Rejects a Dockerfile whose `# syntax=` line names a frontend other than `docker/dockerfile`.
     private static void validateSyntaxDirective(String dockerfile) throws BuildException {
         Matcher syntax = SYNTAX_DIRECTIVE.matcher(dockerfile);
         if (syntax.find()) {
@@ -145,6 +156,7 @@ final class Frontend {
         }
     }
 
+    /// Rejects a frontend image other than `docker/dockerfile`. An empty name is accepted.
     private static void requireStandardFrontend(String syntax) throws BuildException {
         if (!syntax.isEmpty() && !STANDARD_FRONTEND.matcher(syntax).matches()) {
             throw UnsupportedFeatures.requiresBuildkit("the frontend " + syntax);
@@ -172,6 +184,7 @@ final class Frontend {
         };
     }
 
+    /// Pulls a base image with the client's credentials, and reports each layer's progress to the client.
     private static void pull(BuildSession session, BuildProgress progress, Reference name, BaseImages.Pull pull)
             throws IOException, InterruptedException {
         boolean _ = progress.runAsTask("[internal] pull " + name, task -> {

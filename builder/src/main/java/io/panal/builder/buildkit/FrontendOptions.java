@@ -43,9 +43,12 @@ record FrontendOptions(Map<String, String> attributes) {
     /// Matches the value of an attestation that is disabled, or that buildx adds by default.
     private static final String IGNORABLE_ATTESTATION = "(.*,)?disabled=true(,.*)?|mode=min,inline-only=true";
 
+    /// The build options that only the real BuildKit implements. Setting such an option fails the build.
     private static final Set<String> UNSUPPORTED_OPTIONS =
             Set.of("build-arg:BUILDKIT_SANDBOX_HOSTNAME", "contextsubdir", "hostname");
 
+    /// The prefixes of known option families, such as `build-arg:`, which cause no warning about an unknown
+    /// option.
     private static final List<String> OPTION_PREFIXES = List.of(
             "attest:", "build-arg:", "context:", "input-metadata:", "label:", "local-sessionid:", "sharedkey:", "vcs:");
 
@@ -53,6 +56,7 @@ record FrontendOptions(Map<String, String> attributes) {
         attributes = Map.copyOf(attributes);
     }
 
+    /// Validates the client's build options, rejecting `--call`, attestations and other unsupported features.
     static FrontendOptions of(Map<String, String> attributes) throws BuildException {
         for (Map.Entry<String, String> attribute : new TreeMap<>(attributes).entrySet()) {
             String name = attribute.getKey();
@@ -86,6 +90,7 @@ record FrontendOptions(Map<String, String> attributes) {
                         .toList();
     }
 
+    /// Returns whether the result must be an image index, either for several platforms or on explicit request.
     boolean isMultiPlatform() throws BuildException {
         return platforms().size() > 1
                 || Booleans.isTrue(text("multi-platform"))
@@ -103,7 +108,8 @@ record FrontendOptions(Map<String, String> attributes) {
                 BuildHistory.BUILDKIT);
     }
 
-    /// Returns a warning for each unknown option. Docker does not recognize these options either.
+    /// Returns a warning for each build option that is ignored because neither Panal nor Docker recognizes the
+    /// option.
     List<String> warnings() {
         return attributes.keySet().stream()
                 .filter(name -> !SUPPORTED_OPTIONS.contains(name)
@@ -170,6 +176,7 @@ record FrontendOptions(Map<String, String> attributes) {
         return options;
     }
 
+    /// Returns the value of the named option, split at commas and without quotes; empty if unset.
     private List<String> commaSeparatedValues(String name) {
         return text(name).isEmpty()
                 ? List.of()

@@ -33,9 +33,12 @@ final class GrpcTransport implements Closeable {
     /// calls.
     private static final long IDLE_TIMEOUT_DAYS = 365;
 
+    /// The single Netty thread that serves all in-process gRPC channels.
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, Thread.ofPlatform().daemon().name("buildkit").factory(), LocalIoHandler.newFactory());
+    /// The in-process Netty address on which the gRPC server listens.
     private final LocalAddress address = new LocalAddress("buildkit-" + UUID.randomUUID());
+    /// The in-process gRPC server to which client connections are relayed.
     private final Server server;
 
     /// Starts an in-process gRPC server.

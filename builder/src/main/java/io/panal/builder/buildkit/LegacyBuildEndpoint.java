@@ -31,7 +31,8 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// Source: Docker CLI 20.10, `image/build_buildkit.go`; moby's `builder/builder-next/builder.go`.
 final class LegacyBuildEndpoint {
-    /// Parameters that only the classic builder honours, in Docker too.
+    /// The query parameters of `POST /build` that only the classic builder honours, as in Docker. A BuildKit build
+    /// prints a warning instead.
     private static final List<String> CLASSIC_ONLY_PARAMETERS = List.of(
             "memory",
             "memswap",
@@ -43,9 +44,13 @@ final class LegacyBuildEndpoint {
             "isolation",
             "securityopt");
 
+    /// The connected client sessions, by session ID.
     private final AwaitedObjects<BuildSession> sessions;
+    /// Builds the requested images from Dockerfiles.
     private final Frontend frontend;
+    /// Tags or pushes built images, or sends the output to the client.
     private final Exports exports;
+    /// The thread of each running build by `buildid`, so that a build can be cancelled.
     private final Map<String, Thread> running = new ConcurrentHashMap<>();
 
     LegacyBuildEndpoint(AwaitedObjects<BuildSession> sessions, Frontend frontend, Exports exports) {
@@ -54,6 +59,7 @@ final class LegacyBuildEndpoint {
         this.exports = exports;
     }
 
+    /// Handles `POST /build/cancel`: interrupts the build with the ID in the query, if running.
     void cancel(Call call) throws IOException {
         Thread build = running.get(call.query().text("id"));
         if (build != null) {
@@ -114,11 +120,13 @@ final class LegacyBuildEndpoint {
         }
     }
 
+    /// Ends the progress stream, and waits until the remaining updates have been sent to the client.
     private static void finishProgress(BuildProgress progress, Thread progressThread) throws InterruptedException {
         progress.end();
         progressThread.join();
     }
 
+    /// Sends build progress as `moby.buildkit.trace` JSON lines until the build ends or the client disconnects.
     private static void streamProgress(BuildProgress progress, JsonLinesResponse lines) {
         try {
             for (var updates = progress.next(); updates.isPresent(); updates = progress.next()) {
@@ -130,6 +138,7 @@ final class LegacyBuildEndpoint {
         }
     }
 
+    /// Converts the query parameters of `POST /build` to BuildKit's Dockerfile frontend options.
     private static Map<String, String> toFrontendAttributes(Query query) throws IOException {
         String remote = query.text("remote");
         if (remote.equals("upload-request")) {
@@ -158,6 +167,7 @@ final class LegacyBuildEndpoint {
         return attributes;
     }
 
+    /// Adds a build argument or label to the frontend options, under a prefixed name. Skips a null value.
     private static void putWithPrefix(
             Map<String, String> attributes, String prefix, Map.Entry<String, JsonNode> property) {
         if (!property.getValue().isNull()) {
@@ -173,6 +183,7 @@ final class LegacyBuildEndpoint {
         }
     }
 
+    /// Formats the Engine API's ulimits as comma-separated `name=soft:hard`.
     private static String formatUlimits(JsonNode limits) {
         List<String> texts = new ArrayList<>();
         for (JsonNode limit : limits) {
@@ -185,6 +196,7 @@ final class LegacyBuildEndpoint {
         return String.join(",", texts);
     }
 
+    /// Converts the query's `outputs` and tags to BuildKit exporters. By default, the image is stored locally.
     private static List<Exporter> exporters(Query query) throws HttpRefusal {
         List<Exporter> exporters = new ArrayList<>();
         String tags = String.join(",", query.all("t"));
@@ -213,6 +225,7 @@ final class LegacyBuildEndpoint {
     /// Streams an HTTP response with one JSON object per line. The headers are sent with the first line.
     private static final class JsonLinesResponse implements AutoCloseable {
         private final Exchange exchange;
+        /// The response body; empty until the first line is sent.
         private Optional<OutputStream> out = Optional.empty();
 
         JsonLinesResponse(Exchange exchange) {
@@ -221,16 +234,20 @@ final class LegacyBuildEndpoint {
 
         /// A callback that supplies the payload of an auxiliary JSON message.
         interface MessageFiller {
-            /// Adds the `aux` field to a message that is about to be sent.
+            /// Sets the structured payload (`aux`) of a JSON message in the build's progress stream.
             void fill(ObjectNode node);
         }
 
+        /// Sends a JSON line with structured data in the `aux` field.
+        ///
+        /// @param id the type of the data, such as `moby.image.id`
         void sendAux(String id, MessageFiller filling) throws IOException {
             ObjectNode node = JsonMapper.shared().createObjectNode().put("id", id);
             filling.fill(node);
             send(node);
         }
 
+        /// Sends a build error to the client as a JSON line.
         void fail(String message) throws IOException {
             ObjectNode node = JsonMapper.shared().createObjectNode();
             node.putObject("errorDetail").put("message", Printable.lines(message));

@@ -18,10 +18,12 @@ import java.util.Optional;
 /// A client uses such a definition to pass the result of one build to another:
 /// `additional_contexts: [base=service:base]` in a compose file.
 final class LlbDefinitions {
+    /// The scheme that marks an LLB source identifier as an image reference.
     private static final String IMAGE_PREFIX = "docker-image://";
 
     private LlbDefinitions() {}
 
+    /// Returns a BuildKit build graph (LLB) that only refers to this image by digest.
     static Definition of(StoredImage image) {
         ByteString source = Op.newBuilder()
                 .setSource(SourceOp.newBuilder().setIdentifier(IMAGE_PREFIX + image.digest()))
@@ -64,6 +66,7 @@ final class LlbDefinitions {
         }
     }
 
+    /// Returns the error for a client-supplied BuildKit build graph (LLB), which Panal cannot run.
     private static BuildException unsupportedLlb() {
         return UnsupportedFeatures.requiresBuildkit("a build from BuildKit's own instructions (LLB)");
     }

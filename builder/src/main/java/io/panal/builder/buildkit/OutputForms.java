@@ -20,18 +20,22 @@ import java.util.regex.Pattern;
 ///
 /// Source: BuildKit's `exporter/containerimage`, as run by Docker 28.5 with the containerd image store.
 final class OutputForms {
+    /// Matches an exporter option `annotation[-TYPE][[PLATFORM]].KEY`, and captures the three parts.
     private static final Pattern ANNOTATION =
             Pattern.compile("annotation(?:-([a-z-]+))?(?:\\[([A-Za-z0-9_/-]+)])?\\.(\\S+)");
+    /// The `--output` options that set layer compression and media types.
     private static final List<String> FORMAT_OPTIONS =
             List.of("compression", "compression-level", "force-compression", "oci-mediatypes");
 
     private OutputForms() {}
 
-    /// Returns whether [#of] parses this exporter option.
+    /// Returns whether an exporter option sets compression, media types or an annotation, and so is parsed by
+    /// [#of].
     static boolean isFormOption(String option) {
         return FORMAT_OPTIONS.contains(option) || ANNOTATION.matcher(option).matches();
     }
 
+    /// Parses an image's compression, media types and annotations from the `--output` options.
     static ImageForm of(Map<String, String> options) throws BuildException {
         List<Annotation> annotations = new ArrayList<>();
         for (Map.Entry<String, String> option : options.entrySet()) {
@@ -50,6 +54,7 @@ final class OutputForms {
                 !parseBoolean(options, "oci-mediatypes", true) && !needsOci);
     }
 
+    /// Converts a matched `annotation...` exporter option to an OCI annotation with target and platform.
     private static Annotation annotation(Matcher key, String value) throws BuildException {
         String type = key.group(1) == null ? "manifest" : key.group(1);
         Optional<Platform> platform = BuildPlatform.parse(key.group(2) == null ? "" : key.group(2));
@@ -67,6 +72,7 @@ final class OutputForms {
         };
     }
 
+    /// Parses the exporter option `compression`, which defaults to gzip.
     private static Compression compression(Map<String, String> options) throws BuildException {
         String name = options.getOrDefault("compression", "gzip");
         return switch (name) {

@@ -16,9 +16,12 @@ import java.util.Optional;
 final class RandomAccessArchive implements Closeable {
     private static final int TAR_BLOCK_BYTES = 512;
 
+    /// The tar file being written.
     private final FileChannel channel;
+    /// The byte offset at which the next tar entry will start.
     private long end;
-    /// The range of another archive that still has to be copied to the bytes just before `end`.
+    /// The byte range that is still to be copied from another archive. The copy is deferred so that adjacent
+    /// ranges can be merged. The destination is the space just before `end`.
     private Optional<Range> pending = Optional.empty();
 
     /// A byte range that covers whole entries of another archive, from `start` (inclusive) to `end` (exclusive).
@@ -39,6 +42,7 @@ final class RandomAccessArchive implements Closeable {
         return place;
     }
 
+    /// Writes all bytes at an absolute offset of the archive, such as the space reserved by [#add].
     void write(ByteBuffer bytes, long offset) throws IOException {
         long at = offset;
         while (bytes.hasRemaining()) {
@@ -61,6 +65,7 @@ final class RandomAccessArchive implements Closeable {
         end += range.end() - range.start();
     }
 
+    /// Performs the copy from another archive that [#addAll] has deferred, if any.
     private void copyPending() throws IOException {
         if (pending.isEmpty()) {
             return;

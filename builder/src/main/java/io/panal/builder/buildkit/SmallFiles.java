@@ -16,13 +16,18 @@ import java.util.Optional;
 
 /// Reads small text files from an archive: a Dockerfile and its `.dockerignore`.
 final class SmallFiles {
+    /// The maximum size of a Dockerfile or `.dockerignore`.
     private static final int FILE_BYTES_MAX = 1 << 20;
     private static final int SYMLINK_HOPS_MAX = 40;
 
+    /// The content of each regular file, by path in the archive.
     private final Map<String, String> texts = new HashMap<>();
+    /// Limits the memory used for the file names and contents of an untrusted archive.
     private final ListBudget budget = new ListBudget();
+    /// The target of each symlink, by the symlink's path in the archive.
     private final Map<String, String> links = new HashMap<>();
 
+    /// Loads the text files and symlinks of a tar archive into memory.
     static SmallFiles of(Path archive) throws IOException {
         SmallFiles files = new SmallFiles();
         try (files.budget;
@@ -35,6 +40,7 @@ final class SmallFiles {
         return files;
     }
 
+    /// Stores a tar entry's text or symlink target in memory. Rejects a file above 1 MiB.
     private void add(TarEntry entry, TarReader tar) throws IOException {
         if (entry.kind() == TarEntry.Kind.FILE) {
             if (entry.sizeBytes() > FILE_BYTES_MAX) {

@@ -16,10 +16,13 @@ import java.util.function.BinaryOperator;
 
 /// Lists and prunes the build cache: step results, cache mounts, and previous build contexts.
 public final class StepCache {
+    /// The description of a cached build step in disk usage and prune reports.
     private static final String STEP_DESCRIPTION = "a step of a build";
 
     private final ImageStore store;
+    /// Lists and removes cache mounts, and publishes prune events.
     private final Builds builds;
+    /// The cached build contexts, which count as a part of the build cache.
     private final ContextStore contexts;
 
     StepCache(ImageStore store, Builds builds, ContextStore contexts) {
@@ -34,6 +37,7 @@ public final class StepCache {
     /// @param isUsed whether a user's image needs the step too
     public record CacheRecord(String id, String description, Instant createdAt, long sizeBytes, boolean isUsed) {}
 
+    /// Lists the build cache: step results, cache mounts, and one entry for all cached build contexts.
     List<CacheRecord> list() throws IOException {
         List<CacheRecord> all = new ArrayList<>();
         Set<String> counted = new HashSet<>();
@@ -47,6 +51,7 @@ public final class StepCache {
         return all;
     }
 
+    /// Returns the single build cache entry that represents all cached build contexts.
     private static CacheRecord contextsRecord(long bytes) {
         return new CacheRecord("contexts", "files that clients sent", Instant.now(), bytes, false);
     }
@@ -133,8 +138,8 @@ public final class StepCache {
         return removed;
     }
 
-    /// Lists all cache entries in removal order. A step has the age of the newest step built on top, and is
-    /// removed after that step.
+    /// Lists all build cache entries in the order in which pruning removes the entries. A cached build step counts
+    /// as being as recent as the newest step that depends on that step, and is removed after all dependent steps.
     private List<PruneCandidate> listPruneCandidates() throws IOException {
         List<StoredImage> all = store.list();
         Set<String> needed = new HashSet<>();
@@ -174,6 +179,7 @@ public final class StepCache {
         return entries;
     }
 
+    /// Removes an image's build cache names from the store, keeping users' tags. Always returns true.
     private boolean remove(StoredImage step) throws IOException {
         for (String name : step.names()) {
             if (name.startsWith(ImageStore.BUILD_STEP)) {
@@ -183,6 +189,7 @@ public final class StepCache {
         return true;
     }
 
+    /// Returns whether the image is stored under a build cache name.
     private static boolean isStep(StoredImage image) {
         return image.names().stream().anyMatch(name -> name.startsWith(ImageStore.BUILD_STEP));
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 /// Tunnels a byte stream through a gRPC call. Clients that use gRPC from the first byte open a session this way.
 final class Tunnel implements StreamObserver<BytesMessage> {
+    /// The gRPC call that carries the tunnelled bytes, from which incoming messages are requested.
     private final ServerCallStreamObserver<BytesMessage> client;
     /// The unread chunks from the client. An empty element marks the end of the stream.
     private final BlockingQueue<Optional<ByteString>> arrived = new LinkedBlockingQueue<>();
@@ -60,7 +61,9 @@ final class Tunnel implements StreamObserver<BytesMessage> {
 
     /// Reads the client's gRPC messages as a byte stream, requesting one message at a time.
     private final class Input extends BlockInput {
+        /// The unread rest of the latest gRPC message.
         private ByteString current = ByteString.EMPTY;
+        /// Records whether the client's gRPC stream has completed or failed.
         private boolean ended;
 
         @Override
@@ -77,6 +80,7 @@ final class Tunnel implements StreamObserver<BytesMessage> {
             return count;
         }
 
+        /// Waits for the client's next gRPC message, and requests the following message.
         private void advance() throws IOException {
             try {
                 Optional<ByteString> next = arrived.take();
@@ -91,6 +95,7 @@ final class Tunnel implements StreamObserver<BytesMessage> {
 
     /// Sends each write to the client as one gRPC message.
     private static final class Output extends BlockOutput {
+        /// The gRPC response stream that carries the written bytes to the build client.
         private final BlockingCalls.ClientStream<BytesMessage> client;
 
         Output(BlockingCalls.ClientStream<BytesMessage> client) {

@@ -11,6 +11,7 @@ import java.util.List;
 /// Attestations are advertised although unsupported, so that buildx sends the request and Panal's error can give a
 /// remedy. Source of the names: BuildKit's `frontend/gateway/pb/caps.go`, `solver/pb/caps.go` and `worker/label`.
 final class Worker {
+    /// The features of BuildKit's gateway API that this engine advertises to clients.
     private static final List<String> GATEWAY_CAPABILITIES = List.of(
             "solve.base",
             "resolveimage",
@@ -24,6 +25,7 @@ final class Worker {
             "gateway.solve.evaluate",
             "gateway.evaluate",
             "frontend.caps");
+    /// The features of BuildKit's solver (LLB) that this engine advertises to clients.
     private static final List<String> LLB_CAPABILITIES = List.of(
             "source.image",
             "constraints",
@@ -33,8 +35,11 @@ final class Worker {
             "exporter.image.attestations",
             "gc.freespacefilter");
 
+    /// The engine's ID, reported as the BuildKit worker ID.
     private final String id;
+    /// The version of Panal, reported as the BuildKit version.
     private final String version;
+    /// Supplies the host gateway IP address that is reported to build clients.
     private final Builds builds;
 
     /// Creates the description of this engine as a BuildKit worker.
@@ -47,6 +52,7 @@ final class Worker {
         this.builds = builds;
     }
 
+    /// Returns Panal's version in the form of a BuildKit version.
     BuildkitVersion version() {
         return BuildkitVersion.newBuilder()
                 .setPackage("panal")
@@ -54,6 +60,7 @@ final class Worker {
                 .build();
     }
 
+    /// Describes this engine as a BuildKit worker: ID, platform, version and labels.
     WorkerRecord describe() {
         var here = io.panal.images.manifest.Platform.ofHost();
         WorkerRecord.Builder worker = WorkerRecord.newBuilder()
@@ -71,10 +78,12 @@ final class Worker {
         return worker.build();
     }
 
+    /// Returns the features of BuildKit's gateway API to advertise to clients.
     static List<APICap> gatewayCapabilities() {
         return toCapabilities(GATEWAY_CAPABILITIES);
     }
 
+    /// Returns the features of BuildKit's solver (LLB) to advertise to clients.
     static List<APICap> llbCapabilities() {
         return toCapabilities(LLB_CAPABILITIES);
     }

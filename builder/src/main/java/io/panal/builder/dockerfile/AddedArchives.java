@@ -23,9 +23,12 @@ final class AddedArchives implements Closeable {
     private static final int ARCHIVES_MAX = 100;
 
     private static final int TAR_BLOCK_BYTES = 512;
+    /// The byte offset of the `ustar` signature in a tar header.
     private static final int MAGIC_OFFSET = 257;
+    /// The signature by which a tar header is recognized.
     private static final String MAGIC = "ustar";
 
+    /// The decompressed stream of each `ADD` source that is a tar archive.
     private final Map<CopiedFiles.Source, InputStream> open = new HashMap<>();
 
     /// Keeps a source open for extraction if the content is a tar archive. Any other file, even if compressed, is
@@ -44,6 +47,7 @@ final class AddedArchives implements Closeable {
         }
     }
 
+    /// Returns whether the stream starts with a tar header, without consuming the header.
     private static boolean isArchive(InputStream content) {
         content.mark(TAR_BLOCK_BYTES);
         try {

@@ -5,8 +5,10 @@ import java.util.Set;
 
 /// Checks the number of arguments of each instruction before the build starts.
 final class ArgumentCounts {
+    /// The Dockerfile instructions that require at least one argument.
     private static final Set<String> AT_LEAST_ONE =
             Set.of("ARG", "ENV", "LABEL", "EXPOSE", "VOLUME", "SHELL", "HEALTHCHECK", "ONBUILD");
+    /// The Dockerfile instructions that require exactly one argument.
     private static final Set<String> EXACTLY_ONE = Set.of("WORKDIR", "USER", "STOPSIGNAL", "MAINTAINER");
 
     private ArgumentCounts() {}
@@ -51,6 +53,7 @@ final class ArgumentCounts {
         }
     }
 
+    /// Rejects a `COPY` or `ADD` without a valid destination, or with a variable in `--from`.
     private static void checkCopyArguments(Instruction instruction) throws BuildException {
         List<String> words =
                 instruction.jsonArguments().orElse(List.of(instruction.rest().split("\\s+")));

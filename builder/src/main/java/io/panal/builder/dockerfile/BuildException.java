@@ -7,6 +7,7 @@ import java.util.List;
 /// Reports a failed build with a message for users. Credentials in URLs are redacted.
 public final class BuildException extends IOException {
     private static final long serialVersionUID = 1L;
+    /// The line of dashes above and below the Dockerfile excerpt of an error.
     private static final String SEPARATOR_LINE = "-".repeat(20);
     /// The number of Dockerfile lines shown before and after the failed instruction.
     private static final int CONTEXT_LINES = 2;
@@ -14,8 +15,11 @@ public final class BuildException extends IOException {
     /// The exit code of the failed command; 0 if no command has failed.
     private final int code;
 
+    /// The 1-based first Dockerfile line of the failed instruction; zero if unknown.
     private int firstLine;
+    /// The 1-based last Dockerfile line of the failed instruction; zero if unknown.
     private int lastLine;
+    /// The numbered Dockerfile lines around the failed instruction; empty until attached.
     private String excerpt = "";
 
     /// Creates a build failure that was not caused by a command's exit code.

@@ -66,6 +66,7 @@ public enum BuildHistory {
     /// @param fingerprint the instruction with a hash of the copied files
     abstract String formatCopy(String instruction, String fingerprint);
 
-    /// Returns the comment field of each history entry.
+    /// Returns the text that this builder writes into the comment field of each image history entry
+    /// (`docker history`).
     abstract String comment();
 }

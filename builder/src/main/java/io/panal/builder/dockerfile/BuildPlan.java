@@ -44,11 +44,14 @@ record BuildPlan(
             return 1 + (int) steps.stream().filter(StagePlan::makesFiles).count();
         }
 
+        /// Returns whether an instruction can change the image's files: `RUN`, `COPY`, `ADD` or `WORKDIR`.
         static boolean makesFiles(Instruction step) {
             return Set.of("RUN", "COPY", "ADD", "WORKDIR").contains(step.keyword());
         }
     }
 
+    /// Splits a Dockerfile's instructions into stages, resolves the global `ARG` values, and finds the stages that
+    /// the target needs.
     static BuildPlan of(List<Instruction> instructions, Build.Options options) throws BuildException {
         List<Instruction> before = new ArrayList<>();
         List<StagePlan> parts = new ArrayList<>();
@@ -79,6 +82,7 @@ record BuildPlan(
         return new BuildPlan(before, arguments, parts, target, findRequiredStages(parts, target, options.history()));
     }
 
+    /// Parses a `FROM` instruction into a stage that has no steps yet.
     private static StagePlan parseStage(
             int index, Instruction from, Map<String, String> arguments, Optional<Platform> target)
             throws BuildException {
@@ -105,6 +109,7 @@ record BuildPlan(
         }
     }
 
+    /// Returns the index of the stage that `--target` selects by name or number; by default the last stage.
     private static int findTargetIndex(List<StagePlan> parts, String requested) throws BuildException {
         if (requested.isEmpty()) {
             return parts.size() - 1;
@@ -137,6 +142,8 @@ record BuildPlan(
         return sourceStage(stages, from, before);
     }
 
+    /// Finds the earlier Dockerfile stage that `--from` refers to, by name or number; empty if the value is not a
+    /// stage. Only stages with an index below `before` qualify.
     private static Optional<StagePlan> sourceStage(List<StagePlan> parts, String from, int before)
             throws BuildException {
         Optional<StagePlan> named = findByName(parts, from, before);

@@ -19,8 +19,10 @@ public final class BuildPlatform {
     public static final Platform NATIVE = normalize(
             "linux", Platform.ofHost().architecture(), Platform.ofHost().variant());
 
+    /// The operating systems recognized in a `--platform` value without a slash.
     private static final Set<String> SYSTEMS =
             Set.of("linux", "windows", "darwin", "macos", "freebsd", "wasi", "wasip1");
+    /// The CPU architectures recognized in a `--platform` value without a slash.
     private static final Set<String> ARCHITECTURES = Set.of(
             "386", "amd64", "arm", "arm64", "loong64", "mips64", "mips64le", "ppc64", "ppc64le", "riscv64", "s390x");
 
@@ -61,6 +63,7 @@ public final class BuildPlatform {
         return normalize(platform.os(), platform.architecture(), platform.variant());
     }
 
+    /// Returns the platform with the canonical architecture and variant, such as `arm64` for `aarch64`.
     private static Platform normalize(String os, String architecture, String variant) {
         String named = variant.matches("[0-9]") ? "v" + variant : variant;
         return switch (architecture) {

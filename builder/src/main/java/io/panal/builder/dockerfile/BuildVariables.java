@@ -25,9 +25,13 @@ final class BuildVariables {
             "ALL_PROXY",
             "all_proxy");
 
+    /// The `--build-arg` values, by name.
     private final Map<String, String> userArguments;
+    /// The values of the predefined arguments and of each `ARG` before the first `FROM`, by name.
     private final Map<String, String> globals;
+    /// Selects the classic builder's or BuildKit's precedence between `ARG` and `ENV`.
     private final BuildHistory builder;
+    /// The values of the `ARG` variables that this stage has declared so far, by name.
     private final Map<String, String> arguments = new TreeMap<>();
 
     /// Creates the variables of a stage that has declared no `ARG` yet.
@@ -43,6 +47,7 @@ final class BuildVariables {
     /// A variable declared by `ARG`, with an optional default value.
     record Argument(String name, Optional<String> value) {}
 
+    /// Parses the names and default values of an `ARG` instruction, expanding `variables`.
     static List<Argument> parseArguments(Instruction instruction, Map<String, String> variables) throws BuildException {
         List<Argument> arguments = new ArrayList<>();
         for (String pair : instruction.split(variables)) {
@@ -99,6 +104,7 @@ final class BuildVariables {
         return pairs(proxies);
     }
 
+    /// Formats variables as `NAME=value` strings.
     private static List<String> pairs(Map<String, String> values) {
         return values.entrySet().stream()
                 .map(variable -> variable.getKey() + "=" + variable.getValue())

@@ -41,17 +41,24 @@ public final class Builder {
             Accounts.none().getClass(),
             BuildException.class);
 
+    /// The maximum size of a Dockerfile or `.dockerignore`.
     static final int LARGEST_TEXT_BYTES = 1 << 20;
 
+    /// The user's request: Dockerfile, contexts, options and secrets.
     private final Build build;
+    /// The host services for the build: containers, base images, command runner and temporary directory.
     private final Build.Environment environment;
     private final Build.ProgressListener listener;
+    /// The Dockerfile's stages, and the subset that the target needs.
     private final BuildPlan plan;
+    /// Stores and looks up the images that result from build steps.
     private final StepImages images;
     /// Limits the number of steps that run at the same time.
     private final Semaphore stepPermits =
             new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors()));
+    /// The future result of each required stage, by stage index.
     private final Map<Integer, FutureTask<Stage.Result>> stages = new TreeMap<>();
+    /// The first failure of any stage, which is reported as the failure of the build.
     private final AtomicReference<Optional<Exception>> failure = new AtomicReference<>(Optional.empty());
 
     private Builder(Build build, Build.Environment environment, Build.ProgressListener listener, BuildPlan plan) {
@@ -120,10 +127,11 @@ public final class Builder {
         }
     }
 
-    /// Returns the patterns of files to ignore in an uploaded context, from `NAME.dockerignore`.
+    /// Returns the patterns of files to exclude from an uploaded build context. The patterns come from the
+    /// Dockerfile-specific `NAME.dockerignore`, if present.
     ///
-    /// Without that file, returns the Dockerfile and `.dockerignore` if excluded by `.dockerignore`, because
-    /// clients always send both.
+    /// Otherwise the client has already applied `.dockerignore`, except that clients always send the Dockerfile
+    /// and `.dockerignore` itself. The result then names whichever of these two files `.dockerignore` excludes.
     ///
     /// @param name the name of the Dockerfile in the context
     public static List<String> readIgnorePatterns(Path context, String name) throws IOException {
@@ -140,6 +148,7 @@ public final class Builder {
         }
     }
 
+    /// Reads a UTF-8 file of at most 1 MiB from the build context; empty if the file is missing.
     private static Optional<String> readText(FileSet files, String name) throws IOException {
         Optional<FileSet.IndexedEntry> file = files.find(name);
         if (file.isPresent() && files.size(file.get()) > LARGEST_TEXT_BYTES) {
@@ -151,6 +160,7 @@ public final class Builder {
                 : Optional.of(new String(files.content(file.get()).readAllBytes(), StandardCharsets.UTF_8));
     }
 
+    /// Runs all required stages concurrently, and returns the image of the target stage.
     private StoredImage run(FileSet context) throws IOException, InterruptedException {
         int total = countSteps();
         int number = 1;
@@ -186,6 +196,8 @@ public final class Builder {
         }
     }
 
+    /// Returns the total number of steps for progress output, including global `ARG` instructions and a step for
+    /// `--label`.
     private int countSteps() {
         int steps = plan.before().size() + (build.options().labels().isEmpty() ? 0 : 1);
         for (int index : plan.needed()) {
@@ -269,10 +281,12 @@ public final class Builder {
                 .map(build.contexts()::get);
     }
 
+    /// Returns the user's request: Dockerfile, contexts, options and secrets.
     Build build() {
         return build;
     }
 
+    /// Returns the host services for the build: containers, base images, command runner and temporary directory.
     Build.Environment environment() {
         return environment;
     }
@@ -285,10 +299,12 @@ public final class Builder {
         return plan;
     }
 
+    /// Returns the store for the images that result from build steps.
     StepImages images() {
         return images;
     }
 
+    /// Returns the semaphore that limits the concurrent steps across all stages.
     Semaphore stepPermits() {
         return stepPermits;
     }

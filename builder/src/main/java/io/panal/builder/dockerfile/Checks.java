@@ -13,11 +13,13 @@ import java.util.TreeSet;
 ///
 /// Source: Docker's build checks. The rule names and messages match Docker 28.5.
 record Checks(List<Violation> found, String directive) {
+    /// The Dockerfile instructions that cause a lint warning when repeated within a stage.
     private static final Set<String> ONCE_PER_STAGE = Set.of("CMD", "ENTRYPOINT", "HEALTHCHECK");
 
     /// A violation of a lint rule, with the message and the Dockerfile line.
     private record Violation(String rule, String text, int line) {}
 
+    /// Runs all lint rules on a parsed Dockerfile, and collects the violations.
     static Checks of(Dockerfile.ParseResult read, BuildPlan plan) {
         List<Violation> found = new ArrayList<>();
         for (int line : read.emptyContinuationLines()) {
@@ -44,6 +46,7 @@ record Checks(List<Violation> found, String directive) {
         return new Checks(List.copyOf(found), read.directives().check());
     }
 
+    /// Adds a lint violation for each keyword whose case differs from the majority of the Dockerfile's keywords.
     private static void checkCasing(List<Instruction> instructions, List<Violation> found) {
         long lowercaseCount = instructions.stream().filter(Checks::isLowercase).count();
         boolean mostlyLowercase = 2 * lowercaseCount > instructions.size();
@@ -64,6 +67,9 @@ record Checks(List<Violation> found, String directive) {
         return instruction.text().startsWith(instruction.keyword().toLowerCase(Locale.ROOT));
     }
 
+    /// Lints the instructions of one stage, and adds the violations to `found`.
+    ///
+    /// @param hasBaseStage whether `FROM` names an earlier stage instead of an image
     private static void checkStage(BuildPlan.StagePlan part, boolean hasBaseStage, List<Violation> found) {
         Set<String> seen = new HashSet<>();
         for (Instruction instruction : part.steps()) {
@@ -133,6 +139,7 @@ record Checks(List<Violation> found, String directive) {
         }
     }
 
+    /// Returns an option of the `# check=` directive, such as `skip`; an empty string if absent.
     private String directiveOption(String name) {
         for (String pair : directive.split(";", -1)) {
             String[] parts = pair.strip().split("=", 2);

@@ -19,6 +19,7 @@ import java.util.Set;
 /// @param changes the Dockerfile instructions to apply, which must not change files
 /// @param names the names for the image in the store
 public record Commit(String comment, String author, List<String> changes, List<String> names) {
+    /// The Dockerfile instructions that `--change` accepts in `docker commit` and `docker import`.
     private static final Set<String> ALLOWED_INSTRUCTIONS = Set.of(
             "CMD",
             "ENTRYPOINT",
@@ -65,6 +66,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
         }
     }
 
+    /// Applies the `--change` instructions and the author to the image configuration, and adds a history entry.
     private void applyChanges(ImageDraft draft, String createdBy) throws BuildException {
         Metadata metadata = new Metadata();
         var budget = new TextBudget();
@@ -81,6 +83,8 @@ public record Commit(String comment, String author, List<String> changes, List<S
         draft.addHistoryEntry(createdBy, comment, false, Instant.now());
     }
 
+    /// Copies a container's non-empty settings, such as command, environment and labels, into the image
+    /// configuration.
     private static void applySettings(ImageDraft draft, ContainerConfig settings) {
         ContainerConfig.Command process = settings.command();
         List<String> entrypoint = process.entrypoint().orElse(List.of());
@@ -108,6 +112,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
         settings.healthcheck().ifPresent(check -> draft.merge("Healthcheck", Codec.JSON.tree(check)));
     }
 
+    /// Sets a string field of the image configuration, unless `text` is empty.
     private static void replaceUnlessEmpty(ImageDraft draft, String key, String text) {
         if (!text.isEmpty()) {
             draft.setConfigString(key, text);

@@ -82,6 +82,7 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         return HexFormat.of().formatHex(hash.digest());
     }
 
+    /// Returns whether a tar entry is a regular file or a hard link.
     private static boolean isFile(TarEntry entry) {
         return entry.kind() == TarEntry.Kind.FILE || entry.kind() == TarEntry.Kind.HARD_LINK;
     }
@@ -118,6 +119,7 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         }
     }
 
+    /// Writes one `COPY` source into the layer below the destination directory, creating missing directories.
     private void copyIntoDirectory(LayerWriter writer, Source source) throws IOException {
         String to = writer.places().resolveDirectory(manner.destination());
         writer.ensureDirectory(to);
@@ -150,6 +152,7 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
             }
         }
 
+        /// Writes one file into the layer at the absolute path `target`, applying `--chown` and `--chmod`.
         void put(String target, FileSet files, FileSet.IndexedEntry file) throws IOException {
             TarEntry source = files.standaloneEntry(file);
             TarEntry entry = chmod.applyTo(owner.map(source::withOwner).orElse(source));
@@ -183,6 +186,7 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         }
     }
 
+    /// Extracts the tar archive of an `ADD` into the layer, below the destination directory.
     private void unpack(TarWriter layer, ImagePaths places, TarReader tar) throws IOException {
         String to = places.resolveDirectory(manner.destination());
         for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {

@@ -16,9 +16,13 @@ import java.util.Optional;
 ///
 /// Downloaded files stay in a temporary directory until this object is closed.
 final class CopySources implements AutoCloseable {
+    /// The `COPY` or `ADD` whose sources are collected.
     private final Instruction instruction;
+    /// The directory for downloads and other temporary files.
     private final Path scratch;
+    /// The files and directories collected so far, in the order of copying.
     private final List<CopiedFiles.Source> sources = new ArrayList<>();
+    /// The open archives and files to close together with this object.
     private final List<FileSet> opened = new ArrayList<>();
     private final List<Path> temporaryFiles = new ArrayList<>();
 
@@ -27,6 +31,7 @@ final class CopySources implements AutoCloseable {
         this.scratch = scratch;
     }
 
+    /// Returns the collected files and directories, in the order of copying.
     List<CopiedFiles.Source> sources() {
         return List.copyOf(sources);
     }
@@ -38,6 +43,7 @@ final class CopySources implements AutoCloseable {
         return file;
     }
 
+    /// Indexes a tar archive, which stays open until this object is closed.
     FileSet open(Path archive) throws IOException {
         FileSet files = FileSet.open(archive);
         opened.add(files);
@@ -60,6 +66,11 @@ final class CopySources implements AutoCloseable {
         }
     }
 
+    /// Returns a source's path relative to the `COPY` destination, honouring `--parents`.
+    ///
+    /// @param word the source pattern in the instruction
+    /// @param path the matched path
+    /// @param real the matched path with symlinks resolved
     private String destinationName(FileSet files, String word, String path, String real) {
         if (instruction.isSet("parents")) {
             // The part before `/./` does not belong to the path that is preserved.
@@ -97,6 +108,9 @@ final class CopySources implements AutoCloseable {
         addSingleFile(file, entry, instruction.isSet("unpack"));
     }
 
+    /// Adds a download or here-document as a source, with the name and attributes of `entry`.
+    ///
+    /// @param unpacks whether a tar archive is extracted instead of copied
     private void addSingleFile(Path file, TarEntry entry, boolean unpacks) throws IOException {
         FileSet files = FileSet.single(file, entry);
         opened.add(files);

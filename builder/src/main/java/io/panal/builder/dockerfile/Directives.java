@@ -11,10 +11,13 @@ import java.util.regex.Pattern;
 ///
 /// The directives end at the first other line. Source: the Dockerfile reference, "Parser directives".
 record Directives(char escape, String check) {
+    /// Captures the name and value of a Dockerfile parser directive, `# name=value`.
     private static final Pattern DIRECTIVE = Pattern.compile("#\\s*([a-zA-Z][a-zA-Z0-9]*)\\s*=\\s*(.+?)\\s*");
+    /// Matches the accepted `# syntax=` values: any version of the image `docker/dockerfile`.
     private static final Pattern SUPPORTED_SYNTAX =
             Pattern.compile("(docker\\.io/)?docker/dockerfile(-upstream)?(:[\\w.-]+)?(@sha256:[0-9a-f]{64})?");
 
+    /// Parses the `# syntax=`, `# escape=` and `# check=` lines at the start of a Dockerfile.
     static Directives of(List<String> lines) throws BuildException {
         Map<String, String> found = new LinkedHashMap<>();
         for (int i = 0; i < lines.size(); i++) {
@@ -31,6 +34,7 @@ record Directives(char escape, String check) {
         return new Directives(found.getOrDefault("escape", "\\").charAt(0), found.getOrDefault("check", ""));
     }
 
+    /// Rejects an invalid `# escape=` character or an unsupported `# syntax=` frontend.
     private static void check(String name, String value, int line) throws BuildException {
         if (name.equals("escape") && !value.equals("\\") && !value.equals("`")) {
             throw parseError(line, "invalid escape token '%s' does not match ` or \\".formatted(value));

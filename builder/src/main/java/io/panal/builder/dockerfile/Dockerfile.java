@@ -40,14 +40,18 @@ final class Dockerfile {
     /// The instructions whose arguments may be a JSON array.
     private static final Set<String> JSON_FORM_KEYWORDS =
             Set.of("ADD", "CMD", "COPY", "ENTRYPOINT", "HEALTHCHECK", "RUN", "SHELL", "VOLUME");
+    /// Matches the instructions that may have here-documents: `RUN`, `COPY` and `ADD`.
     private static final Pattern HEREDOC_INSTRUCTION =
             Pattern.compile("(ONBUILD\\s+)?(RUN|COPY|ADD)\\s.*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
     private final List<String> lines;
     private final Directives directives;
     private final List<Instruction> instructions = new ArrayList<>();
+    /// The 1-based first lines of instructions that continue after an empty line, for a lint warning.
     private final List<Integer> emptyContinuationLines = new ArrayList<>();
+    /// Limits the memory that parsing and expanding an untrusted Dockerfile may use.
     private final TextBudget budget;
+    /// The 0-based index of the next line to parse.
     private int lineIndex;
 
     private Dockerfile(List<String> lines, Directives directives, TextBudget budget) {
@@ -65,6 +69,7 @@ final class Dockerfile {
         return read(text).instructions();
     }
 
+    /// Parses a Dockerfile into instructions, parser directives and the line numbers for lint warnings.
     static ParseResult read(String text) throws BuildException {
         var budget = new TextBudget();
         budget.spend(text.chars().filter(character -> character == '\n').count(), text.length());
@@ -112,6 +117,9 @@ final class Dockerfile {
         }
     }
 
+    /// Consumes the here-documents that follow the instruction `text`.
+    ///
+    /// @param first the instruction's line number, for errors
     private List<Document> readHereDocuments(String text, int first) throws BuildException {
         List<Document> documents = new ArrayList<>();
         if (!HEREDOC_INSTRUCTION.matcher(text).matches()) {
@@ -137,8 +145,9 @@ final class Dockerfile {
         return parseInstruction(text, new TextBudget());
     }
 
-    /// Parses a single instruction from outside a Dockerfile, charging a text budget that several instructions
-    /// share.
+    /// Parses a single instruction from outside a Dockerfile.
+    ///
+    /// @param budget the memory limit for parsed text, shared by several instructions
     static Instruction parseInstruction(String text, TextBudget budget) throws BuildException {
         return parseInstruction(Location.NONE, text, List.of(), budget);
     }
@@ -170,6 +179,7 @@ final class Dockerfile {
         }
     }
 
+    /// Parses an instruction's arguments in exec form; empty if the text is not a JSON array.
     private static Optional<List<String>> parseJsonArray(String rest) throws BuildException {
         if (!rest.startsWith("[")) {
             return Optional.empty();

@@ -12,11 +12,15 @@ final class DownloadLimit {
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final long DOWNLOAD_BYTES_MAX = 20L << 30;
+    /// The free disk space below which a download fails.
     private static final long FREE_DISK_BYTES_MIN = 1L << 30;
+    /// The default limit on the total duration of one download.
     private static final Duration TIMEOUT = Duration.ofHours(1);
 
+    /// The URL or name of the download, for error messages.
     private final String address;
     private final long maxBytes;
+    /// The total time allowed for the download, kept for the error message.
     private final Duration timeout;
     private final Deadline deadline;
 

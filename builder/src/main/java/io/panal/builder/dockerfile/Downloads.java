@@ -27,6 +27,7 @@ final class Downloads {
     private static final int REDIRECTS_MAX = 10;
     private static final int FIRST_REDIRECT_STATUS = 300;
     private static final int FIRST_ERROR_STATUS = 400;
+    /// The number of downloaded bytes between two checks of the free disk space.
     private static final long DISK_CHECK_INTERVAL_BYTES = 16 << 20;
 
     private Downloads() {}
@@ -49,6 +50,7 @@ final class Downloads {
         return fetch(address, checksum, file, DownloadLimit.of(address));
     }
 
+    /// Downloads a URL into a file within `limit`, and verifies the SHA-256 digest unless `checksum` is empty.
     static Download fetch(String address, String checksum, Path file, DownloadLimit limit)
             throws IOException, InterruptedException {
         URI uri;

@@ -24,8 +24,11 @@ import java.util.TreeMap;
 final class FileSet implements AutoCloseable {
     private static final int SYMLINK_HOPS_MAX = 40;
 
+    /// The open tar archive, or single file, from which contents are read.
     private final FileChannel channel;
+    /// Limits the memory used for the index of an untrusted archive.
     private final ListBudget budget = new ListBudget();
+    /// The archive's entries, by normalized relative path.
     private final TreeMap<String, IndexedEntry> files = new TreeMap<>();
 
     /// A tar entry and the location of the entry's content.
@@ -39,6 +42,7 @@ final class FileSet implements AutoCloseable {
         this.channel = channel;
     }
 
+    /// Opens an uncompressed tar archive, and indexes the entries by path without extracting anything.
     static FileSet open(Path archive) throws IOException {
         FileSet set = new FileSet(FileChannel.open(archive));
         try (InputStream in = new BufferedInputStream(Channels.newInputStream(FileChannel.open(archive)), 1 << 16)) {
@@ -85,6 +89,9 @@ final class FileSet implements AutoCloseable {
         return resolve(FileNames.clean(path), 0);
     }
 
+    /// Resolves the symlinks in a path within the archive; empty for a missing file or a symlink loop.
+    ///
+    /// @param links the number of symlinks followed so far
     private Optional<String> resolve(String path, int links) {
         if (links > SYMLINK_HOPS_MAX) {
             return Optional.empty();
@@ -105,6 +112,7 @@ final class FileSet implements AutoCloseable {
         return there ? Optional.of(found) : Optional.empty();
     }
 
+    /// Returns whether a resolved path is a directory. A path without a tar entry counts as an implied directory.
     boolean isDirectory(String path) {
         IndexedEntry placed = files.get(path);
         return placed == null || placed.entry().kind() == TarEntry.Kind.DIRECTORY;
@@ -187,8 +195,11 @@ final class FileSet implements AutoCloseable {
     /// Reads a byte range of a file without changing the channel's position, so that several ranges can be read
     /// concurrently.
     static final class Slice extends BlockInput {
+        /// The shared open file that contains the byte range.
         private final FileChannel channel;
+        /// The file offset of the next byte to read.
         private long position;
+        /// The exclusive file offset at which the byte range ends.
         private final long end;
 
         Slice(FileChannel channel, long position, long size) {

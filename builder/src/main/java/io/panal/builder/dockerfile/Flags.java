@@ -22,6 +22,7 @@ record Flags(Map<String, List<String>> values, String rest) {
         SWITCH
     }
 
+    /// The value type of each allowed flag, by Dockerfile keyword and flag name.
     private static final Map<String, Map<String, Kind>> FLAGS_BY_INSTRUCTION = Map.of(
             "FROM",
             Map.of("platform", Kind.TEXT),
@@ -89,6 +90,7 @@ record Flags(Map<String, List<String>> values, String rest) {
         return text.length();
     }
 
+    /// Validates one `--name=value` for the Dockerfile keyword `word`, and adds the value to `values`.
     private static void parseFlag(String word, String flag, Map<String, List<String>> values) throws BuildException {
         String[] parts = flag.substring(2).split("=", 2);
         String name = parts[0];

@@ -9,6 +9,7 @@ import java.util.List;
 final class Globs {
     private Globs() {}
 
+    /// Compiles a glob for plain strings, in which a slash has no special meaning.
     static Glob compileText(String pattern) throws BuildException {
         try {
             return Glob.compileForText(pattern);
@@ -17,6 +18,7 @@ final class Globs {
         }
     }
 
+    /// Compiles a glob for file paths. A malformed pattern fails the build.
     static Glob compilePath(String pattern) throws BuildException {
         try {
             return Glob.compileForPath(pattern);
@@ -25,6 +27,7 @@ final class Globs {
         }
     }
 
+    /// Returns whether the text contains a glob wildcard.
     static boolean isPattern(String text) {
         return text.matches("(?s).*[*?\\[].*");
     }
@@ -41,6 +44,7 @@ final class Globs {
         /// @param leavesOut whether matching paths are excluded; false for a `!` pattern
         private record Rule(Glob pattern, boolean leavesOut) {}
 
+        /// Parses the lines of a `.dockerignore`, skipping comments and empty lines.
         static Exclusions of(List<String> lines) throws BuildException {
             List<Rule> rules = new ArrayList<>();
             var budget = new TextBudget();

@@ -12,6 +12,7 @@ final class Healthchecks {
 
     private Healthchecks() {}
 
+    /// Parses a `HEALTHCHECK` instruction into the JSON of an image configuration.
     static ObjectNode of(Instruction instruction) throws BuildException {
         ObjectNode check = JsonNodeFactory.instance.objectNode();
         ArrayNode test = check.putArray("Test");
@@ -45,6 +46,8 @@ final class Healthchecks {
         return check;
     }
 
+    /// Stores a `HEALTHCHECK` flag such as `--interval` in nanoseconds under the JSON `key`, unless absent or
+    /// zero.
     private static void copyDurationFlag(Instruction instruction, String flag, ObjectNode check, String key)
             throws BuildException {
         String text = instruction.flag(flag);

@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 ///
 /// Source: the Dockerfile reference, "Here-Documents", and POSIX's shell.
 final class HereDocuments {
+    /// Matches `<<NAME` or `<<-NAME`, and captures the dash and the name.
     private static final Pattern MARKER = Pattern.compile("[0-9]*<<(-?)([^<]+)");
+    /// Matches the indentation that `<<-` strips from each line.
     private static final Pattern LEADING_TABS = Pattern.compile("(?m)^\t+");
 
     private HereDocuments() {}
@@ -24,6 +26,7 @@ final class HereDocuments {
             return (stripsTabs ? line.replaceFirst("^\t+", "") : line).equals(name);
         }
 
+        /// Returns the here-document with this content, stripping leading tabs for `<<-`.
         Document toDocument(String text) {
             return new Document(
                     name,

@@ -18,8 +18,10 @@ import tools.jackson.databind.node.ObjectNode;
 /// The mutable OCI configuration of an image under construction. Not thread-safe.
 final class ImageDraft {
     private static final List<String> DEFAULT_SHELL = List.of("/bin/sh", "-c");
+    /// The `PATH` environment entry of an image built `FROM scratch`.
     private static final String DEFAULT_PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
+    /// The whole OCI image configuration, as mutable JSON.
     private final ObjectNode document;
 
     private ImageDraft(ObjectNode document) {
@@ -61,10 +63,12 @@ final class ImageDraft {
         return document.withObjectProperty("config");
     }
 
+    /// Returns a string array of the image configuration, such as `Env`; empty if unset.
     private List<String> configList(String key) {
         return config().path(key).valueStream().map(JsonNode::asString).toList();
     }
 
+    /// Replaces a string array of the image configuration, such as `Cmd`.
     void setConfigList(String key, List<String> words) {
         ArrayNode list = config().putArray(key);
         words.forEach(list::add);
@@ -74,14 +78,17 @@ final class ImageDraft {
         config().put(key, text);
     }
 
+    /// Returns a field of the image configuration, such as `User`; an empty string if unset.
     String configString(String key) {
         return config().path(key).asString("");
     }
 
+    /// Adds a name to a set of the image configuration, such as `Volumes` or `ExposedPorts`.
     void addToConfigSet(String key, String name) {
         config().withObjectProperty(key).putObject(name);
     }
 
+    /// Returns the paths that the image declares with `VOLUME`.
     List<String> volumes() {
         return List.copyOf(config().path("Volumes").propertyNames());
     }
@@ -90,6 +97,7 @@ final class ImageDraft {
         config().withObjectProperty("Labels").put(name, value);
     }
 
+    /// Replaces a field of the image's `config` object, such as `Healthcheck`.
     void set(String key, JsonNode value) {
         config().set(key, value);
     }
@@ -103,6 +111,7 @@ final class ImageDraft {
         }
     }
 
+    /// Returns the command prefix for shell-form instructions: the image's `SHELL`, or `/bin/sh -c`.
     List<String> shell() {
         List<String> shell = configList("Shell");
         return shell.isEmpty() ? DEFAULT_SHELL : shell;
@@ -134,6 +143,7 @@ final class ImageDraft {
         return triggers;
     }
 
+    /// Appends an instruction to the image's `ONBUILD` triggers.
     void addTrigger(String text) {
         List<String> triggers = new ArrayList<>(configList("OnBuild"));
         triggers.add(text);

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 final class ImageFiles {
     private ImageFiles() {}
 
-    /// Writes all files that the paths or patterns may match: everything below the directory before the first
-    /// wildcard.
+    /// Writes the image's files that the requested paths or globs may match to a tar archive. For a glob, the
+    /// whole directory before the first wildcard is written.
     static void write(TarWriter tar, List<String> requested) throws IOException {
         TreeSet<String> roots = new TreeSet<>();
         for (String pattern : requested) {

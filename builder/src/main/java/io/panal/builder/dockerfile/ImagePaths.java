@@ -19,11 +19,13 @@ final class ImagePaths {
     private static final int SYMLINK_HOPS_MAX = 40;
     private static final int PATH_LENGTH_MAX = 4096;
 
+    /// The implied directories already added to the new layer, to avoid duplicate entries.
     private final Set<String> createdPaths = new HashSet<>();
 
     /// The most recently resolved directory, cached because the files of a directory mostly arrive together.
     private Path cachedDirectory = Path.of("/");
 
+    /// The result of resolving the symlinks in `cachedDirectory`.
     private Path cachedRealPath = cachedDirectory;
 
     /// Records that the layer creates a path, and returns false if the path was already recorded.
@@ -45,6 +47,7 @@ final class ImagePaths {
         return real.equals("/") ? "" : real;
     }
 
+    /// Resolves the symlinks in a directory path, reusing the previous result for the same directory.
     private Path resolveCached(Path directory) throws IOException {
         if (!directory.equals(cachedDirectory)) {
             cachedRealPath = resolveSymlinks(directory, 0);

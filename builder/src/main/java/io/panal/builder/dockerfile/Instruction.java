@@ -30,6 +30,7 @@ record Instruction(
     /// @param last the last line, including here-documents
     /// @param escape the Dockerfile's escape character
     record Location(int first, int last, char escape) {
+        /// The location of an instruction from outside a Dockerfile, such as `docker commit --change`.
         static final Location NONE = new Location(0, 0, '\\');
     }
 
@@ -40,6 +41,7 @@ record Instruction(
     /// @param text the content, without leading tabs for `<<-`
     record Document(String name, boolean expandsVariables, String text) {}
 
+    /// Returns the 1-based Dockerfile line on which this instruction starts; zero outside a Dockerfile.
     int line() {
         return place.first();
     }
@@ -54,6 +56,7 @@ record Instruction(
         return values.isEmpty() ? "" : values.getLast();
     }
 
+    /// Returns whether the boolean flag `--name` is present and not `false`.
     boolean isSet(String name) {
         return flags.containsKey(name) && !flag(name).equals("false");
     }

@@ -51,6 +51,8 @@ final class Metadata {
         };
     }
 
+    /// Applies `WORKDIR`, `USER`, `EXPOSE` and similar instructions to the image configuration, and returns the
+    /// text for `docker history`.
     private static String applyOtherInstruction(
             Instruction instruction, ImageDraft draft, Map<String, String> variables) throws BuildException {
         return switch (instruction.keyword()) {
@@ -145,12 +147,14 @@ final class Metadata {
         return pairs;
     }
 
+    /// Formats `ENV` or `LABEL` values for `docker history`, each as `key=value` after a space.
     private static String formatPairs(Map<String, String> pairs) {
         StringBuilder text = new StringBuilder();
         pairs.forEach((key, value) -> text.append(" %s=%s".formatted(key, value)));
         return text.toString();
     }
 
+    /// Formats a command line for `docker history`, as in `["echo" "hi"]`.
     private static String formatQuotedList(List<String> words) {
         return words.stream()
                 .map(word -> "\"" + word.replace("\\", "\\\\").replace("\"", "\\\"") + "\"")

@@ -15,9 +15,13 @@ import java.util.Map;
 ///
 /// Read-only files are extracted only once. Thread-safe.
 final class MountedFiles implements AutoCloseable {
+    /// Exports the files to mount from images and earlier stages.
     private final StepImages images;
+    /// The temporary directory into which files are extracted for `RUN --mount`.
     private final Path scratch;
+    /// The files of the main build context.
     private final FileSet context;
+    /// The host paths of extracted files, for reuse and cleanup. A shared copy is keyed by origin and source path.
     private final Map<String, Path> extractedByKey = new HashMap<>();
 
     MountedFiles(StepImages images, Path scratch, FileSet context) {
@@ -26,7 +30,7 @@ final class MountedFiles implements AutoCloseable {
         this.context = context;
     }
 
-    /// Unpacks a file or directory of the main context.
+    /// Extracts a file or directory from the main build context, for `RUN --mount`.
     ///
     /// @param shared whether several commands may use the same copy
     synchronized Path extractFromContext(String path, boolean shared) throws IOException {
@@ -73,6 +77,7 @@ final class MountedFiles implements AutoCloseable {
         }
     }
 
+    /// Returns a hash of the files under a path, for the cache key. Throws if the path is missing.
     private static String fingerprint(FileSet files, String path) throws IOException {
         String real = files.resolve(path)
                 .orElseThrow(() -> new BuildException(
@@ -98,6 +103,9 @@ final class MountedFiles implements AutoCloseable {
         }
     }
 
+    /// Extracts a path into a temporary directory, and returns the location on this host.
+    ///
+    /// @param shared whether the copy is cached under `key` and reused by other commands
     private Path extract(FileSet files, String key, String path, boolean shared, boolean keepsOwners)
             throws IOException {
         if (shared && extractedByKey.containsKey(key)) {

@@ -10,9 +10,12 @@ import java.util.regex.Pattern;
 ///
 /// @param requested the flag's value; empty to keep permissions unchanged
 record Permissions(String requested) {
+    /// Matches one clause of a symbolic chmod mode, such as `go+rX`.
     private static final Pattern CLAUSE = Pattern.compile("([ugoa]*)([-+=])([rwxXst]*)");
+    /// The execute bits for owner, group and others.
     private static final int EXECUTABLE = 0111;
 
+    /// Validates an octal or symbolic `--chmod` value. An empty value keeps permissions unchanged.
     static Permissions of(String requested) throws BuildException {
         boolean digits = requested.matches("[0-7]{1,5}") && Integer.parseInt(requested, 8) <= 07777;
         boolean words = !requested.isEmpty();
@@ -26,6 +29,7 @@ record Permissions(String requested) {
         return new Permissions(requested);
     }
 
+    /// Returns the tar entry with `--chmod` applied. A symlink is returned unchanged.
     TarEntry applyTo(TarEntry entry) {
         if (requested.isEmpty() || entry.kind() == TarEntry.Kind.SYMBOLIC_LINK) {
             return entry;
@@ -33,6 +37,7 @@ record Permissions(String requested) {
         return entry.withMode(mode(entry.mode(), entry.kind() == TarEntry.Kind.DIRECTORY));
     }
 
+    /// Returns the Unix mode that results from applying `--chmod` to the mode `before`.
     int mode(int before, boolean isDirectory) {
         if (requested.isEmpty()) {
             return before;
@@ -50,6 +55,7 @@ record Permissions(String requested) {
         return mode;
     }
 
+    /// Applies one symbolic chmod clause, such as `u+x`, to the Unix mode `before`.
     private static int applyClause(int before, Matcher clause, boolean isDirectory) {
         String who = clause.group(1).isEmpty() || clause.group(1).contains("a") ? "ugo" : clause.group(1);
         int classes =

@@ -18,6 +18,7 @@ import java.util.Optional;
 /// Converts a git repository, a URL or an upload to a build context archive. Only git unpacks the files on this
 /// host.
 public final class RemoteContexts {
+    /// The number of leading bytes examined to distinguish a tar archive from a plain Dockerfile.
     private static final int HEADER_BYTES = 512;
 
     private RemoteContexts() {}
@@ -33,6 +34,7 @@ public final class RemoteContexts {
         return Downloads.isHttpUrl(address) || repository(address).isPresent();
     }
 
+    /// Parses a git address, including the shorthand `github.com/...`; empty for other addresses.
     private static Optional<Repositories.Address> repository(String address) {
         return Repositories.parseAddress(
                 address.replaceFirst("^(github\\.com/[^#]+?)(\\.git)?(#|$)", "https://$1.git$3"));

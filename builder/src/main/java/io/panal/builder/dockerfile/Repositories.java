@@ -25,12 +25,15 @@ import java.util.regex.Pattern;
 
 /// Downloads git repositories for `ADD` and as contexts, with this host's git.
 final class Repositories {
+    /// Matches a git URL of the form `remote#reference:directory`, and captures the three parts.
     private static final Pattern ADDRESS =
             Pattern.compile("((?:git|ssh)://[^#]+|git@[^#:]+:[^#]+|https?://[^#?]+\\.git)(?:#([^:]*)(?::(.*))?)?");
+    /// Captures the scheme and host of an HTTP(S) URL, skipping any user and password.
     private static final Pattern SERVER = Pattern.compile("(https?://)(?:[^/@]*@)?([^/]+)/");
     /// Matches curl's message for a failed certificate verification, with GnuTLS or OpenSSL.
     private static final Pattern CERTIFICATE_ERROR = Pattern.compile("verification failed|SSL certificate problem");
 
+    /// Limits how much of a git command's stdout or stderr is read.
     private static final int OUTPUT_BYTES_MAX = 2000;
 
     private Repositories() {}
@@ -52,6 +55,7 @@ final class Repositories {
         }
     }
 
+    /// Parses a git URL of the form `remote#reference:directory`; empty for any other string.
     static Optional<Address> parseAddress(String word) {
         Matcher parts = ADDRESS.matcher(word);
         return parts.matches()
@@ -147,11 +151,13 @@ final class Repositories {
         return variables;
     }
 
+    /// Returns the client's build secret with this ID as a string without control characters; empty if unknown.
     private static Optional<String> readSecret(Build.SecretProvider secrets, String secret) throws IOException {
         return secrets.secret(secret)
                 .map(bytes -> new String(bytes, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", ""));
     }
 
+    /// Packs a directory of a git checkout into a tar archive. Rejects a symlink that leaves the checkout.
     private static void write(Path clone, String directory, Path archive) throws IOException {
         // Only directories inside the repository are accepted, because a link in it may lead anywhere.
         Path requested = clone.resolve(FileNames.path(FileNames.clean(directory)));
@@ -170,6 +176,8 @@ final class Repositories {
     /// @param home the directory for git's own files
     /// @param files the working directory
     private record Git(Path home, Path files, Map<String, String> credentials, DownloadLimit limit) {
+        /// The `GIT_SSH_COMMAND`, which ignores the host's SSH configuration and keys, and rejects unknown
+        /// servers.
         private static final String SSH =
                 "ssh -F /dev/null -o BatchMode=yes -o IdentityFile=/dev/null -o StrictHostKeyChecking=yes";
 
@@ -233,6 +241,7 @@ final class Repositories {
             }
         }
 
+        /// Returns the first 2,000 bytes of a file with git's output, as a trimmed string.
         private static String readTruncated(Path file) throws IOException {
             try (InputStream in = Files.newInputStream(file)) {
                 return new String(in.readNBytes(OUTPUT_BYTES_MAX), StandardCharsets.UTF_8).strip();

@@ -13,9 +13,12 @@ import java.util.Set;
 ///
 /// Source: the Dockerfile reference, "RUN --mount". The error messages match Docker 28.5.
 final class RunMounts {
+    /// Maps alternative field names of `RUN --mount` to the canonical names, such as `src` to `source`.
     private static final Map<String, String> FIELD_ALIASES =
             Map.of("src", "source", "dst", "target", "destination", "target", "ro", "readonly", "rw", "readwrite");
+    /// The boolean fields of `RUN --mount`, which may appear without a value.
     private static final Set<String> SWITCHES = Set.of("readonly", "readwrite", "required");
+    /// The allowed fields of `RUN --mount`, by mount type.
     private static final Map<String, Set<String>> FIELDS_BY_TYPE = Map.of(
             "bind", Set.of("type", "from", "source", "target", "readonly", "readwrite"),
             "cache",
@@ -39,17 +42,19 @@ final class RunMounts {
 
     /// The type and `key=value` fields of one `RUN --mount` flag.
     record MountSpec(String type, Map<String, String> fields) {
+        /// Returns the value of a `RUN --mount` field; an empty string if absent.
         String field(String name) {
             return fields.getOrDefault(name, "");
         }
 
+        /// Returns whether a boolean mount field, such as `readonly`, is true.
         boolean isSet(String name) {
             return Booleans.isTrue(field(name));
         }
 
-        /// Parses the mount's `uid`, `gid` and `defaultMode` fields.
+        /// Parses the mount's `uid`, `gid` and `mode` fields.
         ///
-        /// @param defaultMode the octal mode for a mount without `defaultMode`
+        /// @param defaultMode the octal mode for a mount without `mode`
         Build.Access access(String defaultMode) throws BuildException {
             String digits = field("mode").isEmpty() ? defaultMode : field("mode");
             if (!digits.matches("0*[0-7]{1,4}")) {
@@ -58,6 +63,7 @@ final class RunMounts {
             return new Build.Access(number("uid"), number("gid"), Integer.parseInt(digits, 8));
         }
 
+        /// Parses a numeric mount field, such as `uid`; zero if absent.
         private long number(String name) throws BuildException {
             if (!field(name).matches("[0-9]{0,10}")) {
                 throw new BuildException("invalid value %s for %s".formatted(field(name), name));
@@ -113,6 +119,7 @@ final class RunMounts {
         return sources;
     }
 
+    /// Parses all `--mount` flags of a `RUN` instruction, and expands variables in the values.
     static List<MountSpec> parseAndExpand(Instruction instruction, Map<String, String> variables)
             throws BuildException {
         List<MountSpec> specs = new ArrayList<>();
@@ -127,6 +134,7 @@ final class RunMounts {
         return specs;
     }
 
+    /// Parses and validates the comma-separated fields of one `--mount` flag.
     private static MountSpec parse(String text) throws BuildException {
         Map<String, String> fields = new LinkedHashMap<>();
         for (String pair : text.split(",", -1)) {

@@ -20,31 +20,45 @@ import java.util.UUID;
 /// Instructions that change no files are accumulated. An image is created only for a step that changes files, and
 /// at the end.
 final class Stage {
+    /// The classic builder's progress line for a cache hit.
     private static final String USING_CACHE = " ---> Using cache";
 
-    /// The cache key of the image that stores a stage's trailing metadata instructions, and that belongs to no
-    /// single step.
+    /// The cache key of a stage's final image, which only adds trailing metadata instructions such as `CMD`.
     private static final List<String> FINAL_CACHE_KEY = List.of("end");
 
+    /// The running build to which this stage belongs.
     private final Builder builder;
     private final BuildPlan.StagePlan stagePlan;
+    /// The number of this stage's first step and the build's total steps, for progress output.
     private final StepNumbers numbers;
+    /// The files of the main build context.
     private final FileSet context;
+    /// The `ARG` variables that are visible in this stage.
     private final BuildVariables scope;
+    /// Applies instructions that change only the image configuration, such as `ENV`.
     private final Metadata metadata = new Metadata();
+    /// Prepares the command line and mounts of each `RUN`.
     private final StageCommands commands;
+    /// The image on which the next step builds; empty directly after `FROM scratch`.
     private Optional<StoredImage> image = Optional.empty();
+    /// The image configuration with all instructions so far applied.
     private ImageDraft draft = ImageDraft.scratch();
-    /// The metadata instructions since the last image, which are part of the next cache key.
+    /// The Dockerfile instructions that have changed only the image configuration since the last intermediate
+    /// image. These instructions become part of the next step's cache key.
     private List<String> pendingSettings = new ArrayList<>();
+    /// The 1-based number of the next step within the whole build, for progress output.
     private int nextStepNumber;
+    /// The number of file-changing steps started in this stage, including `FROM`: the 2 in the title's `2/5`.
     private int fileStepNumber;
+    /// The progress listener of the running step; empty before the first step.
     private Optional<Build.Step> currentStep = Optional.empty();
+    /// Records whether the current step's result came from the build cache.
     private boolean isCached;
+    /// Records whether the current step changed only the image configuration.
     private boolean isMetadataStep;
 
-    /// The metadata steps not yet reported as completed. Only the next image reveals whether these steps were
-    /// cached.
+    /// The build steps that change only image metadata, and have not been reported as completed yet. Whether these
+    /// steps were cache hits is known only once the next image is produced.
     private final List<Build.Step> pendingSteps = new ArrayList<>();
 
     /// The numbering of a stage's steps in progress output.
@@ -69,6 +83,7 @@ final class Stage {
         this.commands = new StageCommands(builder, stagePlan.index(), mounted);
     }
 
+    /// Executes all instructions of this Dockerfile stage, and returns the resulting image and configuration.
     Result run() throws IOException, InterruptedException {
         runStep(stagePlan.from(), this::executeFrom);
         for (Instruction instruction : stagePlan.steps()) {
@@ -100,6 +115,8 @@ final class Stage {
         void run() throws IOException, InterruptedException;
     }
 
+    /// Runs one instruction's action, and reports the start and outcome. Attaches the Dockerfile lines to a build
+    /// failure.
     private void runStep(Instruction instruction, StepAction action) throws IOException, InterruptedException {
         boolean makesFiles = instruction.keyword().equals("FROM") || BuildPlan.StagePlan.makesFiles(instruction);
         fileStepNumber += makesFiles ? 1 : 0;
@@ -137,6 +154,9 @@ final class Stage {
         }
     }
 
+    /// Marks the pending metadata-only instructions, such as `ENV`, as completed in the build's progress output.
+    ///
+    /// @param cached whether the image built after these instructions came from the build cache
     private void completePendingSteps(boolean cached) {
         for (Build.Step step : pendingSteps) {
             if (cached) {
@@ -147,6 +167,7 @@ final class Stage {
         pendingSteps.clear();
     }
 
+    /// Sends a status line for the current step, which only the classic builder prints.
     private void reportStatus(String line) {
         currentStep.ifPresent(step -> step.note(line));
     }
@@ -197,6 +218,7 @@ final class Stage {
         }
     }
 
+    /// Executes a Dockerfile instruction other than `FROM`, updating the stage's image or configuration.
     private void execute(Instruction instruction) throws IOException, InterruptedException {
         switch (instruction.keyword()) {
             case "RUN" -> executeRun(instruction);
@@ -216,6 +238,7 @@ final class Stage {
         }
     }
 
+    /// Returns whether this build follows the classic builder or BuildKit.
     private BuildHistory history() {
         return builder.build().options().history();
     }
@@ -229,6 +252,7 @@ final class Stage {
                 stagePlan.from().budget().spend(createdBy), history().comment(), empty, now());
     }
 
+    /// Returns the current `ENV` and `ARG` values by name, for variable expansion.
     private Map<String, String> variables() {
         return scope.variables(draft.environment());
     }
@@ -250,7 +274,7 @@ final class Stage {
         isMetadataStep = true;
     }
 
-    /// Creates a final image if metadata instructions are still pending.
+    /// Completes the stage's image, by applying any trailing metadata instructions such as `ENV` or `CMD`.
     private void finish() throws IOException, InterruptedException {
         if (!pendingSettings.isEmpty()) {
             reuseOrCreateImage(FINAL_CACHE_KEY, name -> builder.images().createWithConfiguration(image, draft, name));
@@ -315,6 +339,7 @@ final class Stage {
         reportStatus(" ---> " + Builder.shortId(stepImage.get()));
     }
 
+    /// Returns the first cached step image among these names; empty on a miss or with `--no-cache`.
     private Optional<StoredImage> findCached(List<String> names) throws IOException {
         Build.Options options = builder.build().options();
         if (options.cached() && !options.noCacheStages().contains(stagePlan.name())) {

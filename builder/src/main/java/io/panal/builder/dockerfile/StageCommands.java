@@ -15,11 +15,16 @@ import java.util.Optional;
 
 /// Creates the command for each `RUN` of a stage: arguments, variables and mounts.
 final class StageCommands {
+    /// The container directory in which a `RUN` here-document with a shebang is mounted.
     private static final String SCRIPT_DIRECTORY = "/dev/pipes/";
+    /// The default container path of a forwarded SSH agent socket, without the trailing number.
     private static final String AGENT_SOCKET_PREFIX = "/run/buildkit/ssh_agent.";
 
+    /// The running build, which provides options, secrets and other stages' results.
     private final Builder builder;
+    /// The index of this Dockerfile stage. Mounts can only use earlier stages.
     private final int stage;
+    /// Extracts and hashes the files for `RUN --mount`.
     private final MountedFiles mounted;
 
     /// Creates the command factory for one stage.
@@ -47,10 +52,16 @@ final class StageCommands {
     /// A `RUN` instruction that is ready for the cache lookup and for execution. Closing deletes the temporary
     /// script.
     final class PreparedCommand implements AutoCloseable {
+        /// The `RUN` instruction, with flags and here-documents.
         private final Instruction instruction;
+        /// A copy of the image configuration, which supplies the command's environment, user and working
+        /// directory.
         private final ImageDraft draft;
+        /// The command line, here-document script and resolved mounts of the `RUN`.
         private final CommandParts parts;
+        /// The declared build arguments as `NAME=value`, which are added to the image's environment.
         private final List<String> environment;
+        /// The proxy variables from `--build-arg` as `NAME=value`, which are not part of the cache key.
         private final List<String> proxies;
 
         private PreparedCommand(Instruction instruction, ImageDraft draft, CommandParts parts, BuildVariables scope) {
@@ -80,6 +91,7 @@ final class StageCommands {
             return key.toString();
         }
 
+        /// Returns a hash that identifies a bind mount's source files, for the cache key.
         private String fingerprint(MountRequest mount) throws IOException {
             String path = mount.spec().field("source");
             return switch (mount.source()
@@ -130,6 +142,8 @@ final class StageCommands {
         }
     }
 
+    /// Resolves the command line, here-documents and mount sources of a `RUN`. May wait for another stage. The
+    /// caller must close the result.
     PreparedCommand prepare(Instruction instruction, ImageDraft draft, BuildVariables scope)
             throws IOException, InterruptedException {
         Map<String, String> variables = scope.variables(draft.environment());
@@ -163,6 +177,7 @@ final class StageCommands {
         return new PreparedCommand(instruction, draft, new CommandParts(words, historyPrefix, script, mounts), scope);
     }
 
+    /// Writes a here-document to a temporary executable file, and returns the path.
     private Path writeScript(String text) throws IOException {
         Path file = Files.createTempFile(builder.environment().scratch(), "script-", "");
         Files.writeString(file, text);
@@ -197,6 +212,7 @@ final class StageCommands {
         };
     }
 
+    /// Converts `RUN --mount=type=cache` to a mount. A relative target is resolved against `directory`.
     private Build.Mount prepareCacheMount(MountRequest requested, String directory) throws BuildException {
         RunMounts.MountSpec spec = requested.spec();
         String target = spec.target(directory, "");
@@ -213,6 +229,8 @@ final class StageCommands {
         return new Build.Mount.Cache(cacheId, target, spec.isSet("readonly"), sharing, spec.access("0755"), fill);
     }
 
+    /// Fetches the secret for `RUN --mount=type=secret`, and returns the file mount, if any. With `env=`, adds the
+    /// secret to `environment`.
     private List<Build.Mount> prepareSecretMount(RunMounts.MountSpec spec, String directory, List<String> environment)
             throws IOException {
         String named = spec.field("id").isEmpty() ? spec.field("source") : spec.field("id");
@@ -240,6 +258,8 @@ final class StageCommands {
                 ByteBuffer.wrap(content.get()), spec.target(directory, "/run/secrets/" + id), spec.access("0400")));
     }
 
+    /// Returns the agent socket mount for `RUN --mount=type=ssh`, if the client has the agent. Adds
+    /// `SSH_AUTH_SOCK` to `environment`.
     private List<Build.Mount> prepareSshMount(RunMounts.MountSpec spec, String directory, List<String> environment)
             throws IOException {
         String id = spec.field("id").isEmpty() ? "default" : spec.field("id");

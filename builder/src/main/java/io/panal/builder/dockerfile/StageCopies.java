@@ -9,12 +9,19 @@ import java.util.Optional;
 
 /// Prepares one `COPY` or `ADD` of a stage, and collects the source files. Not thread-safe.
 final class StageCopies implements AutoCloseable {
+    /// The running build, which provides secrets and other stages' files.
     private final Builder builder;
+    /// The files of the main build context.
     private final FileSet context;
+    /// The `COPY` or `ADD` being prepared.
     private final Instruction instruction;
+    /// The `ENV` and `ARG` values by name, for variable expansion.
     private final Map<String, String> variables;
+    /// The expanded arguments of the `COPY` or `ADD`: the sources, then the destination.
     private final List<String> words;
+    /// The image or named context that `--from` selects; empty for the main context.
     private final Optional<Builder.Source> from;
+    /// Collects the files to copy, and owns the temporary downloads.
     private final CopySources sources;
 
     /// Expands the instruction's arguments and resolves `--from`, which may wait for another stage.
@@ -72,6 +79,9 @@ final class StageCopies implements AutoCloseable {
                         from.isPresent()));
     }
 
+    /// Collects one source argument: a here-document, a URL, a git repository or a context path.
+    ///
+    /// @param hasChecksum whether `--checksum` is set, which is an error for a context path
     private void addSource(String word, boolean hasChecksum) throws IOException, InterruptedException {
         Optional<HereDocuments.Marker> document = HereDocuments.parseMarker(word);
         if (document.isPresent()) {
@@ -97,6 +107,7 @@ final class StageCopies implements AutoCloseable {
         }
     }
 
+    /// Opens the files that `--from` selects. From an image, only the requested paths are exported.
     private FileSet openSource(Builder.Source source, List<String> requested) throws IOException {
         return switch (source) {
             case Builder.Source.Archive(Path archive) -> sources.open(archive);
@@ -108,10 +119,12 @@ final class StageCopies implements AutoCloseable {
         };
     }
 
+    /// Returns the value of a flag such as `--chown`, with variables expanded.
     private String expandFlag(String flag) throws BuildException {
         return instruction.expand(instruction.flag(flag), variables);
     }
 
+    /// Resolves the last argument of a `COPY` against the working directory. A trailing slash marks a directory.
     private static String destination(String directory, String last) {
         boolean inside = last.endsWith("/") || last.endsWith("/.") || last.equals(".");
         Path target =

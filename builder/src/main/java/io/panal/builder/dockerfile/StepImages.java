@@ -20,7 +20,9 @@ import java.util.Optional;
 
 /// Implements the build cache by storing the result of each step as an image. Thread-safe.
 final class StepImages {
+    /// The container runtime, which provides the image store and access to image files.
     private final Containers containers;
+    /// Controls whether a build container's files must stay intact when converted to a layer.
     private final boolean keepsContainers;
 
     /// Creates the step cache on this host's image store.
@@ -44,6 +46,7 @@ final class StepImages {
         return ImageStore.BUILD_STEP + Hashes.hex(id + "\n" + String.join("\n", settings) + "\n" + stepKey);
     }
 
+    /// Returns the cached result of a build step, by the name from [#cacheName].
     Optional<StoredImage> find(String name) throws IOException {
         return store().find(name);
     }
@@ -53,7 +56,8 @@ final class StepImages {
         store().tag(image.stableName(), name);
     }
 
-    /// Creates an image with the layers of `before` and the draft's configuration.
+    /// Creates the image for a build step that changes only metadata. Combines the layers of `before` with the
+    /// configuration in `draft`.
     StoredImage createWithConfiguration(Optional<StoredImage> before, ImageDraft draft, String name)
             throws IOException {
         try (var making = store().beginImport()) {
@@ -146,7 +150,7 @@ final class StepImages {
         }
     }
 
-    /// Writes an image's files into an archive: all that the paths or patterns may match.
+    /// Writes an image's files to a tar archive, covering at least the requested paths and glob patterns.
     void exportFiles(StoredImage image, List<String> requested, Path archive) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
             TarWriter tar = new TarWriter(out);

@@ -14,6 +14,7 @@ import java.util.Optional;
 
 /// Extracts files into an empty directory of this host, as the source of a `RUN --mount`.
 final class UnpackedFiles {
+    /// The calling thread's root directory, against which the names of extracted files are resolved.
     private static final Path ROOT = Path.of("/");
 
     private UnpackedFiles() {}

@@ -12,15 +12,22 @@ import java.util.Optional;
 ///
 /// Source: the Dockerfile reference, "Environment replacement".
 final class WordSplitter {
+    /// The sentinel character for the end of the input.
     private static final char END = '\0';
+    /// The characters that form a shell parameter name alone, as in `$@` or `$?`.
     private static final String SPECIAL_PARAMETERS = "@*#?-$!0";
 
+    /// The Dockerfile arguments being split and expanded.
     private final String text;
+    /// The values to substitute for `$NAME`, by name.
     private final Map<String, String> variables;
+    /// The Dockerfile's escape character: a backslash or a backtick.
     private final char escape;
     /// Controls whether quotes are interpreted and removed; false for here-documents.
     private final boolean interpretsQuotes;
+    /// Limits the memory that variable expansion may use.
     private final TextBudget budget;
+    /// The index of the next unread character of the input.
     private int position;
 
     private WordSplitter(
@@ -118,6 +125,7 @@ final class WordSplitter {
         return new BuildException("unexpected end of statement while looking for matching %s-quote".formatted(quote));
     }
 
+    /// Appends the text up to the closing double quote to `word`, expanding variables and escapes.
     private void readDoubleQuoted(StringBuilder word) throws BuildException {
         while (peek() != '"') {
             if (position == text.length()) {
@@ -135,6 +143,7 @@ final class WordSplitter {
         position++;
     }
 
+    /// Reads the variable reference after a `$`, and returns the value, applying modifiers such as `:-default`.
     private String expandVariable() throws BuildException {
         if (peek() != '{') {
             String name = readVariableName();

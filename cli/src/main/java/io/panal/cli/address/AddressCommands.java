@@ -25,13 +25,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements `panal address add`, `ls` and `rm`, for IP addresses that fail over between nodes.
 public final class AddressCommands {
+    /// Limits how long `address add` waits for the floating IP address to work.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
-    /// The number of consecutive polls in which an address must be settled. A candidate that receives nothing from
-    /// the holder also stands by for a second, before becoming a second holder.
+    /// The number of consecutive polls in which a new floating IP address must be reported as stable.
+    ///
+    /// One poll is not enough: a node that receives no VRRP advertisements looks like a normal backup for a
+    /// second, and then claims the address too.
     private static final int SETTLED_POLLS = 5;
 
+    /// The default table format and column headers of `address ls`.
     private static final ListKind LISTING = new ListKind(
             "*address.addressContext",
             "table {{.Address}}\t{{.Holder}}\t{{.Since}}\t{{.Candidates}}\t{{.Status}}",
@@ -50,6 +54,7 @@ public final class AddressCommands {
                     "CONSTRAINTS",
                     "Hook",
                     "HOOK"));
+    /// The option definitions and help of `address add`.
     private static final String ADD_OPTIONS = """
             --constraint list   Only nodes that meet this placement constraint may hold it
             -d, --detach   Exit at once instead of waiting until a node holds it
@@ -68,6 +73,7 @@ public final class AddressCommands {
                 AddressCommands::find);
     }
 
+    /// Returns the subcommand of `panal address` with this name or alias.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
@@ -110,6 +116,8 @@ public final class AddressCommands {
                 .orElseThrow(() -> CommandFailure.because(IpAddresses.invalidAddressMessage(operand)));
     }
 
+    /// Implements `address add`: creates a floating IP address and, unless detached, waits until a node has the
+    /// address.
     private static int add(Arguments arguments, Session session) throws CommandFailure, IOException {
         String address = parseAddress(arguments.operand(0));
         session.engine()
@@ -135,6 +143,8 @@ public final class AddressCommands {
         return 0;
     }
 
+    /// Polls until a floating IP address is stable on a node, and returns the address's status. Fails after about
+    /// 30 seconds.
     private static JsonObject awaitSettled(String address, Session session) throws CommandFailure, IOException {
         Duration end = session.monotonicTime().plus(TIMEOUT);
         for (int settled = 0; ; ) {
@@ -155,6 +165,7 @@ public final class AddressCommands {
         }
     }
 
+    /// Implements `address ls`: prints the floating IP addresses, each with the current node.
     private static int list(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject address : session.engine().list(Operation.ADDRESS_LIST)) {

@@ -36,12 +36,15 @@ import org.jspecify.annotations.Nullable;
 /// Implements `panal alert add`, `ls`, `rm` and `test`. An alert receiver is stored as a secret with labels; see
 /// `Receiver`.
 public final class AlertCommands {
+    /// The subcommands of `panal alert`, in the order of the help.
     private static final List<String> NAMES = List.of("add", "ls", "rm", "test");
+    /// The default table format and column headers of `alert ls`.
     private static final ListKind LISTING = new ListKind(
             "*alert.alertContext",
             "table {{.Name}}\t{{.Format}}\t{{.Period}}\t{{.Open}}\t{{.Status}}",
             Map.of("Name", "NAME", "Format", "FORMAT", "Period", "PERIOD", "Open", "OPEN", "Status", "STATUS"));
 
+    /// The option definitions and help of `alert add`.
     private static final String ADD_OPTIONS = """
             --after duration   Send a problem when it has lasted so long (default 30s)
             --every duration   Time between two pings (default 1m)
@@ -55,6 +58,7 @@ public final class AlertCommands {
         return new Subcommand.Group("panal alert", "Manage who is told about problems", NAMES, AlertCommands::find);
     }
 
+    /// Returns the subcommand of `panal alert` with this name or alias.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
@@ -99,6 +103,8 @@ public final class AlertCommands {
                 });
     }
 
+    /// Implements `alert add`: stores a webhook URL in a new secret, or labels an existing secret as an alert
+    /// receiver.
     private static int add(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
         if (name.contains("/")) {
@@ -135,6 +141,7 @@ public final class AlertCommands {
         return 0;
     }
 
+    /// Converts `--format`, `--after` and `--every` to the labels of the secret that stores an alert receiver.
     private static Map<String, String> labelsFromOptions(Arguments arguments) throws CommandFailure {
         String word = arguments.text("format", "json");
         AlertFormat format = Settings.of(Map.of(Label.ALERT_FORMAT.key(), word), LabelPlace.SECRET)
@@ -155,6 +162,7 @@ public final class AlertCommands {
         return new TreeMap<>(Map.of(Label.ALERT_FORMAT.key(), word, Label.ALERT_PERIOD.key(), period));
     }
 
+    /// Returns the validated HTTP(S) URL in UTF-8, from the argument or, for `-`, from stdin.
     private static byte[] readWebhookUrl(String operand, Session session) throws CommandFailure, IOException {
         String text = (operand.equals("-") ? new String(session.in().readAllBytes(), StandardCharsets.UTF_8) : operand)
                 .strip();
@@ -170,6 +178,7 @@ public final class AlertCommands {
         throw CommandFailure.because("the URL must begin with http:// or https:// and a host that the managers reach");
     }
 
+    /// Implements `alert ls`: prints the alert receivers, each with the delivery status.
     private static int list(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject secret : session.engine()
@@ -192,12 +201,15 @@ public final class AlertCommands {
         return 0;
     }
 
+    /// Implements `alert test`: makes the leader send a test alert to the named webhook.
     private static int test(Arguments arguments, Session session) throws CommandFailure, IOException {
         session.engine().post(RequestPath.of(Operation.ALERT_TEST, arguments.operand(0)), null);
         session.out().println(arguments.operand(0) + " has accepted the test.");
         return 0;
     }
 
+    /// Removes an alert receiver. Deletes the receiver's secret if created by `alert add`; otherwise only removes
+    /// the alert labels.
     private static void remove(String name, Session session) throws CommandFailure, IOException {
         JsonObject secret = findSecret(name, session.engine())
                 .filter(AlertCommands::isReceiver)
@@ -219,10 +231,12 @@ public final class AlertCommands {
                 .findFirst();
     }
 
+    /// Returns whether a secret is labelled as the URL of an alert webhook.
     private static boolean isReceiver(JsonObject secret) {
         return secret.strings("Spec.Labels").containsKey(Label.ALERT_FORMAT.key());
     }
 
+    /// Replaces all labels of a secret through the Engine API.
     private static void relabel(JsonObject secret, Map<String, String> labels, EngineClient engine) throws IOException {
         engine.post(
                 RequestPath.of(Operation.SECRET_UPDATE, secret.text("ID"))

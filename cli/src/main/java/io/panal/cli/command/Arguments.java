@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The parsed options and positional arguments of a command.
 public final class Arguments {
+    /// The definition of the command that these arguments were parsed for.
     private final CommandUsage usage;
+    /// The values of each option on the command line, by long name without dashes.
     private final Map<String, List<String>> values;
+    /// The positional arguments, in order.
     private final List<String> operands;
 
     private Arguments(CommandUsage usage, Map<String, List<String>> values, List<String> operands) {
@@ -70,6 +73,9 @@ public final class Arguments {
         return count + (count == 1 ? " argument" : " arguments");
     }
 
+    /// Returns the line of a usage error that points to `--help`.
+    ///
+    /// @param verb the first word: `Run` or `See`
     private static String helpHint(String verb, CommandUsage usage) {
         return verb + " '" + usage.path() + " --help' for more information";
     }
@@ -152,9 +158,13 @@ public final class Arguments {
 
     /// Splits command line words into options and positional arguments.
     static final class Reader {
+        /// The option values parsed so far, by long name without dashes.
         private final Map<String, List<String>> values = new LinkedHashMap<>();
+        /// The positional arguments parsed so far.
         private final List<String> operands = new ArrayList<>();
+        /// The options that the command accepts.
         private final List<Flag> flags;
+        /// Controls whether option parsing stops at the first positional argument.
         private final boolean optionsFirst;
 
         Reader(List<Flag> flags, boolean optionsFirst) {
@@ -162,10 +172,13 @@ public final class Arguments {
             this.optionsFirst = optionsFirst;
         }
 
+        /// Returns the parsed option values, by long name without dashes.
         Map<String, List<String>> values() {
             return values;
         }
 
+        /// Parses command line words into options and positional arguments. All words after `--` are
+        /// positional.
         void read(List<String> words) throws CommandFailure {
             int at = 0;
             while (at < words.size()) {
@@ -242,6 +255,7 @@ public final class Arguments {
             return 1;
         }
 
+        /// Validates a value against the option's type, and appends the value to the option's list.
         private void put(Flag flag, String value) throws CommandFailure {
             String wrong = OptionValues.validationError(flag.type(), value);
             if (!wrong.isEmpty()) {
@@ -255,11 +269,13 @@ public final class Arguments {
             all.add(value);
         }
 
+        /// Returns docker's error for an invalid option value.
         static CommandFailure invalid(Flag flag, String value, String reason) {
             return CommandFailure.because(
                     "invalid argument \"" + value + "\" for \"" + flag.displayName() + "\" flag: " + reason);
         }
 
+        /// Returns the option with this long name, or null if the command has none.
         private @Nullable Flag find(String name) {
             for (Flag flag : flags) {
                 if (flag.name().equals(name)) {
@@ -269,6 +285,7 @@ public final class Arguments {
             return null;
         }
 
+        /// Returns the option with this single-letter shorthand, or null if the command has none.
         private @Nullable Flag findShort(String letter) {
             for (Flag flag : flags) {
                 if (flag.shorthand().equals(letter)) {

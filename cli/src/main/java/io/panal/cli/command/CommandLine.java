@@ -9,8 +9,11 @@ import java.util.Optional;
 
 /// Finds and runs the command for a list of words.
 public final class CommandLine {
+    /// The usage line, summary and global options of the program itself.
     private final CommandUsage root;
+    /// The top-level command names, grouped as in the help.
     private final Sections sections;
+    /// Finds the top-level commands by name.
     private final Subcommand.Lookup lookup;
 
     /// The top-level command names, grouped into the sections of the help.
@@ -46,6 +49,7 @@ public final class CommandLine {
         return run(command, words.subList(1, words.size()), session);
     }
 
+    /// Runs a command or command group with the remaining arguments, and returns the exit code.
     private int run(Subcommand command, List<String> words, Session session) throws CommandFailure, IOException {
         // Avoid a switch over types here: the first one takes as long as the rest of a short command.
         return command instanceof Subcommand.Leaf leaf
@@ -53,6 +57,7 @@ public final class CommandLine {
                 : runGroup((Subcommand.Group) command, words, session);
     }
 
+    /// Parses the arguments and runs the command, or prints the help on `--help`. Returns the exit code.
     private static int runLeaf(Subcommand.Leaf leaf, List<String> words, Session session)
             throws CommandFailure, IOException {
         if (isHelpRequested(words, leaf.usage(), session)) {
@@ -88,6 +93,7 @@ public final class CommandLine {
         return at > 0 && words.get(at - 1).startsWith("-") && words.get(at - 1).indexOf('=') < 0;
     }
 
+    /// Runs the group's subcommand named by the first word, or prints the group's help. Returns the exit code.
     private int runGroup(Subcommand.Group group, List<String> words, Session session)
             throws CommandFailure, IOException {
         if (words.isEmpty()) {
@@ -141,6 +147,7 @@ public final class CommandLine {
         return runGroup(group, moved, session);
     }
 
+    /// Implements `panal help`: prints the help of the command that the words of `topic` name.
     private int help(List<String> topic, Session session) throws CommandFailure, IOException {
         if (topic.isEmpty()) {
             session.out().print(rootHelp());

@@ -32,6 +32,7 @@ public record CommandUsage(
              Refer to https://docs.docker.com/go/formatting/ for more information about formatting output with templates
             """;
 
+    /// The three spaces that separate an option's name from the description in an option definition.
     private static final String HELP_GAP = "   ";
 
     /// The allowed number of positional arguments of a command.
@@ -39,7 +40,9 @@ public record CommandUsage(
     /// @param most the maximum; `Integer.MAX_VALUE` for no limit
     /// @param optionsFirst whether options end at the first argument, because the rest belongs to another command
     public record Arity(int least, int most, boolean optionsFirst) {
+        /// The arity of a command without positional arguments.
         public static final Arity NONE = new Arity(0, 0, false);
+        /// The arity of a command with zero or more positional arguments.
         public static final Arity ANY = new Arity(0, Integer.MAX_VALUE, false);
         public static final Arity ONE = new Arity(1, 1, false);
         public static final Arity TWO = new Arity(2, 2, false);
@@ -88,6 +91,7 @@ public record CommandUsage(
         return lines;
     }
 
+    /// Parses one option definition: optional shorthand, long name, optional value type and description.
     private static Flag parseFlag(String line) {
         int gap = line.indexOf(HELP_GAP);
         String left = gap < 0 ? line : line.substring(0, gap);

@@ -10,6 +10,7 @@ import java.util.Set;
 ///
 /// Source: `docker --help` of version 28.5.
 final class DockerOnlyCommands {
+    /// The top-level docker commands for which `panal` suggests using the docker client.
     private static final Set<String> COMMAND_NAMES = Set.of("""
             attach build builder buildx commit compose container context cp create diff exec export history
             image images import inspect kill load login logout logs manifest pause plugin port ps pull push rename

@@ -7,6 +7,7 @@ package io.panal.cli.command;
 /// @param type the value's type as shown in the help; empty for a boolean switch
 /// @param help the description, with the default at the end; may contain line feeds
 public record Flag(String name, String shorthand, String type, String help) {
+    /// Returns whether this is a boolean option, which needs no value.
     boolean isSwitch() {
         return type.isEmpty();
     }

@@ -25,6 +25,7 @@ public final class Help {
         return out.toString();
     }
 
+    /// Returns the help of a command group, with the list of subcommands.
     static String of(Subcommand.Group group) {
         var out = new StringBuilder("Usage:  ")
                 .append(group.path())
@@ -38,6 +39,7 @@ public final class Help {
                 .toString();
     }
 
+    /// Appends one aligned help line per command, with the name and summary.
     static void appendCommands(StringBuilder out, List<String> names, Subcommand.Lookup lookup) {
         int widest = 11;
         for (String name : names) {
@@ -50,6 +52,7 @@ public final class Help {
         }
     }
 
+    /// Appends the aligned help of the options, wrapped at `width` columns.
     static void appendFlags(StringBuilder out, List<Flag> flags, int width) {
         int widest = 0;
         for (Flag flag : flags) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks decrypted secret values, and redacts these values from a command's output.
 public final class HiddenValues {
+    /// The text printed in place of a redacted secret.
     private static final String PLACEHOLDER = "(hidden)";
 
     /// The minimum length of a value that is redacted at every occurrence. Shorter values, such as `1`, occur
@@ -21,8 +22,8 @@ public final class HiddenValues {
     private final Set<String> secrets =
             new TreeSet<>(Comparator.comparingInt(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
-    /// Registers a value for redaction. The value's single words are registered too, because commands are split
-    /// into words and messages escape quotes.
+    /// Registers a secret for redaction, both whole and word by word. Output may contain only fragments, because
+    /// commands are split into words and messages escape quotes.
     public void add(String value) {
         if (!value.isBlank()) {
             secrets.add(value);

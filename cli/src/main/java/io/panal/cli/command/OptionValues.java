@@ -8,6 +8,7 @@ import java.math.BigInteger;
 
 /// Validates option values with Go's parsing rules and error messages.
 final class OptionValues {
+    /// The exclusive upper bound of integer option values: 2^64.
     private static final BigInteger UINT64_LIMIT = BigInteger.ONE.shiftLeft(64);
 
     private OptionValues() {}
@@ -27,6 +28,7 @@ final class OptionValues {
         };
     }
 
+    /// Returns an error message if a number has more than nine decimal places; otherwise an empty string.
     private static String precisionError(String value) {
         return new BigDecimal(value).scale() > 9
                         && new BigDecimal(value).stripTrailingZeros().scale() > 9
@@ -34,10 +36,12 @@ final class OptionValues {
                 : "";
     }
 
+    /// Returns the "invalid syntax" message of a Go `strconv` function, as the docker client prints.
     private static String syntaxError(String function, String value) {
         return "strconv." + function + ": parsing \"" + value + "\": invalid syntax";
     }
 
+    /// Returns the error message of Go's `strconv` for an invalid integer, or an empty string if valid.
     private static String integerError(String function, String value, boolean signed) {
         try {
             var number = new BigInteger(value);

@@ -39,13 +39,21 @@ public final class Session implements ClientSession, AutoCloseable {
             "/etc/panal/daemon.json",
             "/var/lib/panal");
 
+    /// The environment variables of this CLI invocation, by name.
     private final Map<String, String> environment;
+    /// The command's stdin, stdout and stderr.
     private final Streams streams;
+    /// The secret values to redact from the command's output.
     private final HiddenValues hidden = new HiddenValues();
+    /// The global command line options, such as `--host` and `--context`.
     private final Arguments options;
+    /// The CLI's access to the network and to time, which the simulator replaces.
     private final Dependencies dependencies;
+    /// The client for the daemon's Engine API; null until first used.
     private @Nullable EngineClient engine;
+    /// Sends Engine API requests over several connections at once; null until first used.
     private @Nullable ParallelRequests requests;
+    /// Controls whether secrets are redacted from stdout and stderr.
     private boolean isHidingValues;
 
     /// The CLI's access to the network and to time, which the simulator replaces.
@@ -241,6 +249,7 @@ public final class Session implements ClientSession, AutoCloseable {
         return named;
     }
 
+    /// Parses a `--host` value into a daemon address, with the TLS settings from options and environment.
     private DaemonAddress endpoint(String host, Arguments tlsOptions) throws CommandFailure {
         try {
             return DaemonAddress.parse(host, tls(tlsOptions));
@@ -255,11 +264,16 @@ public final class Session implements ClientSession, AutoCloseable {
         return defaultHost(path -> Files.exists(Path.of(path)));
     }
 
+    /// Returns the URL of Panal's socket, or of Docker's socket if only Docker is installed.
+    ///
+    /// @param exists the test for whether a path exists
     static String defaultHost(Predicate<String> exists) {
         boolean ours = DAEMON_PATHS.stream().anyMatch(exists) || !exists.test(DOCKER_SOCKET);
         return "unix://" + (ours ? PANAL_SOCKET : DOCKER_SOCKET);
     }
 
+    /// Returns the client's TLS settings from the `--tls...` options and Docker's environment variables; empty if
+    /// TLS is off.
     private Optional<DaemonAddress.Tls> tls(Arguments tlsOptions) {
         boolean verify = tlsOptions.has("tlsverify")
                 ? tlsOptions.isOn("tlsverify")
@@ -276,6 +290,7 @@ public final class Session implements ClientSession, AutoCloseable {
                 pathOption(tlsOptions, "tlskey", directory.resolve("key.pem"))));
     }
 
+    /// Returns an option's value as a path without surrounding quotes, or the default if the option is absent.
     private Path pathOption(Arguments arguments, String option, Path defaultPath) {
         // `$(panal machine config NAME)` keeps the quotes, as with docker-machine.
         return arguments.has(option)
@@ -283,6 +298,7 @@ public final class Session implements ClientSession, AutoCloseable {
                 : defaultPath;
     }
 
+    /// Returns the directory of the client's TLS files: `DOCKER_CERT_PATH`, or else the configuration directory.
     private Path certificateDirectory() {
         String path = variable("DOCKER_CERT_PATH");
         return path.isEmpty() ? configuration() : Path.of(path);

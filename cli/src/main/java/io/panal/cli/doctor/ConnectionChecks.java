@@ -9,6 +9,7 @@ import java.util.TreeSet;
 /// Tests this host's connectivity to the other nodes: each TCP port, and the path MTU. No daemon monitors this
 /// continuously.
 final class ConnectionChecks {
+    /// The TCP port for data transfers between nodes, assumed if a node reports none.
     private static final int DEFAULT_TRANSFER_PORT = 7946;
     /// The size of the IP and ICMP headers.
     private static final int HEADERS_BYTES = 28;
@@ -28,6 +29,7 @@ final class ConnectionChecks {
         return findings;
     }
 
+    /// Probes a node's TCP ports and the path MTU, and adds each problem to `findings`.
     private static void checkNode(InspectedHost host, JsonObject node, String address, List<Finding> findings) {
         for (int port : ports(node)) {
             if (!host.reach().isReachable(address, port)) {

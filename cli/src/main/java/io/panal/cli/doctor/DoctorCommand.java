@@ -51,9 +51,12 @@ public final class DoctorCommand implements Subcommand.Action {
                     + "--json   Print all checks and problems as JSON\n",
             CommandUsage.Arity.NONE);
 
+    /// The daemon request that reveals whether this host forwards packets for untrusted clients.
     private static final RequestPath LOCAL_NETWORK_CHECK =
             RequestPath.of(Operation.NETWORK_CHECK).with("compare", false);
+    /// The installed manual page that explains each problem, linked from the output.
     private static final Path INSTALLED_PAGE = Path.of("/usr/share/doc/panal/manual/reference/problems.html");
+    /// The time after which an unanswered request is reported as a hung daemon.
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
     private final InspectedHost host;
@@ -133,6 +136,7 @@ public final class DoctorCommand implements Subcommand.Action {
         }
     }
 
+    /// Checks the local clock, programs, kernel and ports, and stores the findings in `checks` by check name.
     private void runHostChecks(Map<String, List<Finding>> checks) {
         checks.put("clock", HostChecks.checkClock(host));
 
@@ -227,6 +231,7 @@ public final class DoctorCommand implements Subcommand.Action {
         return isInSwarm && !list.isOfSwarm();
     }
 
+    /// Appends a finding to the results of the named check.
     private static void add(Map<String, List<Finding>> checks, String name, Finding found) {
         checks.put(
                 name,
@@ -259,6 +264,7 @@ public final class DoctorCommand implements Subcommand.Action {
         });
     }
 
+    /// Formats a problem for the terminal, with the remedy on a second line.
     private static String formatFinding(String check, Finding finding, Session session) {
         JsonObject listed = finding.listed();
         String since = listed.has("Since") && !finding.isNote()

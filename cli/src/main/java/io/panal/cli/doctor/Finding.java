@@ -14,6 +14,7 @@ record Finding(String description, String remedy, JsonObject listed, Optional<St
         this(description, remedy, JsonObject.empty(), Optional.empty());
     }
 
+    /// Returns whether this finding is only informational, and so does not make `panal doctor` fail.
     boolean isNote() {
         return listed.text("Severity").equals("note");
     }

@@ -13,14 +13,17 @@ final class HostChecks {
     /// disk.
     private static final int FREE_PERCENT_MIN = 5;
 
+    /// Maps each required host program to the Debian package that provides the program.
     private static final Map<String, String> PACKAGES_BY_PROGRAM = new TreeMap<>(
             Map.of("containerd", "containerd", "runc", "runc", "nft", "nftables", "ip", "iproute2", "rsync", "rsync"));
 
+    /// Captures the version number in the output of `runc --version`.
     private static final Pattern RUNC_VERSION = Pattern.compile("runc version (\\S+)");
 
     /// The container escapes in runc's advisories of 5 November 2025, fixed in 1.2.8, 1.3.3 and 1.4.0-rc.3.
     private static final List<String> RUNC_ESCAPE_CVES = List.of("CVE-2025-31133", "CVE-2025-52565", "CVE-2025-52881");
 
+    /// A regular expression for the runc versions with known container escapes.
     private static final String UNSAFE_RUNC =
             "(0|1\\.[01]|1\\.2\\.[0-7]|1\\.3\\.[0-2]|1\\.4\\.0[-~]rc\\.?[12])(\\D.*)?";
 
@@ -76,6 +79,7 @@ final class HostChecks {
                 : 0;
     }
 
+    /// Reports missing required programs, such as containerd and nft, and a vulnerable runc.
     static List<Finding> checkPrograms(InspectedHost host) {
         List<Finding> findings = new ArrayList<>();
         PACKAGES_BY_PROGRAM.forEach((program, debian) -> {

@@ -16,18 +16,21 @@ import java.util.List;
 /// @param programs the runner for external programs
 /// @param reach the probe for TCP ports of other hosts
 record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
+    /// The connect timeout of a TCP port probe.
     private static final int TIMEOUT_MILLIS = 2000;
 
     /// A program's exit code and combined output.
     ///
     /// @param code the exit code; 127 if the program does not exist, as in a shell
     record Outcome(int code, String out) {
+        /// The result for a program that cannot be started: exit code 127, as in a shell.
         static final Outcome MISSING = new Outcome(127, "");
 
         boolean isSuccess() {
             return code == 0;
         }
 
+        /// Returns whether the program was not found (exit code 127).
         boolean isMissing() {
             return code == MISSING.code;
         }
@@ -53,6 +56,7 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
         return new InspectedHost(Path.of("/"), InspectedHost::runProgram, InspectedHost::probePort);
     }
 
+    /// Runs a local command line to completion, and returns the exit code with the combined stdout and stderr.
     private static Outcome runProgram(List<String> words) {
         try {
             Process process = new ProcessBuilder(words)
@@ -71,6 +75,7 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
         }
     }
 
+    /// Returns whether a TCP connection attempt reaches the host. A refused connection counts as reachable.
     private static boolean probePort(String address, int port) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port), TIMEOUT_MILLIS);
@@ -81,10 +86,12 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
         }
     }
 
+    /// Runs a command line on the inspected host, and returns the exit code and output.
     Outcome run(String... words) {
         return programs.run(List.of(words));
     }
 
+    /// Resolves an absolute path under the inspected host's root directory.
     Path resolve(String path) {
         return root.resolve(path.substring(1));
     }
@@ -98,6 +105,7 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
         }
     }
 
+    /// Returns whether an absolute path exists on the inspected host.
     boolean has(String path) {
         return Files.exists(resolve(path));
     }

@@ -8,7 +8,9 @@ import java.util.stream.Stream;
 
 /// Checks the kernel's features. Some features can only be tested by use, in a temporary network namespace.
 final class KernelChecks {
+    /// The cgroup controllers needed for container resource limits.
     private static final List<String> REQUIRED_CONTROLLERS = List.of("cpu", "memory", "pids");
+    /// The advice for a missing kernel module, as a format string that takes the module's name.
     private static final String MODPROBE_REMEDY =
             "modprobe %1$s; if it does not exist, install all kernel modules (Ubuntu: linux-modules-extra-$(uname -r))";
 
@@ -68,6 +70,7 @@ final class KernelChecks {
         return host.run("id", "-u").out().strip().equals("0");
     }
 
+    /// Reports missing cgroup controllers for CPU, memory or PIDs, under cgroup v1 or v2.
     static List<Finding> checkCgroups(InspectedHost host) {
         List<String> unified = host.lines("/sys/fs/cgroup/cgroup.controllers").stream()
                 .flatMap(line -> Arrays.stream(line.split(" ", -1)))

@@ -6,6 +6,8 @@ import java.util.List;
 
 /// Finds other programs that occupy the ports that a node needs.
 final class PortChecks {
+    /// Identifies Panal's own daemon in a process's command line, so that the daemon is not reported as a port
+    /// conflict.
     private static final String DAEMON_MAIN_CLASS = "io.panal.program.Main";
 
     /// A default port of a swarm node.
@@ -14,6 +16,7 @@ final class PortChecks {
     /// @param option the setting that selects another port
     private record Port(String protocol, int number, String purpose, String option) {}
 
+    /// The default swarm ports, which no other program may occupy.
     private static final List<Port> PORTS = List.of(
             new Port("tcp", 2377, "managers", "--listen-addr 0.0.0.0:PORT of swarm init and join"),
             new Port("tcp", 7946, "images from other nodes", "swarm-transfer-port in /etc/panal/daemon.json"),
@@ -21,8 +24,8 @@ final class PortChecks {
 
     private PortChecks() {}
 
-    /// Reports each default port that another program occupies. A socket without a visible process is ignored, as
-    /// a possible overlay of Panal.
+    /// Reports each default swarm port that another program occupies. Ignores a socket without a visible process,
+    /// which may belong to Panal's own overlay network.
     static List<Finding> findConflicts(InspectedHost host) {
         var owners = new PortOwners(host.resolve("/proc"), host.resolve("/proc/net"));
         List<Finding> findings = new ArrayList<>();

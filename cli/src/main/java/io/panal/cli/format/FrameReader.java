@@ -16,7 +16,9 @@ import java.util.TreeMap;
 /// Reads Docker's multiplexed log streams. Each frame's header has one byte for stdout or stderr, three zero
 /// bytes, and four bytes for the length.
 public final class FrameReader {
+    /// The buffer size for copying the unframed logs of a container with a TTY.
     private static final int BUFFER_BYTES = 8192;
+    /// The size of a frame header in Docker's multiplexed log stream.
     private static final int HEADER_BYTES = 8;
 
     private FrameReader() {}

@@ -40,9 +40,11 @@ public final class Inspection {
     /// @param type the Go type name for error messages, such as `swarm.Node`; empty to allow any field
     /// @param optional the fields that only some objects have
     public record Kind(String type, List<String> optional) {
-        /// The kind that allows a template to use any field.
+        /// The object type for `inspect` output whose `--format` template may use any field.
         public static final Kind ANY = new Kind("", List.of());
 
+        /// Wraps an inspected object for a `--format` template, so that absent optional fields evaluate to
+        /// null instead of failing.
         @Nullable
         Object templateData(JsonObject object) {
             if (type.isEmpty()) {
@@ -110,6 +112,7 @@ public final class Inspection {
         return throwIfErrors(errors);
     }
 
+    /// Throws a failure with one line per error, or returns exit code 0 if there are none.
     private static int throwIfErrors(List<String> errors) throws CommandFailure {
         if (!errors.isEmpty()) {
             throw CommandFailure.because(String.join("\n", errors));

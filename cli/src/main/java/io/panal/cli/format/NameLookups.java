@@ -13,7 +13,9 @@ import java.util.Map;
 /// `--no-resolve`.
 public final class NameLookups {
     private final EngineClient engine;
+    /// Controls whether IDs are resolved to names; false for `--no-resolve`.
     private final boolean isEnabled;
+    /// The resolved names, keyed by `node ID` or `service ID`.
     private final Map<String, String> cache = new HashMap<>();
 
     /// Creates a resolver with an empty cache.
@@ -55,6 +57,7 @@ public final class NameLookups {
         return name;
     }
 
+    /// Fetches an object from the daemon; returns an empty object for a client error such as 404.
     private JsonObject fetchOrEmpty(RequestPath query) throws IOException {
         try {
             return engine.get(query);

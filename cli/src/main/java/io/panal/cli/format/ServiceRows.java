@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Formats the service table of `service ls` and `stack services`.
 public final class ServiceRows {
+    /// The default table format and column headers of `service ls` and `stack services`.
     private static final ListKind LISTING = new ListKind(
             "*service.serviceContext",
             "table {{.ID}}\t{{.Name}}\t{{.Mode}}\t{{.Replicas}}\t{{.Image}}\t{{.Ports}}",
@@ -45,6 +46,7 @@ public final class ServiceRows {
         return LISTING.render(format, rows);
     }
 
+    /// Returns the text of the `MODE` column, such as `replicated` or `global job`.
     private static String mode(JsonObject mode) {
         if (mode.has("Global")) {
             return "global";
@@ -55,6 +57,7 @@ public final class ServiceRows {
         return mode.has("GlobalJob") ? "global job" : "replicated";
     }
 
+    /// Returns the text of the `REPLICAS` column, such as `2/3`, with completions for a job.
     private static String replicas(JsonObject service) {
         JsonObject status = service.tree("ServiceStatus");
         String counted = status.number("RunningTasks") + "/" + status.number("DesiredTasks");
@@ -101,12 +104,15 @@ public final class ServiceRows {
     /// address.
     private record Range(
             long published, long publishedEnd, long target, long targetEnd, String protocol, String address) {
+        /// Returns a port range that contains only this port mapping.
         static Range of(JsonObject port) {
             long published = port.number("PublishedPort");
             long target = port.number("TargetPort");
             return new Range(published, published, target, target, port.text("Protocol"), Text.formatPortAddress(port));
         }
 
+        /// Returns whether a port mapping directly follows this range, with the same protocol and host
+        /// address.
         boolean isContinuedBy(JsonObject port) {
             long publishedStep = port.number("PublishedPort") - publishedEnd;
             long targetStep = port.number("TargetPort") - targetEnd;
@@ -120,11 +126,13 @@ public final class ServiceRows {
                     && !overlaps;
         }
 
+        /// Returns a copy of this port range that ends at the given port mapping.
         Range extendTo(JsonObject port) {
             return new Range(
                     published, port.number("PublishedPort"), target, port.number("TargetPort"), protocol, address);
         }
 
+        /// Appends this range as text, such as `*:8000-8002->80-82/tcp`, unless no port is published.
         void addTo(List<String> ranges) {
             if (published > 0) {
                 ranges.add(address + ":" + formatRange(published, publishedEnd) + "->" + formatRange(target, targetEnd)

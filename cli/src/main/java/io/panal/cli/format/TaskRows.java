@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Formats the task table of `service ps`, `node ps` and `stack ps`.
 public final class TaskRows {
+    /// The length at which a task's error is truncated without `--no-trunc`.
     private static final int ERROR_LENGTH_MAX = 30;
+    /// The default table format and column headers of the `ps` commands.
     private static final ListKind LISTING = new ListKind(
             "*task.taskContext",
             "table {{.ID}}\t{{.Name}}\t{{.Image}}\t{{.Node}}\t{{.DesiredState}}\t{{.CurrentState}}\t{{.Error}}\t{{.Ports}}",
@@ -70,11 +72,15 @@ public final class TaskRows {
         session.out().print(LISTING.render(format, rows));
     }
 
+    /// Returns a task's display name: `service.slot`, or `service.nodeID` for a global service.
     private static String name(JsonObject task, NameLookups names) throws IOException {
         String service = names.service(task.text("ServiceID"));
         return task.number("Slot") != 0 ? service + "." + task.number("Slot") : service + "." + task.text("NodeID");
     }
 
+    /// Returns a task's template fields, except for the name.
+    ///
+    /// @param shorten whether the ID, image and error are truncated
     private static Map<String, @Nullable Object> row(JsonObject task, NameLookups names, boolean shorten, Instant now)
             throws IOException {
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
@@ -94,6 +100,7 @@ public final class TaskRows {
         return row;
     }
 
+    /// Formats a task's host ports for the `PORTS` column.
     private static String ports(JsonObject task) {
         var out = new StringBuilder();
         for (JsonObject port : task.trees("Status.PortStatus.Ports")) {

@@ -28,6 +28,7 @@ public final class Timestamps {
         }
     }
 
+    /// Parses an ISO 8601 date or timestamp. Without an offset, the local time zone applies.
     private static Instant instant(String text) {
         int time = text.indexOf('T');
         if (time < 0) {

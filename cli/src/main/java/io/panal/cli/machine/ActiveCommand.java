@@ -10,12 +10,14 @@ import java.io.IOException;
 
 /// Implements `machine active`, which prints the machine that `DOCKER_HOST` points to.
 final class ActiveCommand implements Subcommand.Action {
+    /// The option definitions and help of `machine active`.
     private static final String OPTIONS = """
             -t, --timeout int   Timeout in seconds, default to 10s (accepted, not used)
             """;
 
     private ActiveCommand() {}
 
+    /// Returns the command `machine active`, which prints the machine that `DOCKER_HOST` points to.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage("active", "[OPTIONS]", "Print which machine is active", OPTIONS, Arity.ANY),

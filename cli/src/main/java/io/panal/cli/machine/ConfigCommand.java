@@ -12,6 +12,7 @@ import java.io.IOException;
 final class ConfigCommand implements Subcommand.Action {
     private ConfigCommand() {}
 
+    /// Returns the command `machine config`, which prints the docker client options for a machine.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage("config", "[OPTIONS] [NAME]", "Print the connection config for machine", "", Arity.ANY),

@@ -16,6 +16,7 @@ import java.util.Optional;
 /// Implements `machine scp`, which copies files between the host and a machine, or between machines, through a tar
 /// pipe.
 final class CopyCommand implements Subcommand.Action {
+    /// The option definitions and help of `machine scp`.
     private static final String OPTIONS = """
             -d, --delta       Reduce amount of data sent over network by sending only the differences (accepted, not used)
             -q, --quiet       Disables the progress meter (there is none)
@@ -37,6 +38,7 @@ final class CopyCommand implements Subcommand.Action {
 
     private CopyCommand() {}
 
+    /// Returns the command `machine scp`, which copies files from and to machines.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage(
@@ -107,6 +109,7 @@ final class CopyCommand implements Subcommand.Action {
         return test.equals("-d") ? Files.isDirectory(path) : Files.exists(path);
     }
 
+    /// Returns the command line that runs `words` at one end of the copy: in a machine, or directly on the host.
     private static List<String> command(Machines machines, Location end, List<String> words) throws IOException {
         return end.machine().isPresent() ? machines.command(end.machine().get(), false, List.of(), words) : words;
     }

@@ -21,13 +21,16 @@ import java.util.List;
 
 /// Implements `machine create`, which creates one or several machines with docker-machine's options.
 final class CreateCommand implements Subcommand.Action {
+    /// The default network of new machines, written as the host's address in that network.
     private static final String DEFAULT_CIDR = "192.168.66.1/24";
     /// The default network of VirtualBox machines, within the range 192.168.56.0/21 that VirtualBox allows by
     /// default.
     private static final String VIRTUALBOX_CIDR = "192.168.59.1/24";
 
+    /// The daemon flags that `--engine-opt` accepts.
     private static final List<String> ENGINE_FLAGS = List.of("insecure-registry", "label", "registry-mirror");
 
+    /// The definitions and help of the main options of `machine create`.
     private static final String OWN_OPTIONS = """
             --cidr string                         Network of the machines, given as the host's address in it (default that of existing machines, else "192.168.66.1/24")
             --cpus string                         Number of cores the machine may use, such as 2 or 0.5 (default all)
@@ -43,6 +46,7 @@ final class CreateCommand implements Subcommand.Action {
             --qemu-image string                   Driver qemu: disk image with cloud-init (default a new disk with Debian 12)
             --tls-san list                        Support extra SANs for TLS certs
             """;
+    /// The definitions of docker-machine's `--virtualbox-*` options, accepted as aliases.
     private static final String VIRTUALBOX_OPTIONS = """
             --virtualbox-cpu-count string         Another name of --cpus (-1 for all)
             --virtualbox-disk-size string         Another name of --disk-size
@@ -50,11 +54,13 @@ final class CreateCommand implements Subcommand.Action {
             --virtualbox-memory string            Another name of --memory
             """;
 
+    /// The advice to run `machine env`, printed before the name of each created machine.
     private static final String HINT = "To see how to connect your Docker Client to the Docker Engine running on this"
             + " machine, run: panal machine env ";
 
     private CreateCommand() {}
 
+    /// Returns the command `machine create`.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage(
@@ -107,6 +113,8 @@ final class CreateCommand implements Subcommand.Action {
         }
     }
 
+    /// Returns the specification of each local or virtual machine to create: resource limits, subnet and engine
+    /// options.
     private static List<MachinePlan> plans(String driver, Arguments arguments, Settings settings) throws IOException {
         var limits = MachineLimits.parse(
                         settings.text("cpus", "virtualbox-cpu-count", "VIRTUALBOX_CPU_COUNT", ""),
@@ -161,6 +169,7 @@ final class CreateCommand implements Subcommand.Action {
             return arguments.has(flag) ? arguments.text(flag) : text(alias, variable, defaultValue);
         }
 
+        /// Returns the value of the option, else of the environment variable, else the default.
         String text(String flag, String variable, String defaultValue) {
             var fromEnvironment = session.variable(variable);
             return arguments.text(flag, fromEnvironment.isEmpty() ? defaultValue : fromEnvironment);

@@ -10,8 +10,11 @@ import java.util.Set;
 
 /// Chooses a machine's driver. For an unknown driver the error message contains the command to type instead.
 final class Drivers {
+    /// The `--driver` value for QEMU virtual machines.
     private static final String QEMU = "qemu";
+    /// The `--driver` value for VirtualBox virtual machines.
     private static final String VIRTUALBOX = "virtualbox";
+    /// The options for CPU, memory, disk and network, which the driver `generic` rejects for an existing server.
     private static final Set<String> HARDWARE_OPTIONS =
             Set.of("cidr", "cpus", "cpu-count", "memory", "disk-size", "hostonly-cidr");
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 /// Implements `machine env`, which prints shell commands that set or unset the docker client's environment
 /// variables for a machine.
 final class EnvCommand implements Subcommand.Action {
+    /// The option definitions and help of `machine env`.
     private static final String OPTIONS = """
             --no-proxy       Add machine IP to NO_PROXY environment variable
             --shell string   Force environment to be configured for a specified shell: [fish, cmd, powershell, tcsh, emacs], default is auto-detect
@@ -22,6 +23,7 @@ final class EnvCommand implements Subcommand.Action {
 
     private EnvCommand() {}
 
+    /// Returns the command `machine env`, which points the docker client at a machine.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage(
@@ -55,6 +57,7 @@ final class EnvCommand implements Subcommand.Action {
         return 0;
     }
 
+    /// Returns the shell commands that set `DOCKER_HOST` and the TLS variables for a machine.
     private static String formatExports(Shell shell, Machines machines, MachineName name, NoProxyVariable proxy)
             throws IOException {
         var machine = machines.require(name);
@@ -68,6 +71,7 @@ final class EnvCommand implements Subcommand.Action {
         return text + shell.hint(originalCommand(proxy.arguments()));
     }
 
+    /// Returns the shell commands that unset `DOCKER_HOST` and the related variables.
     private static String formatUnsets(Shell shell, Arguments arguments, Session session) {
         var text = shell.unset("DOCKER_TLS_VERIFY")
                 + shell.unset("DOCKER_HOST")
@@ -95,14 +99,17 @@ final class EnvCommand implements Subcommand.Action {
 
     /// Computes the `NO_PROXY` variable for `--no-proxy`. An existing lowercase `no_proxy` is used instead.
     private record NoProxyVariable(Arguments arguments, Session session) {
+        /// Returns whether the user passed `--no-proxy`.
         boolean isRequested() {
             return arguments.isOn("no-proxy");
         }
 
+        /// Returns the variable name to use: `no_proxy` if already set, otherwise `NO_PROXY`.
         String variable() {
             return session.variable("no_proxy").isEmpty() ? "NO_PROXY" : "no_proxy";
         }
 
+        /// Returns the current `NO_PROXY` list, with the address appended if missing.
         String listWith(String address) {
             var list = session.variable(variable());
             if (list.isEmpty()) {

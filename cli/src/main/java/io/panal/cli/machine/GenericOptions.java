@@ -19,6 +19,7 @@ import java.util.List;
 
 /// The options of `create --driver generic`, for an existing server that is reached by SSH.
 final class GenericOptions {
+    /// The definitions and help of the `--generic-*` options of `machine create`.
     static final String OPTIONS = """
             --generic-ip-address string           Driver generic: address or name of the host [$GENERIC_IP_ADDRESS]
             --generic-ssh-key string              Driver generic: file of the private key (default those that ssh tries) [$GENERIC_SSH_KEY]
@@ -28,6 +29,8 @@ final class GenericOptions {
 
     private GenericOptions() {}
 
+    /// Returns the specification of a machine on an existing SSH server, from the options of
+    /// `machine create --driver generic`.
     static MachinePlan plan(Arguments arguments, CreateCommand.Settings settings)
             throws CommandFailure, MachineFailure {
         if (arguments.operands().size() > 1) {

@@ -11,12 +11,14 @@ import java.io.IOException;
 
 /// Implements `machine inspect`, which prints a machine's configuration in docker-machine's format.
 final class InspectCommand implements Subcommand.Action {
+    /// The option definitions and help of `machine inspect`.
     private static final String OPTIONS = """
             -f, --format string   Format the output using the given go template
             """;
 
     private InspectCommand() {}
 
+    /// Returns the command `machine inspect`.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage(

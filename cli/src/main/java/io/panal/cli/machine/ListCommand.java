@@ -30,22 +30,29 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements `machine ls`, which queries all engines concurrently and prints docker-machine's table.
 final class ListCommand implements Subcommand.Action {
+    /// The option definitions and help of `machine ls`.
     private static final String OPTIONS = """
             --filter list         Filter output based on conditions provided (driver, swarm, state, name, label)
             -f, --format string   Pretty-print machines using a Go template
             -q, --quiet           Enable quiet mode
             -t, --timeout int     Timeout in seconds, default to 10s
             """;
+    /// The name of docker-machine's row type, which appears in `--format` template errors.
     private static final String GO_TYPE_NAME = "commands.HostListItem";
+    /// The `--format` prefix that selects aligned columns with headers.
     private static final String TABLE = "table";
+    /// The default `--format` template of `machine ls`.
     private static final String DEFAULT_TABLE =
             "table {{.Name}}\t{{.Active}}\t{{.DriverName}}\t{{.State}}\t{{.URL}}\t{{.Swarm}}\t{{.DockerVersion}}\t{{.Error}}";
     private static final int COLUMN_WIDTH_MIN = 5;
+    /// The number of spaces between table columns.
     private static final int GUTTER = 3;
+    /// The time that `machine ls` waits for the machines' daemons without `--timeout`.
     private static final int DEFAULT_TIMEOUT_SECONDS = 10;
 
     private ListCommand() {}
 
+    /// Returns the command `machine ls`.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage("ls", "[OPTIONS]", "List machines", OPTIONS, Arity.ANY), new ListCommand());
@@ -74,6 +81,8 @@ final class ListCommand implements Subcommand.Action {
         return 0;
     }
 
+    /// Queries the state of all machines concurrently. A slow or failing machine is listed with a timeout or error
+    /// state.
     private static List<MachineListing> queryMachines(Machines machines, Duration timeout)
             throws CommandFailure, IOException {
         var queries = new LinkedHashMap<MachineName, Future<MachineListing>>();
@@ -103,10 +112,16 @@ final class ListCommand implements Subcommand.Action {
         return listings;
     }
 
+    /// Returns the list entry for a machine that could not be queried.
+    ///
+    /// @param time the response time to display
     private static MachineListing failedListing(MachineName name, MachineState state, String error, Duration time) {
         return new MachineListing(name, Optional.empty(), state, Optional.empty(), error, time);
     }
 
+    /// Formats the machines with a `--format` template.
+    ///
+    /// @param dockerHost the value of `DOCKER_HOST`, which marks the active machine
     static String render(String format, List<MachineListing> listings, String dockerHost) {
         var isTable = format.startsWith(TABLE);
         var requested = format.strip().equals(TABLE) ? DEFAULT_TABLE : format;
@@ -123,6 +138,7 @@ final class ListCommand implements Subcommand.Action {
         return isTable ? Columns.align(out.toString(), COLUMN_WIDTH_MIN, GUTTER) : out.toString();
     }
 
+    /// Returns the column headers of `machine ls`, by template field.
     private static Map<String, @Nullable Object> headers() {
         var headers = new LinkedHashMap<String, @Nullable Object>();
         headers.put("Name", "NAME");
@@ -141,6 +157,8 @@ final class ListCommand implements Subcommand.Action {
         return headers;
     }
 
+    /// Returns a machine's template fields for `machine ls`. The machine is active if `dockerHost` is the
+    /// machine's URL.
     private static Map<String, @Nullable Object> row(MachineListing listing, String dockerHost) {
         var url = listing.url().orElse("");
         var isActive = !url.isEmpty() && url.equals(dockerHost);

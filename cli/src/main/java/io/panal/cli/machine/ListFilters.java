@@ -12,6 +12,7 @@ import java.util.regex.PatternSyntaxException;
 /// AND.
 record ListFilters(
         List<String> drivers, List<String> states, List<Pattern> names, List<String> labels, List<String> roles) {
+    /// Parses the `key=value` values of `machine ls --filter`.
     static ListFilters parse(List<String> texts) throws CommandFailure {
         var drivers = new ArrayList<String>();
         var states = new ArrayList<String>();
@@ -38,6 +39,7 @@ record ListFilters(
                 List.copyOf(drivers), List.copyOf(states), List.copyOf(names), List.copyOf(labels), List.copyOf(roles));
     }
 
+    /// Compiles the regular expression of a `name` filter, reporting a syntax error to the user.
     private static Pattern pattern(String text) throws CommandFailure {
         try {
             return Pattern.compile(text);
@@ -46,6 +48,7 @@ record ListFilters(
         }
     }
 
+    /// Returns whether the filters need only machine names, so that no machine must be queried.
     boolean isNameOnly() {
         return drivers.isEmpty() && states.isEmpty() && labels.isEmpty() && roles.isEmpty();
     }
@@ -56,6 +59,7 @@ record ListFilters(
                         .anyMatch(pattern -> pattern.matcher(name.text()).find());
     }
 
+    /// Returns whether a machine satisfies the filters of every key.
     boolean accept(MachineListing listing) {
         return acceptName(listing.name())
                 && (roles.isEmpty() || roles.contains(ListCommand.role(listing)))

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The subcommands of `panal machine`.
 public final class MachineCommand {
+    /// The one-line description of `panal machine` in the help.
     private static final String SUMMARY = "Create and manage machines to run nodes on";
+    /// The subcommands of `panal machine`, in the order of the help.
     private static final List<String> NAMES = List.of(
             "active",
             "config",
@@ -53,6 +55,7 @@ public final class MachineCommand {
                 "panal machine", SUMMARY, NAMES, MachineCommand::find, Storages.STORAGE_PATH_OPTION + UNUSED_OPTIONS);
     }
 
+    /// Returns the subcommand of `panal machine` with this name.
     private static Optional<Subcommand> find(String name) {
         @Nullable
         Subcommand found = switch (name) {
@@ -80,6 +83,7 @@ public final class MachineCommand {
         return Optional.ofNullable(found);
     }
 
+    /// Returns the command `machine help`.
     private static Subcommand help() {
         return new Subcommand.Leaf(
                 CommandUsage.of(

@@ -16,6 +16,7 @@ import java.util.Map;
 
 /// Runs the machine commands to fill the JVM's class cache, without creating a machine.
 public final class MachineRehearsal {
+    /// The sample command lines that are run to train the JVM's class cache.
     private static final List<List<String>> COMMANDS = List.of(
             List.of("machine", "ls"),
             List.of("machine", "ls", "-q"),
@@ -26,7 +27,8 @@ public final class MachineRehearsal {
 
     private MachineRehearsal() {}
 
-    /// Runs sample machine commands and a TLS request against a temporary directory, discarding the output.
+    /// Trains the JVM's class cache by running sample machine commands and a TLS request in a temporary directory,
+    /// discarding the output.
     public static void run() throws IOException {
         var directory = Files.createTempDirectory("panal-rehearsal");
         try {

@@ -49,6 +49,7 @@ final class ParallelActions {
         }
     }
 
+    /// Runs the action on one machine, and returns the error message, or an empty string on success.
     private static String runAndCaptureError(MachineName name, MachineAction action) {
         try {
             action.apply(name);

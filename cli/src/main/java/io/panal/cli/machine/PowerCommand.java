@@ -12,6 +12,7 @@ import java.io.IOException;
 
 /// Implements `machine start`, `stop`, `restart` and `kill`, for several machines in parallel.
 final class PowerCommand implements Subcommand.Action {
+    /// The action to apply to each machine: start, stop, restart or kill.
     private final PowerAction change;
 
     private PowerCommand(PowerAction change) {
@@ -25,18 +26,22 @@ final class PowerCommand implements Subcommand.Action {
         void apply(Machines machines, MachineName name, StepProgress progress) throws IOException;
     }
 
+    /// Returns the command `machine start`.
     static Subcommand start() {
         return command("start", "Start a machine", Machines::start);
     }
 
+    /// Returns the command `machine stop`.
     static Subcommand stop() {
         return command("stop", "Stop a machine", Machines::stop);
     }
 
+    /// Returns the command `machine restart`.
     static Subcommand restart() {
         return command("restart", "Restart a machine", Machines::restart);
     }
 
+    /// Returns the command `machine kill`, which stops machines abruptly.
     static Subcommand kill() {
         return command("kill", """
                 Kill (abruptly force stop) a machine
@@ -46,6 +51,7 @@ final class PowerCommand implements Subcommand.Action {
                 network and its processes, but keeps every write.""", Machines::kill);
     }
 
+    /// Defines a `machine` subcommand that applies a power action to the named machines in parallel.
     private static Subcommand command(String name, String summary, PowerAction change) {
         return new Subcommand.Leaf(
                 Storages.usage(name, "[OPTIONS] [NAME...]", summary, "", Arity.ANY), new PowerCommand(change));

@@ -15,9 +15,12 @@ import java.time.Duration;
 
 /// Implements `machine ip`, `status`, `url` and `version`, which print one line per machine.
 final class PropertyCommand implements Subcommand.Action {
+    /// The argument part of the usage line, shared by `machine ip`, `status`, `url` and `version`.
     private static final String NAMES = "[OPTIONS] [NAME...]";
+    /// Limits how long `machine version` waits for a machine's daemon.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /// Reads the value to print for each machine, such as the IP address.
     private final Property property;
 
     private PropertyCommand(Property property) {
@@ -31,6 +34,7 @@ final class PropertyCommand implements Subcommand.Action {
         String read(MachineName name, Machines machines) throws IOException;
     }
 
+    /// Returns the command `machine ip`.
     static Subcommand address() {
         return command(
                 "ip",
@@ -39,6 +43,7 @@ final class PropertyCommand implements Subcommand.Action {
                         requireRunning(name, machines).require(name).address().toString());
     }
 
+    /// Returns the command `machine status`.
     static Subcommand status() {
         return command(
                 "status",
@@ -46,6 +51,7 @@ final class PropertyCommand implements Subcommand.Action {
                 (name, machines) -> machines.state(name).text());
     }
 
+    /// Returns the command `machine url`, which prints the address of a machine's Engine API.
     static Subcommand url() {
         return command(
                 "url",
@@ -71,6 +77,7 @@ final class PropertyCommand implements Subcommand.Action {
                 });
     }
 
+    /// Defines a `machine` subcommand that prints one property of each named machine.
     private static Subcommand command(String name, String summary, Property property) {
         return new Subcommand.Leaf(Storages.usage(name, NAMES, summary, "", Arity.ANY), new PropertyCommand(property));
     }
@@ -84,6 +91,7 @@ final class PropertyCommand implements Subcommand.Action {
         return 0;
     }
 
+    /// Throws unless the named machine is running. Returns `machines`, for chaining.
     private static Machines requireRunning(MachineName name, Machines machines) throws IOException {
         if (machines.state(name) != MachineState.RUNNING) {
             throw new MachineFailure("Host is not running");

@@ -10,12 +10,14 @@ import java.io.IOException;
 
 /// Implements `machine regenerate-certs`, which issues a new TLS server certificate for each machine.
 final class RegenerateCommand implements Subcommand.Action {
+    /// The option definitions and help of `machine regenerate-certs`.
     private static final String OPTIONS = """
             -f, --force   Force rebuild and do not prompt
             """;
 
     private RegenerateCommand() {}
 
+    /// Returns the command `machine regenerate-certs`.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage(

@@ -15,6 +15,7 @@ import java.util.List;
 
 /// Implements `machine rm`, which removes machines after a confirmation that `-y` or `-f` skips.
 final class RemoveCommand implements Subcommand.Action {
+    /// The option definitions and help of `machine rm`.
     private static final String OPTIONS = """
             -f, --force   Remove local configuration even if machine cannot be removed, also implies an automatic yes (`-y`)
             -y, --yes     Assumes automatic yes to proceed with remove, without prompting further user confirmation
@@ -22,6 +23,7 @@ final class RemoveCommand implements Subcommand.Action {
 
     private RemoveCommand() {}
 
+    /// Returns the command `machine rm`.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage("rm", "[OPTIONS] NAME [NAME...]", "Remove a machine", OPTIONS, Arity.ANY),
@@ -78,6 +80,8 @@ final class RemoveCommand implements Subcommand.Action {
         }
     }
 
+    /// Returns whether the machine is an existing server added with the driver `generic`; false if the
+    /// configuration is unreadable.
     private static boolean isGenericServer(MachineName name, Machines machines) {
         try {
             return machines.require(name).plan().driver() instanceof Driver.Generic;
@@ -87,6 +91,7 @@ final class RemoveCommand implements Subcommand.Action {
         }
     }
 
+    /// Runs the removal action on all machines in parallel, and prints each success.
     private static void remove(List<MachineName> names, Session session, ParallelActions.MachineAction action)
             throws CommandFailure {
         ParallelActions.apply(names, name -> {

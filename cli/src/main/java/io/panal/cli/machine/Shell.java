@@ -4,18 +4,27 @@ import java.util.Locale;
 
 /// A shell's syntax for variables and comments.
 enum Shell {
+    /// The syntax of sh, Bash, zsh and all unrecognized shells.
     POSIX("export ", "=\"", "\"\n", "unset ", "\n", "#"),
     FISH("set -gx ", " \"", "\";\n", "set -e ", ";\n", "#"),
     POWERSHELL("$Env:", " = \"", "\"\n", "Remove-Item Env:\\\\", "\n", "#"),
+    /// The syntax of Windows `cmd.exe`.
     CMD("SET ", "=", "\n", "SET ", "=\n", "REM"),
     TCSH("setenv ", " \"", "\";\n", "unsetenv ", ";\n", ":"),
+    /// The Emacs Lisp syntax for environment variables.
     EMACS("(setenv \"", "\" \"", "\")\n", "(setenv \"", "\" nil)\n", ";;");
 
+    /// The text before the variable's name in an assignment, such as `export`.
     private final String prefix;
+    /// The text between a variable's name and value in an assignment.
     private final String delimiter;
+    /// The text after the value in an assignment, including the line break.
     private final String suffix;
+    /// The text before the name in the command that unsets a variable.
     private final String unsetPrefix;
+    /// The text after the name in the command that unsets a variable.
     private final String unsetSuffix;
+    /// The marker that starts a comment line in this shell.
     private final String comment;
 
     Shell(String prefix, String delimiter, String suffix, String unsetPrefix, String unsetSuffix, String comment) {
@@ -39,10 +48,12 @@ enum Shell {
         };
     }
 
+    /// Returns the shell line that sets an environment variable.
     String set(String name, String value) {
         return prefix + name + delimiter + value + suffix;
     }
 
+    /// Returns the shell line that unsets an environment variable.
     String unset(String name) {
         return unsetPrefix + name + unsetSuffix;
     }

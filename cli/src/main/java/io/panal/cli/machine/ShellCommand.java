@@ -17,10 +17,12 @@ import java.util.List;
 final class ShellCommand implements Subcommand.Action {
     /// The script that starts a login shell: Bash if installed, like root's login shell, or else `sh`.
     private static final String LOGIN_SCRIPT = "[ -x /bin/bash ] && exec /bin/bash -l; exec /bin/sh -l";
+    /// The script that runs the command in `$1` with Bash if installed, or else with `sh`.
     private static final String RUN_SCRIPT = "[ -x /bin/bash ] && exec /bin/bash -c \"$1\"; exec /bin/sh -c \"$1\"";
 
     private ShellCommand() {}
 
+    /// Returns the command `machine ssh`.
     static Subcommand command() {
         return new Subcommand.Leaf(
                 Storages.usage(

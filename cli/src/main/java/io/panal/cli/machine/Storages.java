@@ -19,6 +19,7 @@ final class Storages {
     /// The name of the machine used when a command names none, as in docker-machine.
     private static final String DEFAULT_NAME = "default";
 
+    /// The definition and help of `--storage-path`, which the `machine` subcommands share.
     static final String STORAGE_PATH_OPTION =
             "-s, --storage-path string   Configures storage path [$MACHINE_STORAGE_PATH] (default \"/var/lib/panal-machines\")\n";
 
@@ -29,10 +30,12 @@ final class Storages {
         return CommandUsage.of("panal machine " + name, operands, summary, options + STORAGE_PATH_OPTION, arity);
     }
 
+    /// Opens the set of machines stored in `--storage-path`, `MACHINE_STORAGE_PATH` or the default directory.
     static Machines open(Arguments arguments, Session session) throws IOException {
         return Machines.at(site(arguments, session));
     }
 
+    /// Resolves the machine storage directory and Panal's installation directory from options and environment.
     private static MachineSite site(Arguments arguments, Session session) throws MachineFailure {
         var requested = arguments.text("storage-path", session.variable("MACHINE_STORAGE_PATH"));
         var storage = requested.isEmpty() ? MachineSite.DEFAULT_STORAGE : Path.of(requested);
@@ -74,6 +77,7 @@ final class Storages {
         throw MachineFailure.notFound(operand);
     }
 
+    /// Returns the machine called `default`, or throws if there is none.
     private static MachineName defaultMachine(Machines machines) throws CommandFailure, IOException {
         for (var name : machines.names()) {
             if (name.text().equals(DEFAULT_NAME)) {

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 /// The docker-machine options that have no meaning for namespace-based machines. Each is accepted with a warning,
 /// so that old commands work.
 final class UnusedFlags {
+    /// The definitions of the docker-machine options that `machine create` accepts but ignores.
     static final String OPTIONS = """
             --engine-install-url string           Engine: none is installed (accepted, not used)
             --engine-storage-driver string        Engine: Panal's daemon has one storage driver (accepted, not used)
@@ -36,7 +37,8 @@ final class UnusedFlags {
             --virtualbox-ui-type string           VirtualBox (accepted, not used)
             """;
 
-    /// Maps the prefix of an ignored option's help text to the reason stated in the warning.
+    /// The explanations of why a docker-machine option is ignored, for warnings. Keyed by the beginning of the
+    /// option's help text.
     private static final Map<String, String> REASONS = new TreeMap<>(Map.of(
             "Classic Swarm", "classic Swarm no longer exists. Use \"docker swarm init\" and \"docker swarm join\"",
             "Engine:", "Panal's daemon has no such setting",

@@ -20,6 +20,7 @@ public final class NetworkCommands {
                 NetworkCommands::find);
     }
 
+    /// Returns the subcommand of `panal network` with this name or alias.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
@@ -35,6 +36,7 @@ public final class NetworkCommands {
                 });
     }
 
+    /// Returns the command `network rm`.
     private static Subcommand remove() {
         return ObjectRemove.command(
                 new CommandUsage(

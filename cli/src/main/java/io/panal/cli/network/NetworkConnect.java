@@ -72,6 +72,7 @@ final class NetworkConnect implements Subcommand.Action {
         return 0;
     }
 
+    /// Parses the `key=value` pairs of `--driver-opt`.
     private static Map<String, String> driverOptions(Arguments arguments) throws CommandFailure {
         Map<String, String> options = new LinkedHashMap<>();
         for (String pair : splitAtCommas(arguments.all("driver-opt"))) {

@@ -115,6 +115,9 @@ final class NetworkCreate implements Subcommand.Action {
         return configurations.values().stream().map(JsonObject::map).toList();
     }
 
+    /// Returns the subnet that contains an address, with the subnet's IPAM configuration.
+    ///
+    /// @param optionName the address's role, for the error if no subnet matches
     private static Map.Entry<String, JsonObject> findContainingSubnet(
             String optionName, String address, Map<String, JsonObject> configurations) throws CommandFailure {
         for (Map.Entry<String, JsonObject> configuration : configurations.entrySet()) {
@@ -125,6 +128,7 @@ final class NetworkCreate implements Subcommand.Action {
         throw CommandFailure.because("no matching subnet for %s %s".formatted(optionName, address));
     }
 
+    /// Returns whether an IPv4 or IPv6 subnet in CIDR notation contains the address; false for malformed input.
     private static boolean contains(String subnet, String address) {
         Optional<Subnet> narrow = Subnet.parse(subnet);
         return narrow.isPresent()

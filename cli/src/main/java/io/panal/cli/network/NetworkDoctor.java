@@ -26,6 +26,7 @@ final class NetworkDoctor implements Subcommand.Action {
             "--fix   Repair all differences\n" + CommandUsage.TABLE_FORMAT
                     + "--node list   Check only this node (can be repeated)\n",
             CommandUsage.Arity.NONE);
+    /// The default table format and column headers for the differences that `network doctor` finds.
     private static final ListKind LISTING = new ListKind(
             "*network.differenceContext",
             "table {{.Node}}\t{{.Where}}\t{{.What}}\t{{.Found}}\t{{.Wanted}}",
@@ -75,6 +76,7 @@ final class NetworkDoctor implements Subcommand.Action {
         return 0;
     }
 
+    /// Returns the message that the nodes' kernel networking matches the desired state.
     private static String noDifferencesMessage(List<JsonObject> nodes) {
         return nodes.size() == 1
                 ? "The networks of %s have no differences.".formatted(name(nodes.getFirst()))
@@ -100,10 +102,12 @@ final class NetworkDoctor implements Subcommand.Action {
         return any;
     }
 
+    /// Returns the node's hostname, or the ID if the hostname is unknown.
     private static String name(JsonObject node) {
         return node.text("Hostname").isEmpty() ? node.text("ID") : node.text("Hostname");
     }
 
+    /// Returns one table row per difference between a node's actual and desired network state.
     private static List<Map<String, @Nullable Object>> rows(JsonObject response, boolean isRepaired) {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject node : response.trees("Nodes")) {
@@ -121,6 +125,7 @@ final class NetworkDoctor implements Subcommand.Action {
         return rows;
     }
 
+    /// Prints the network differences under an optional title. Prints nothing for an empty list.
     private static void print(
             Session session, String title, String format, List<Map<String, @Nullable Object>> differences)
             throws CommandFailure {

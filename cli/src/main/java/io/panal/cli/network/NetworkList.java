@@ -30,6 +30,7 @@ final class NetworkList implements Subcommand.Action {
                     -q, --quiet   Only display network IDs
                     """,
             CommandUsage.Arity.NONE);
+    /// The default table format and column headers of `network ls`.
     private static final ListKind LISTING = new ListKind(
             "*network.networkContext",
             "table {{.ID}}\t{{.Name}}\t{{.Driver}}\t{{.Scope}}",
@@ -66,6 +67,9 @@ final class NetworkList implements Subcommand.Action {
         return 0;
     }
 
+    /// Returns a network's template fields for `network ls`.
+    ///
+    /// @param shorten whether the ID is truncated
     private static Map<String, @Nullable Object> row(JsonObject network, boolean shorten) {
         Map<String, @Nullable Object> row = new HashMap<>();
         row.put("ID", shorten ? Text.shortId(network.text("Id")) : network.text("Id"));

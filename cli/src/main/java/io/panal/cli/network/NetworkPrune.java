@@ -18,6 +18,7 @@ final class NetworkPrune implements Subcommand.Action {
             --filter filter   Provide filter values (e.g. "until=<timestamp>")
             -f, --force   Do not prompt for confirmation
             """, CommandUsage.Arity.NONE);
+    /// The confirmation prompt shown unless `--force` is set.
     private static final String WARNING = """
             WARNING! This will remove all custom networks not used by at least one container.
             Are you sure you want to continue? [y/N]\s""";

@@ -11,6 +11,7 @@ import java.util.Optional;
 
 /// Defines the subcommands of `panal node`, and the node lookups that the subcommands share.
 public final class NodeCommands {
+    /// The subcommands of `panal node`, in the order of the help.
     private static final List<String> NAMES =
             List.of("demote", "inspect", "ls", "promote", "ps", "rebalance", "rm", "update", "what-if");
 
@@ -21,6 +22,7 @@ public final class NodeCommands {
         return new Subcommand.Group("panal node", "Manage Swarm nodes", NAMES, NodeCommands::find);
     }
 
+    /// Returns the subcommand of `panal node` with this name or alias.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {

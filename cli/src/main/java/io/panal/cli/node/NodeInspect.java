@@ -18,6 +18,7 @@ final class NodeInspect implements Subcommand.Action {
             CommandUsage.INSPECT_FORMAT + "--pretty   Print the information in a human friendly format\n",
             CommandUsage.Arity.SOME);
 
+    /// Describes Docker's Go type for a node, so that `--format` templates behave as in the docker client.
     private static final Inspection.Kind KIND = new Inspection.Kind("swarm.Node", List.of("ManagerStatus"));
 
     private NodeInspect() {}

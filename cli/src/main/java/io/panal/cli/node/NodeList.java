@@ -28,6 +28,7 @@ final class NodeList implements Subcommand.Action {
                     + CommandUsage.TABLE_FORMAT
                     + "-q, --quiet   Only display IDs\n",
             CommandUsage.Arity.NONE);
+    /// The default table format and column headers of `node ls`.
     private static final ListKind LISTING = new ListKind(
             "*node.nodeContext",
             "table {{.ID}} {{if .Self}}*{{else}} {{ end }}\t{{.Hostname}}\t{{.Status}}\t{{.Availability}}"
@@ -67,6 +68,9 @@ final class NodeList implements Subcommand.Action {
         return 0;
     }
 
+    /// Returns a node's template fields for `node ls`.
+    ///
+    /// @param info the daemon's `/info` response
     private static Map<String, @Nullable Object> row(JsonObject node, JsonObject info) {
         Map<String, @Nullable Object> row = new HashMap<>();
         row.put("ID", node.text("ID"));
@@ -84,6 +88,7 @@ final class NodeList implements Subcommand.Action {
         return row;
     }
 
+    /// Compares a node's CA with the swarm's CA in `info`, and returns `Ready`, `Needs Rotation` or `Unknown`.
     private static String tlsStatus(JsonObject node, JsonObject info) {
         JsonObject expected = info.tree("Swarm.Cluster.TLSInfo");
         JsonObject held = node.tree("Description.TLSInfo");

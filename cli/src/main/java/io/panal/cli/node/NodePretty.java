@@ -12,6 +12,7 @@ import java.util.TreeMap;
 final class NodePretty {
     private NodePretty() {}
 
+    /// Formats a node for `node inspect --pretty`.
     static String show(JsonObject node) {
         var out = new StringBuilder();
         out.append("ID:\t\t\t").append(node.text("ID")).append('\n');
@@ -67,6 +68,7 @@ final class NodePretty {
                 .append('\n');
     }
 
+    /// Appends a node's platform, resources, plugins and engine details to the `--pretty` output.
     private static void appendDescription(StringBuilder out, JsonObject node) {
         JsonObject description = node.tree("Description");
         out.append("Platform:\n Operating System:\t").append(description.text("Platform.OS"));

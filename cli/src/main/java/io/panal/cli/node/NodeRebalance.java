@@ -68,14 +68,17 @@ final class NodeRebalance implements Subcommand.Action {
         return 0;
     }
 
+    /// Returns the request path of a rebalance endpoint, restricted to the services on the command line.
     private static RequestPath path(Operation operation, Arguments arguments) {
         return RequestPath.of(operation).with("services", String.join(",", arguments.operands()));
     }
 
+    /// Returns a key that identifies one rebalance: the service and the start time.
     private static String identity(JsonObject rebalance) {
         return rebalance.text("Service") + " " + rebalance.text("StartedAt");
     }
 
+    /// Fetches the services' rebalances, omitting the rebalances that ended before this command started.
     private static List<JsonObject> listCurrentRebalances(
             EngineClient engine, RequestPath path, Set<String> finishedEarlier) throws IOException {
         return engine.list(path).stream()
@@ -83,6 +86,7 @@ final class NodeRebalance implements Subcommand.Action {
                 .toList();
     }
 
+    /// Returns the task relocations of all these rebalances.
     private static List<JsonObject> moves(List<JsonObject> rebalances) {
         return rebalances.stream().flatMap(one -> one.trees("Moves").stream()).toList();
     }
@@ -122,6 +126,8 @@ final class NodeRebalance implements Subcommand.Action {
         }
     }
 
+    /// Returns the progress text of a task's relocation, such as `starting on node2`; empty if there is nothing to
+    /// report.
     private static String describeMove(JsonObject move) {
         String reason =
                 move.text("Err").isEmpty() ? "" : " (" + move.text("Err").replace('\n', ' ') + ")";
@@ -134,6 +140,7 @@ final class NodeRebalance implements Subcommand.Action {
         };
     }
 
+    /// Prints the number of moved tasks, or throws if a task did not move or a rebalance reported a problem.
     private static void reportOutcome(List<JsonObject> ended, Session session) throws CommandFailure {
         List<JsonObject> moves = moves(ended);
         long moved = moves.stream()

@@ -91,10 +91,13 @@ final class NodeWhatIf implements Subcommand.Action {
         session.err().flush();
     }
 
+    /// Returns the request path for the forecast of a node's failure or drain.
     private static RequestPath path(String id, boolean isDrain) {
         return RequestPath.of(Operation.NODE_WHAT_IF, id).with("drain", isDrain);
     }
 
+    /// Fetches the predicted effects of a node's failure or drain. Throws if the node is unknown or the daemon is
+    /// too old.
     private static JsonObject fetchForecast(String reference, boolean isDrain, EngineClient engine)
             throws CommandFailure, IOException {
         String name = NodeCommands.resolveSelf(engine, reference);
@@ -128,6 +131,7 @@ final class NodeWhatIf implements Subcommand.Action {
         return forecasts;
     }
 
+    /// Sends a GET request and returns the response; empty for status 404.
     private static Optional<JsonObject> find(RequestPath path, EngineClient engine) throws IOException {
         try {
             return Optional.of(engine.get(path));
@@ -144,11 +148,13 @@ final class NodeWhatIf implements Subcommand.Action {
                 "this daemon cannot say what would happen: ask a manager with Panal 0.3.0 or later");
     }
 
+    /// Returns whether a node's failure or drain is predicted to cause neither outages nor warnings.
     private static boolean isHarmless(JsonObject forecast) {
         return forecast.trees("Consequences").stream()
                 .allMatch(consequence -> consequence.text("Severity").equals("note"));
     }
 
+    /// Formats the predicted effects of one node's failure or drain, with a heading.
     private static String formatForecast(JsonObject forecast, boolean isDrain) {
         String lines = formatConsequences(forecast);
         return "If %s %s now:\n%s"
@@ -158,6 +164,7 @@ final class NodeWhatIf implements Subcommand.Action {
                         lines.isEmpty() ? "  nothing changes\n" : lines);
     }
 
+    /// Formats each predicted effect of losing a node, with severity and any remedy.
     private static String formatConsequences(JsonObject forecast) {
         var text = new StringBuilder();
         for (JsonObject consequence : forecast.trees("Consequences")) {
@@ -170,6 +177,7 @@ final class NodeWhatIf implements Subcommand.Action {
         return text.toString();
     }
 
+    /// Returns one sentence on whether a node's failure or drain would cause an outage.
     private static String verdict(JsonObject forecast, boolean isDrain) {
         if (forecast.isTrue("Survives")) {
             return isHarmless(forecast)
@@ -180,6 +188,7 @@ final class NodeWhatIf implements Subcommand.Action {
                 + (isDrain ? " cannot be drained without an outage." : " is a single point of failure.");
     }
 
+    /// Returns the closing line, which names the nodes whose failure or drain would cause an outage.
     private static String summary(List<JsonObject> forecasts, boolean isDrain) {
         List<String> names = forecasts.stream()
                 .filter(forecast -> !forecast.isTrue("Survives"))

@@ -23,7 +23,8 @@ public final class RegistryCommand implements Subcommand.Action {
             "Open a registry at 127.0.0.1:5000 of every node",
             "",
             new CommandUsage.Arity(0, 2, false));
-    /// A label of the swarm with the id of the node that stores the images.
+    /// The key of the swarm label that enables the built-in registry. The value is the ID of the node that stores
+    /// the images.
     private static final String LABEL = "panal.registry";
 
     private RegistryCommand() {}
@@ -58,6 +59,8 @@ public final class RegistryCommand implements Subcommand.Action {
         };
     }
 
+    /// Enables the swarm's built-in registry and prints the address. Uses the daemon's node for storage unless
+    /// another storage node is available.
     private static int open(Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
         String keeper =
@@ -105,6 +108,7 @@ public final class RegistryCommand implements Subcommand.Action {
         return engine.get(RequestPath.of(Operation.REGISTRY).with("keeper", nodeId));
     }
 
+    /// Implements `registry status`. Returns exit code 1 if the built-in registry is disabled.
     private static int status(Session session) throws CommandFailure, IOException {
         JsonObject now = session.engine().get(Operation.REGISTRY);
         if (now.text("Keeper").isEmpty()) {
@@ -114,6 +118,8 @@ public final class RegistryCommand implements Subcommand.Action {
         return printStatus(session, now);
     }
 
+    /// Prints the registry's address and storage node, and returns exit code 0. Throws if the registry is
+    /// unreachable.
     private static int printStatus(Session session, JsonObject registry) throws CommandFailure {
         if (!registry.text("Problem").isEmpty()) {
             throw CommandFailure.because("the registry cannot be reached on this node: " + registry.text("Problem"));
@@ -144,6 +150,7 @@ public final class RegistryCommand implements Subcommand.Action {
         return 0;
     }
 
+    /// Returns the hostname, or else the ID, of the node that stores the registry's images.
     private static String storageNodeName(JsonObject registry) {
         return registry.text("Hostname").isEmpty() ? registry.text("Keeper") : registry.text("Hostname");
     }

@@ -13,6 +13,7 @@ import java.util.Optional;
 
 /// Defines the subcommands of `panal route`, and implements `ca`, `logs` and `renew`.
 public final class RouteCommands {
+    /// The subcommands of `panal route`, in the order of the help.
     private static final List<String> NAMES = List.of("ca", "logs", "ls", "preview", "renew", "settings");
 
     private RouteCommands() {}
@@ -22,6 +23,7 @@ public final class RouteCommands {
         return new Subcommand.Group("panal route", "Manage HTTPS by host name", NAMES, RouteCommands::find);
     }
 
+    /// Returns the subcommand of `panal route` with this name or alias.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
@@ -35,6 +37,7 @@ public final class RouteCommands {
                 });
     }
 
+    /// Returns the command `route ca`, which prints the root certificate for local host names such as `.test`.
     private static Subcommand caCommand() {
         var usage = CommandUsage.of(
                 "panal route ca",
@@ -48,6 +51,7 @@ public final class RouteCommands {
         });
     }
 
+    /// Returns the command `route renew`, which requests a new TLS certificate for a host name.
     private static Subcommand renewCommand() {
         var usage = CommandUsage.of(
                 "panal route renew",
@@ -66,6 +70,7 @@ public final class RouteCommands {
         });
     }
 
+    /// Returns the command `route logs`, which merges the recent access logs of all nodes' HTTPS proxies.
     private static Subcommand logsCommand() {
         var usage = CommandUsage.of(
                 "panal route logs",

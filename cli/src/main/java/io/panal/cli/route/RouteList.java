@@ -29,6 +29,7 @@ final class RouteList implements Subcommand.Action {
             CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display names\n",
             CommandUsage.Arity.NONE);
 
+    /// The default table format and column headers of `route ls`.
     private static final ListKind LISTING = new ListKind(
             "*route.routeContext",
             "table {{.Name}}\t{{.Service}}\t{{.Port}}\t{{.Ready}}\t{{.Issuer}}\t{{.Expires}}\t{{.Requests}}\t{{.Failed}}\t{{.Time}}\t{{.Status}}",
@@ -37,6 +38,7 @@ final class RouteList implements Subcommand.Action {
 
     private RouteList() {}
 
+    /// Returns the command `route ls`, which lists the HTTPS proxy's routes.
     static Subcommand command() {
         return new Subcommand.Leaf(USAGE, new RouteList());
     }

@@ -39,6 +39,7 @@ final class RoutePreview implements Subcommand.Action {
             --trusted-proxies list   Networks of the proxies before the swarm, instead of those in the settings
             """,
             CommandUsage.Arity.NONE);
+    /// The default table format and column headers of `route preview`.
     private static final ListKind LISTING = new ListKind(
             "*route.previewContext",
             "table {{.Service}}\t{{.Name}}\t{{.Port}}\t{{.Rules}}\t{{.Status}}",
@@ -46,6 +47,7 @@ final class RoutePreview implements Subcommand.Action {
 
     private RoutePreview() {}
 
+    /// Returns the command `route preview`, which shows the HTTPS routes that Traefik labels would produce.
     static Subcommand command() {
         return new Subcommand.Leaf(USAGE, new RoutePreview());
     }
@@ -139,6 +141,8 @@ final class RoutePreview implements Subcommand.Action {
         return rows;
     }
 
+    /// Returns the closing lines of `route preview`: how many services would get routes, and which services occupy
+    /// port 80 or 443.
     private static String summary(List<Map<String, @Nullable Object>> rows, List<ServiceSpec> services) {
         long all = rows.stream()
                 .map(row -> String.valueOf(row.get("Service")))

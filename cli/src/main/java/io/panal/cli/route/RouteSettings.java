@@ -57,11 +57,14 @@ final class RouteSettings implements Subcommand.Action {
             """,
             CommandUsage.Arity.NONE);
 
+    /// The name prefix of the swarm secret that stores the imported Traefik configuration.
     private static final String SECRET_PREFIX = "panal-traefik-";
+    /// The JSON path of a node's Panal version.
     private static final String NODE_RELEASE = "Description.Engine.EngineVersion";
 
     private RouteSettings() {}
 
+    /// Returns the command `route settings`, which shows and changes the HTTPS proxy's settings.
     static Subcommand command() {
         return new Subcommand.Leaf(USAGE, new RouteSettings());
     }
@@ -222,7 +225,7 @@ final class RouteSettings implements Subcommand.Action {
     /// Configures the proxy to accept services with any Traefik constraint label, unless the user has already set
     /// the accepted values.
     ///
-    /// The setting's default is narrower, so that an upgrade alone publishes no service.
+    /// By default the proxy accepts fewer values, so that merely upgrading Panal exposes no additional service.
     ///
     /// @param labels the swarm's labels, modified in place
     static void acceptConstraintLabels(Map<String, String> labels) {
@@ -311,6 +314,7 @@ final class RouteSettings implements Subcommand.Action {
         }
     }
 
+    /// Joins items with commas for display; returns `none` for no items.
     private static String formatList(Collection<?> items) {
         return items.isEmpty() ? "none" : items.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }

@@ -31,6 +31,7 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
     /// The pseudo mount type of an inline compose config, whose `Source` holds the file's content.
     static final String INLINE_MOUNT_TYPE = "text";
 
+    /// Fetches the service specs of a running swarm, as input for computing HTTPS routes.
     static ServiceSource of(EngineClient engine, DaemonAddress address) throws IOException {
         return new ServiceSource(
                 OriginalSpecs.list(engine),
@@ -73,6 +74,7 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
                 .toList();
     }
 
+    /// Parses a service spec from JSON, keeping only the fields that affect HTTPS routes.
     static ServiceSpec spec(JsonObject service) {
         JsonObject spec = JsonObject.empty();
         List.of("Name", "Labels", "Mode", "Networks", "EndpointSpec")
@@ -84,6 +86,7 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
         return Codec.JSON.read(Json.compact(spec.map()).getBytes(UTF_8), ServiceSpec.class);
     }
 
+    /// Converts a compose service to a partial Engine API spec, with the fields needed to compute HTTPS routes.
     private static JsonObject ofCompose(String name, JsonObject service, JsonObject project) {
         JsonObject spec = JsonObject.empty()
                 .put("Name", project.text("name") + "_" + name)
@@ -127,6 +130,8 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
         return spec;
     }
 
+    /// Converts a compose service's volumes, configs and secrets to mounts, so that Traefik's files can be
+    /// located.
     private static List<Map<String, String>> mounts(JsonObject service, JsonObject project) {
         List<Map<String, String>> mounts = new ArrayList<>();
         for (JsonObject volume : service.trees("volumes")) {
@@ -151,14 +156,17 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
         return mounts;
     }
 
+    /// Returns a mount in the Engine API's JSON form.
     private static Map<String, String> mount(String type, String source, String target) {
         return Map.of("Type", type, "Source", source, "Target", target);
     }
 
+    /// Returns an entry of a top-level compose section, such as one network of `networks`.
     private static JsonObject definition(JsonObject project, String section, String key) {
         return JsonObject.of(project.tree(section).map().get(key));
     }
 
+    /// Parses a non-negative integer; returns 0 for any other string.
     private static long number(String text) {
         return text.matches("[0-9]{1,9}") ? Long.parseLong(text) : 0;
     }

@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
 
 /// Resolves the `service` of a router in Traefik's configuration files to a swarm service and port.
 final class TraefikBackends {
+    /// Captures the scheme, service host name and optional port of a server URL in Traefik's files.
     private static final Pattern URL = Pattern.compile("(https?|h2c)://(?:tasks\\.)?([\\w.-]+)(?::([0-9]+))?/?");
+    /// Matches a Traefik service defined by labels (`@docker` or `@swarm`), and captures the name.
     private static final Pattern OF_LABELS = Pattern.compile("(.+)@(docker|swarm)");
 
     /// The swarm service and task port to which a Traefik router forwards requests.
@@ -28,9 +30,13 @@ final class TraefikBackends {
     /// @param usesTls whether the tasks expect HTTPS on the port
     record Backend(String service, int port, boolean usesTls) {}
 
+    /// The swarm services whose labels may define Traefik backends.
     private final List<ServiceSpec> services;
+    /// Traefik's own service, whose networks determine how host names resolve; empty if unknown.
     private final Optional<ServiceSpec> traefik;
+    /// Resolves the host names in backend URLs to swarm services.
     private final RouteResolver resolver;
+    /// The `http.services` entries of Traefik's files, by lowercase name.
     private final Map<String, JsonObject> definitions = new TreeMap<>();
 
     TraefikBackends(List<ServiceSpec> services, Optional<ServiceSpec> traefik) {
@@ -114,8 +120,8 @@ final class TraefikBackends {
         return backends;
     }
 
-    /// Resolves a host name to a swarm service's name, as DNS would in a Traefik task. If Traefik's service is
-    /// unknown, exactly one service must match the host name.
+    /// Finds the swarm service that a backend host name in Traefik's configuration refers to, as DNS would in a
+    /// Traefik task. If the service that runs Traefik is unknown, exactly one service must match the host name.
     private Optional<String> resolveHost(String host) {
         if (traefik.isPresent()) {
             return resolver.resolveAuthService(host, traefik.get())

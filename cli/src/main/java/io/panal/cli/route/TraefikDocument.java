@@ -23,6 +23,7 @@ import tools.jackson.dataformat.toml.TomlMapper;
 ///
 /// @param name the path or config name, for messages
 record TraefikDocument(String name, String text) {
+    /// Matches the template `{{ env "NAME" }}`, and captures the name.
     private static final Pattern VARIABLE = Pattern.compile("\\{\\{\\s*env\\s+[\"`](\\w+)[\"`]\\s*}}");
     /// Detects TOML by content, because the name of a swarm config may lack a file extension.
     private static final Pattern TOML_SYNTAX = Pattern.compile(
@@ -56,6 +57,9 @@ record TraefikDocument(String name, String text) {
         }
     }
 
+    /// Substitutes `{{ env "NAME" }}` in a line, and rejects other templates, which may hide access restrictions.
+    ///
+    /// @param place the file and line, for the error
     private static String expand(String line, String place, Map<String, String> environment) throws CommandFailure {
         if (line.matches("(?i)\\s*(#|defaultrule\\b).*")
                 && !TEMPLATE_CONTROL.matcher(line).find()) {
@@ -85,6 +89,7 @@ record TraefikDocument(String name, String text) {
         };
     }
 
+    /// Returns a copy of nested maps with lowercase keys. Rejects keys that differ only in case.
     private Object lowercaseKeys(Object tree) {
         if (!(tree instanceof Map<?, ?> members)) {
             return tree;

@@ -25,7 +25,9 @@ import java.util.stream.Stream;
 
 /// Reads files by path in Traefik's container, through the bind mounts and configs that the CLI can access.
 final class TraefikMounts {
+    /// The maximum size of a Traefik configuration file on this host.
     private static final int BYTES_MAX = 1 << 20;
+    /// Marks a `--traefik-file` value as the name of a swarm config instead of a path.
     private static final String CONFIG_PREFIX = "config:";
 
     /// The origin of a file or directory that is mounted into Traefik's container.
@@ -45,8 +47,11 @@ final class TraefikMounts {
         record Unreadable(String place) implements Source {}
     }
 
+    /// The origin of each mount, by target path in Traefik's container.
     private final NavigableMap<Path, Source> sources = new TreeMap<>();
+    /// The daemon from which swarm configs are fetched; empty when reading compose files.
     private final Optional<EngineClient> engine;
+    /// The working directory of Traefik's container, against which relative paths are resolved.
     private final Path workingDirectory;
 
     TraefikMounts(JsonObject container, ServiceSource swarm) {
@@ -149,6 +154,7 @@ final class TraefikMounts {
         return documents;
     }
 
+    /// Lists all container paths under a directory of a local bind mount, recursively; empty for other mounts.
     private List<Path> namesBelow(Path path) throws CommandFailure {
         Optional<Map.Entry<Path, Source>> mount = mountOf(path);
         if (mount.isEmpty() || !(mount.get().getValue() instanceof Source.Local(Path top))) {
@@ -162,6 +168,9 @@ final class TraefikMounts {
         }
     }
 
+    /// Fetches a Traefik file from a swarm config.
+    ///
+    /// @param target the path in the container, for error messages
     private TraefikDocument readConfig(String name, Path target) throws CommandFailure, IOException {
         JsonObject config = engine.isEmpty() ? JsonObject.empty() : engine.get().get(Operation.CONFIG_INSPECT, name);
         if (engine.isEmpty() || config.strings("Spec.Labels").containsKey(Label.COPY_OF.key())) {
@@ -171,6 +180,9 @@ final class TraefikMounts {
                 CONFIG_PREFIX + name, new String(Base64.getDecoder().decode(config.text("Spec.Data")), UTF_8));
     }
 
+    /// Reads a Traefik file of at most 1 MiB from this host.
+    ///
+    /// @param target the mount point in the container, for error messages
     private static TraefikDocument readLocalFile(Path file, Path target) throws CommandFailure, IOException {
         if (!Files.isReadable(file)) {
             throw unreadableError(target, file + ", which you may not read");
@@ -184,16 +196,21 @@ final class TraefikMounts {
         }
     }
 
+    /// Returns the target and origin of the innermost mount that contains a container path.
     private Optional<Map.Entry<Path, Source>> mountOf(Path path) {
         return sources.descendingMap().entrySet().stream()
                 .filter(mount -> path.startsWith(mount.getKey()))
                 .findFirst();
     }
 
+    /// Resolves a path against the working directory of Traefik's container.
     private Path containerPath(String path) {
         return workingDirectory.resolve(path).normalize();
     }
 
+    /// Returns the error that asks the user for a copy of an inaccessible Traefik file.
+    ///
+    /// @param place the description of the file's real location
     static CommandFailure unreadableError(Path target, String place) {
         return CommandFailure.because(
                 "cannot read Traefik's %1$s, and it may have guards: it is in %2$s. Name a copy with --traefik-file %1$s=COPY"

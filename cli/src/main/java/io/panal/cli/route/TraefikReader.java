@@ -27,32 +27,48 @@ import java.util.stream.Stream;
 /// Reads Traefik's static and dynamic configuration. Fails if any part is unreadable, because any file can add
 /// guards (access restrictions) to all routes.
 final class TraefikReader {
+    /// The definitions of the `--traefik-*` options that `route preview` and `route settings` share.
     static final String OPTIONS = """
             --traefik-file list   Traefik's file or directory, if it is not found: PATH, config:NAME, or PATH-IN-TRAEFIK=COPY
             --traefik-service string   Traefik's service, if it is not found or there are several
             --traefik-constraint-labels string   Values of traefik.constraint-label that mean a public Traefik, with commas
             """;
 
+    /// The warning that Traefik's static configuration was not found, so access restrictions on entry points may
+    /// be missing.
     static final String NO_ENTRY_POINTS =
             "Warning: Panal has not seen Traefik's static configuration, whose entry points may have guards: name it with --traefik-file";
 
+    /// Matches a Traefik entry point address that listens on all interfaces, and captures the TCP port.
     private static final Pattern ON_ALL_ADDRESSES = Pattern.compile("(?:0\\.0\\.0\\.0|\\[::])?:([0-9]{1,5})(/tcp)?");
+    /// Matches the Traefik router options that Panal accepts.
     private static final Pattern ROUTER_OPTION = Pattern.compile(
             "rule(syntax)?|service|entrypoints|middlewares|priority|observability.*|tls(\\.(certresolver|options|domains))?");
+    /// The default paths of Traefik's static configuration file, in search order.
     private static final List<String> STATIC_FILES = Stream.of("/etc/traefik/", "/", "/root/.config/", "./")
             .flatMap(directory -> Stream.of("toml", "yaml", "yml").map(type -> directory + "traefik." + type))
             .toList();
 
+    /// All service specs, from a running swarm or from compose files.
     private final ServiceSource swarm;
+    /// The service that runs Traefik; empty if the configuration comes only from `--traefik-file`.
     private final Optional<TraefikService> traefik;
     private final Session session;
+    /// Reads files by path in Traefik's container.
     private final TraefikMounts mounts;
+    /// Traefik's static configuration, by lowercase dotted option name.
     private final Map<String, String> options = new TreeMap<>();
+    /// The middlewares from Traefik's files and from the labels of Traefik's own service, by name.
     private final Map<String, TraefikMiddleware> middlewares = new TreeMap<>();
+    /// The imported Traefik routers, by name.
     private final Map<String, RouteClaim.Router> routers = new TreeMap<>();
+    /// Maps each supported Traefik router's name to the swarm service that receives the requests.
     private final Map<String, String> targets = new TreeMap<>();
+    /// The raw options of each router in Traefik's files, by router name, kept until all files are read.
     private final Map<String, Map<String, String>> routerOptions = new TreeMap<>();
+    /// Resolves a Traefik router's `service` to a swarm service and port.
     private final TraefikBackends backends;
+    /// The setting names in each `tls.options` entry of Traefik's files, by entry name.
     private final Map<String, List<String>> tlsOptions = new TreeMap<>();
 
     private TraefikReader(ServiceSource swarm, Optional<TraefikService> traefik, Session session) {
@@ -82,6 +98,9 @@ final class TraefikReader {
                 : Optional.of(new TraefikReader(swarm, traefik, session).read(arguments.all("traefik-file")));
     }
 
+    /// Reads Traefik's static and dynamic configuration, and warns about unsupported parts.
+    ///
+    /// @param named the `--traefik-file` values
     private TraefikFiles read(List<String> named) throws CommandFailure, IOException {
         traefik.ifPresent(service -> printNotice("Reading the service " + service.name()));
         List<JsonObject> dynamic = readFileOptions(named);
@@ -124,9 +143,10 @@ final class TraefikReader {
                 && Booleans.isTrue(options.getOrDefault(providerPrefix() + "exposedbydefault", "true"));
     }
 
-    /// Processes the `--traefik-file` values: registers replacement copies and loads a static file.
+    /// Reads the Traefik configuration files that the user has passed with `--traefik-file`. A value with `=`
+    /// substitutes a copy for a file of Traefik. A file with static configuration is loaded at once.
     ///
-    /// @return the dynamic files, which replace all files that Traefik's configuration names
+    /// @return the files with dynamic configuration, which replace all files that Traefik's configuration names
     private List<JsonObject> readFileOptions(List<String> fileOptions) throws CommandFailure, IOException {
         List<JsonObject> dynamic = new ArrayList<>();
         for (String fileOption : fileOptions) {
@@ -179,11 +199,13 @@ final class TraefikReader {
         return found;
     }
 
+    /// Prints a Traefik file's name as progress, and parses the file with Traefik's environment variables.
     private JsonObject parse(TraefikDocument document) throws CommandFailure {
         printNotice("Reading " + document.name());
         return document.parse(traefik.map(TraefikService::environment).orElse(session.environment()));
     }
 
+    /// Collects the middlewares, routers, services and TLS options of one parsed Traefik file.
     private void addDynamicConfiguration(JsonObject content) throws CommandFailure {
         content.tree("http.middlewares")
                 .map()
@@ -250,8 +272,8 @@ final class TraefikReader {
         }
     }
 
-    /// Appends the file provider's suffix to each unqualified middleware name in a list option, in place. Within a
-    /// file, such a name refers to a middleware of the files.
+    /// Expands short middleware names in a list option to Traefik's `name@provider` form, in place. Uses the file
+    /// provider, because a short name in a configuration file refers to a middleware from such files.
     private static Map<String, String> qualifyMiddlewareNames(Map<String, String> options, String listKey) {
         options.computeIfPresent(
                 listKey,
@@ -262,8 +284,9 @@ final class TraefikReader {
         return options;
     }
 
-    /// Copies the middlewares and routers that would be lost with the labels of Traefik's own service. Also
-    /// resolves auth services within that service's networks, as Traefik would.
+    /// Imports the middlewares and routers that are defined in the labels of the Traefik service itself, which
+    /// would be lost with that service. Also resolves the names of authentication services within that service's
+    /// networks, as Traefik would.
     private void addLabels(ServiceSpec spec) {
         TraefikMiddleware.allOf(spec.labels(), exposesByDefault()).forEach(middlewares::putIfAbsent);
         spec.routeClaim().routers().stream()
@@ -308,6 +331,7 @@ final class TraefikReader {
         return users;
     }
 
+    /// Returns Traefik's TCP entry points by name, each with published port, middlewares and TLS options.
     private Map<String, TraefikFiles.EntryPoint> entryPoints() throws IOException {
         if (!options.isEmpty() && !hasOption("entrypoints\\..*")) {
             options.put("entrypoints.http.address", ":80");
@@ -342,6 +366,7 @@ final class TraefikReader {
         return entryPoints;
     }
 
+    /// Warns about Traefik's trusted proxies and additional providers, which Panal does not import.
     private void warnOfOptions() {
         if (hasOption("entrypoints\\..*\\.(forwardedheaders|proxyprotocol)\\..*")) {
             printNotice("Warning: Traefik trusts proxies before it; Panal trusts only those of --trusted-proxies");
@@ -352,10 +377,12 @@ final class TraefikReader {
         }
     }
 
+    /// Returns whether any option name of Traefik's static configuration matches the regular expression.
     private boolean hasOption(String expression) {
         return options.keySet().stream().anyMatch(name -> name.matches(expression));
     }
 
+    /// Returns a value of Traefik's static configuration by dotted name; an empty string if unset.
     private String option(String name) {
         return options.getOrDefault(name, "");
     }

@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 ///
 /// @param spec the service spec, in the Engine API's format
 record TraefikService(JsonObject spec) {
+    /// Matches the name of a Traefik image in any registry, except version 1.
     private static final Pattern IMAGE = Pattern.compile("(.*/)?traefik(:(?!v?1\\b)[^/]*|@.*)?");
+    /// Captures the name and value of a Traefik command line flag.
     private static final Pattern FLAG = Pattern.compile("(?s)--?([^=\\s]+)[=\\s]?(.*)");
 
     /// Finds the Traefik service by name or by auto-detection.
@@ -54,6 +56,7 @@ record TraefikService(JsonObject spec) {
         return spec.text("Name");
     }
 
+    /// Returns the `ContainerSpec` of Traefik's service.
     JsonObject container() {
         return spec.tree("TaskTemplate.ContainerSpec");
     }
@@ -126,6 +129,7 @@ record TraefikService(JsonObject spec) {
                 .orElse(0);
     }
 
+    /// Returns the service's port mappings that publish port 80 or 443, except for UDP.
     private Stream<JsonObject> webPorts() {
         return spec.trees("EndpointSpec.Ports").stream()
                 .filter(port -> List.of(80L, 443L).contains(port.number("PublishedPort"))
@@ -137,6 +141,7 @@ record TraefikService(JsonObject spec) {
                 .anyMatch(mount -> mount.text("Type").equals("bind"));
     }
 
+    /// Returns whether the service appears to run Traefik, judging by the image or the provider options.
     private boolean isTraefik() {
         return IMAGE.matcher(container().text("Image")).matches()
                 || Stream.concat(flags().keySet().stream(), environmentOptions().keySet().stream())

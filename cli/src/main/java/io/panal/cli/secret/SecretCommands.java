@@ -22,6 +22,7 @@ public final class SecretCommands {
         return group(FileKind.CONFIG);
     }
 
+    /// Returns the command group `panal secret` or `panal config`.
     private static Subcommand group(FileKind kind) {
         return new Subcommand.Group(
                 "panal " + kind.word(),
@@ -30,6 +31,7 @@ public final class SecretCommands {
                 name -> find(kind, name));
     }
 
+    /// Returns the subcommand of `panal secret` or `panal config` with this name or alias.
     private static Optional<Subcommand> find(FileKind kind, String name) {
         String path = "panal " + kind.word() + " ";
         return Optional.ofNullable(

@@ -15,6 +15,7 @@ import java.util.Base64;
 
 /// Implements `secret create` and `config create`, which upload a file or stdin and print the new ID.
 record SecretCreate(FileKind kind) implements Subcommand.Action {
+    /// Returns the command `secret create` or `config create`.
     static Subcommand command(FileKind kind) {
         boolean secret = kind == FileKind.SECRET;
         CommandUsage usage = CommandUsage.of(
@@ -58,6 +59,7 @@ record SecretCreate(FileKind kind) implements Subcommand.Action {
         return 0;
     }
 
+    /// Reads the data of a new secret or config from a file, or from stdin for `-`.
     private byte[] content(String file, Session session) throws CommandFailure, IOException {
         if (file.equals("-")) {
             return session.in().readAllBytes();

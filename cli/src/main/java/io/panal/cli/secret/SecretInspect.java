@@ -17,6 +17,7 @@ import java.util.TreeMap;
 /// Implements `secret inspect` and `config inspect`, which print objects as JSON, through a template, or in the
 /// `--pretty` format.
 record SecretInspect(FileKind kind) implements Subcommand.Action {
+    /// Returns the command `secret inspect` or `config inspect`.
     static Subcommand command(FileKind kind) {
         String operand = kind.word().toUpperCase(Locale.ROOT);
         CommandUsage usage = CommandUsage.of(
@@ -39,6 +40,7 @@ record SecretInspect(FileKind kind) implements Subcommand.Action {
                 : Inspection.run(arguments.operands(), arguments.text("format"), Inspection.Kind.ANY, lookup, session);
     }
 
+    /// Formats a secret or config for `inspect --pretty`.
     private String pretty(JsonObject object) {
         var out = new StringBuilder();
         boolean secret = kind == FileKind.SECRET;

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements `secret ls` and `config ls`, which list the objects sorted by name.
 record SecretList(FileKind kind) implements Subcommand.Action {
+    /// The column headers of `secret ls` and `config ls`, by template field.
     private static final Map<String, String> HEADERS = Map.of(
             "ID", "ID",
             "Name", "NAME",
@@ -28,6 +29,7 @@ record SecretList(FileKind kind) implements Subcommand.Action {
             "UpdatedAt", "UPDATED",
             "Labels", "LABELS");
 
+    /// Returns the command `secret ls` or `config ls`.
     static Subcommand command(FileKind kind) {
         String path = "panal " + kind.word() + " ";
         CommandUsage usage = new CommandUsage(

@@ -24,11 +24,15 @@ import java.util.stream.Collectors;
 
 /// Reports which slots of a service are in a crash loop, the time of the next attempt, and the last task's output.
 final class CrashLoops {
+    /// The number of crash-looping replicas listed individually. The rest are only counted.
     private static final int REPORTED_SLOTS_MAX = 5;
+    /// The number of log lines shown from the last crashed task.
     private static final int OUTPUT_LINES = 10;
+    /// The length at which a crashed task's log line is truncated.
     private static final int LINE_LENGTH_MAX = 300;
 
     private final EngineClient engine;
+    /// The time of the report, from which uptimes and restart delays are computed.
     private final Instant now;
 
     CrashLoops(EngineClient engine, Instant now) {
@@ -68,6 +72,7 @@ final class CrashLoops {
         return task.number("Slot") == 0 ? Text.shortId(task.text("NodeID")) : Long.toString(task.number("Slot"));
     }
 
+    /// Returns the time of a task's latest status change.
     private static Instant statusTime(JsonObject task) {
         return Instant.parse(task.text("Status.Timestamp"));
     }
@@ -85,6 +90,7 @@ final class CrashLoops {
                 || (state.equals("complete") && task.text("DesiredState").equals("complete"));
     }
 
+    /// Returns the phrase that says when a crash-looping task will start again.
     private String nextAttempt(JsonObject task) {
         Duration left = Duration.between(now, Instant.parse(task.text("CrashLoop.StartAfter")));
         return left.isPositive()
@@ -92,6 +98,9 @@ final class CrashLoops {
                 : "the next attempt is under way";
     }
 
+    /// Fetches an exited task's last log lines, and returns a report with the exit code.
+    ///
+    /// @param name the task's display name
     private List<String> describeLastOutput(String name, JsonObject task) throws IOException {
         RequestPath path = RequestPath.of(Operation.TASK_LOGS, task.text("ID"))
                 .with("stdout", 1)

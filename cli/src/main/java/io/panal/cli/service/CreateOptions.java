@@ -2,6 +2,7 @@ package io.panal.cli.service;
 
 /// The option definitions and help text of `service create`.
 final class CreateOptions {
+    /// The option definitions and help of `service create`.
     static final String TEXT = """
             --cap-add list   Add Linux capabilities
             --cap-drop list   Drop Linux capabilities

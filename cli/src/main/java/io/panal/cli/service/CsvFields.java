@@ -7,6 +7,7 @@ import java.util.List;
 final class CsvFields {
     private CsvFields() {}
 
+    /// Splits a line at commas, honouring CSV double quotes.
     static List<String> of(String line) {
         List<String> fields = new ArrayList<>();
         var field = new StringBuilder();

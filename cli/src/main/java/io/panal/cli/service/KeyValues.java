@@ -11,11 +11,13 @@ import java.util.Map;
 final class KeyValues {
     private KeyValues() {}
 
+    /// Returns the part before the first `=`, or the whole string if there is none.
     static String key(String pair) {
         int equals = pair.indexOf('=');
         return equals < 0 ? pair : pair.substring(0, equals);
     }
 
+    /// Returns the part after the first `=`, or an empty string if there is none.
     static String value(String pair) {
         return pair.substring(Math.min(pair.length(), key(pair).length() + 1));
     }
@@ -66,6 +68,8 @@ final class KeyValues {
         return named ? pair + "=" + environment.value(pair) : pair;
     }
 
+    /// Reads an `--env-file` as `NAME=value` pairs. A bare name takes the value from `environment`, or is dropped
+    /// if unset.
     private static List<String> readEnvFile(String path, Variables environment) throws CommandFailure {
         List<String> pairs = new ArrayList<>();
         for (String line : OptionFiles.read(path).lines().toList()) {

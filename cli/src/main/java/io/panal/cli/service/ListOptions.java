@@ -107,6 +107,8 @@ final class ListOptions {
         return resources;
     }
 
+    /// Returns the API's JSON for a generic resource: a discrete count for a numeric value, otherwise a named
+    /// resource.
     private static JsonObject genericResource(String kind, String value) {
         try {
             JsonObject counted = JsonObject.empty().put("Kind", kind).put("Value", Long.parseLong(value));

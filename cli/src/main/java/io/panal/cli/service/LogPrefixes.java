@@ -16,10 +16,15 @@ import java.util.Map;
 /// Prefixes each log line with the originating task and node, such as `web.1.lru3iqjhxemd@node`.
 public final class LogPrefixes {
     private final Session session;
+    /// The log command's options, such as `--timestamps` and `--no-trunc`.
     private final Arguments arguments;
+    /// The number of digits of the largest replica number, for aligning the prefixes.
     private final int slotDigits;
+    /// Resolves node and service IDs to names.
     private final NameLookups names;
+    /// Caches each task's log prefix, such as `web.1.lru3iqjhxemd@node`, by task ID.
     private final Map<String, String> origins = new HashMap<>();
+    /// The name to print for a service that no longer exists; empty to look up names from the daemon.
     private String removedService = "";
 
     /// Creates a formatter that follows the command's log options.
@@ -63,6 +68,7 @@ public final class LogPrefixes {
         return time + origin(node, service, task) + "    | " + extra + rest.substring(blank + 1);
     }
 
+    /// Returns the cached log prefix `service.slot.task@node` for these IDs.
     private String origin(String node, String service, String task) throws CommandFailure, IOException {
         String known = origins.get(task);
         if (known == null) {

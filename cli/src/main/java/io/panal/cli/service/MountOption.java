@@ -13,6 +13,7 @@ import java.util.Locale;
 /// Parses `--mount`: `type=volume,source=data,target=/data,readonly`.
 final class MountOption {
     private final Arguments arguments;
+    /// The name of the option to parse: `mount` or `mount-add`.
     private final String flag;
 
     MountOption(Arguments arguments, String flag) {
@@ -20,6 +21,7 @@ final class MountOption {
         this.flag = flag;
     }
 
+    /// Parses each occurrence of the mount option into the Engine API's format.
     List<JsonObject> parseAll() throws CommandFailure {
         List<JsonObject> mounts = new ArrayList<>();
         for (String value : arguments.all(flag)) {
@@ -28,6 +30,7 @@ final class MountOption {
         return mounts;
     }
 
+    /// Returns the usage error for an invalid `--mount` value.
     private CommandFailure invalid(String value, String reason) {
         return arguments.invalid(flag, value, reason);
     }
@@ -46,6 +49,7 @@ final class MountOption {
         return mount;
     }
 
+    /// Returns whether a `--mount` field is boolean, and so may appear without a value.
     private static boolean isSwitch(String key) {
         return switch (key) {
             case "readonly", "ro", "volume-nocopy", "bind-nonrecursive", "bind-create-src" -> true;
@@ -53,6 +57,9 @@ final class MountOption {
         };
     }
 
+    /// Stores one `key=text` field of `--mount` in the mount's JSON.
+    ///
+    /// @param whole the complete option value, for error messages
     private void applyField(String whole, JsonObject mount, String key, String text) throws CommandFailure {
         switch (key) {
             case "type" -> mount.put("Type", text.toLowerCase(Locale.ROOT));
@@ -86,12 +93,14 @@ final class MountOption {
         return relative ? Path.of(text).toAbsolutePath().normalize().toString() : text;
     }
 
+    /// Returns the mount's `VolumeOptions`, created with an empty `DriverConfig` if missing.
     private static JsonObject volumeOptions(JsonObject mount) {
         JsonObject options = mount.make("VolumeOptions");
         options.make("DriverConfig");
         return options;
     }
 
+    /// Sets a JSON field to true, or removes the field if `value` is false.
     private static void putTrue(JsonObject tree, String name, boolean value) {
         if (value) {
             tree.put(name, true);
@@ -100,10 +109,14 @@ final class MountOption {
         }
     }
 
+    /// Parses the value `text` of a boolean mount field.
+    ///
+    /// @param whole the complete option value, for error messages
     private boolean parseBoolean(String whole, String key, String text) throws CommandFailure {
         return Booleans.parse(text).orElseThrow(() -> invalid(whole, "invalid value for " + key + ": " + text));
     }
 
+    /// Translates the value of `bind-recursive` to flags in the mount's `BindOptions`.
     private void applyBindRecursive(String whole, JsonObject options, String text) throws CommandFailure {
         switch (text) {
             case "enabled" -> {}
@@ -118,6 +131,9 @@ final class MountOption {
         }
     }
 
+    /// Parses a size such as `64m` into bytes.
+    ///
+    /// @param whole the complete option value, for error messages
     private long parseSize(String whole, String key, String text) throws CommandFailure {
         return Sizes.parse(text).orElseThrow(() -> invalid(whole, "invalid value for " + key + ": " + text));
     }
@@ -130,6 +146,7 @@ final class MountOption {
         }
     }
 
+    /// Rejects a mount that lacks a type or target, or has options of another mount type.
     private void check(String value, JsonObject mount) throws CommandFailure {
         String type = mount.text("Type");
         if (type.isEmpty()) {
@@ -144,6 +161,8 @@ final class MountOption {
         rejectOptionsOfOtherType(value, mount, "ImageOptions", "image", type);
     }
 
+    /// Rejects options that do not fit the mount's `type`, such as volume options on a bind mount. `options` names
+    /// a JSON section that is valid only for mounts of type `kind`.
     private void rejectOptionsOfOtherType(String value, JsonObject mount, String options, String kind, String type)
             throws CommandFailure {
         if (mount.has(options) && !type.equals(kind)) {

@@ -42,6 +42,7 @@ final class ObjectIds {
                 .text("Id");
     }
 
+    /// Parses the long syntax of `--network`, with the fields `name`, `alias` and `driver-opt`.
     private static JsonObject parseAttachment(Arguments arguments, String flag, String value) throws CommandFailure {
         JsonObject attachment = JsonObject.empty();
         List<String> aliases = new ArrayList<>();
@@ -66,11 +67,16 @@ final class ObjectIds {
 
     /// Selects the command name and JSON field names for secret references or config references.
     enum Kind {
+        /// Selects the field names of a service's secret references.
         SECRET("secret", "SecretID", "SecretName"),
+        /// Selects the field names of a service's config references.
         CONFIG("config", "ConfigID", "ConfigName");
 
+        /// The object type in requests and messages: `secret` or `config`.
         private final String word;
+        /// The JSON field that holds the referenced ID: `SecretID` or `ConfigID`.
         private final String id;
+        /// The JSON field that holds the referenced name: `SecretName` or `ConfigName`.
         private final String name;
 
         Kind(String word, String id, String name) {
@@ -118,6 +124,7 @@ final class ObjectIds {
         return references;
     }
 
+    /// Parses one `--secret` or `--config` value into the Engine API's format, leaving the ID empty.
     private static JsonObject parseReference(Kind kind, Arguments arguments, String flag, String value)
             throws CommandFailure {
         String source = value;

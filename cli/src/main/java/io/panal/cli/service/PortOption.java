@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Unlike in docker, both formats accept a host address: `127.0.0.1:8080:80` and `host_ip=127.0.0.1`.
 final class PortOption {
     private final Arguments arguments;
+    /// The name of the option to parse, such as `publish` or `publish-add`.
     private final String flag;
 
     PortOption(Arguments arguments, String flag) {
@@ -38,6 +39,7 @@ final class PortOption {
         return ports;
     }
 
+    /// Parses a port mapping such as `published=8080,target=80,mode=host`.
     private JsonObject parseLongSyntax(String value) throws CommandFailure {
         long target = 0;
         long published = 0;
@@ -66,7 +68,8 @@ final class PortOption {
         return withName(name, port(protocol, target, published, mode));
     }
 
-    /// Validates a host address, and returns the port name that encodes the address for the Engine API.
+    /// Validates the host IP address of a published port, and returns the address encoded as a value for the
+    /// port's `Name` field.
     private String portNameForAddress(String whole, String address) throws CommandFailure {
         Optional<String> canonical = PortAddresses.canonical(address.replaceFirst("^\\[(.*)]$", "$1"));
         if (canonical.isEmpty()) {
@@ -75,6 +78,8 @@ final class PortOption {
         return PortConfig.nameWithAddress("", canonical.get());
     }
 
+    /// Sets the port's `Name` field, which encodes a host address, unless `name` is empty. Returns the same
+    /// object.
     private static JsonObject withName(String name, JsonObject port) {
         return name.isEmpty() ? port : port.put("Name", name);
     }
@@ -95,6 +100,8 @@ final class PortOption {
         };
     }
 
+    /// Parses the port number `text` of the field `key`, or throws a usage error that quotes the `whole` option
+    /// value.
     private long requirePortNumber(String whole, String key, String text) throws CommandFailure {
         long number = parse(text);
         if (number < 0) {
@@ -126,6 +133,7 @@ final class PortOption {
         return number <= 65_535 ? number : -1;
     }
 
+    /// Parses a port mapping such as `8080:80/tcp`, with one result per port of a range.
     private List<JsonObject> parseShortSyntax(String value) throws CommandFailure {
         int slash = value.indexOf('/');
         String protocol = slash < 0 ? "tcp" : value.substring(slash + 1).toLowerCase(Locale.ROOT);
@@ -171,6 +179,7 @@ final class PortOption {
         return start < 0 || end < start ? new long[0] : new long[] {start, end};
     }
 
+    /// Returns a port mapping in the Engine API's format. A published port of zero is omitted.
     private static JsonObject port(String protocol, long target, long published, String mode) {
         JsonObject port = JsonObject.empty().put("Protocol", protocol).put("TargetPort", target);
         if (published != 0) {
@@ -204,6 +213,7 @@ final class PortOption {
                 && (!removed.has("Name") || address(port).equals(address(removed)));
     }
 
+    /// Returns the host IP address to which a published port is restricted, decoded from the port's name.
     private static String address(JsonObject port) {
         return PortConfig.addressIn(port.text("Name"));
     }

@@ -12,8 +12,11 @@ import java.util.stream.Gatherers;
 
 /// Formats the autoscaling section of `service why`.
 final class ScaleReport {
+    /// The characters of a sparkline, from zero to the maximum.
     private static final String BARS = "_▁▂▃▄▅▆▇█";
+    /// The maximum width of a sparkline, in characters.
     private static final int COLUMNS = 60;
+    /// The sampling rate of the autoscaler's load history.
     private static final int POINTS_PER_MINUTE = 4;
 
     private ScaleReport() {}
@@ -53,6 +56,7 @@ final class ScaleReport {
                                         .collect(Collectors.joining("", "STEP\tTASKS\tREASON\n", ""))));
     }
 
+    /// Draws one field of the autoscaler's history as a one-line bar chart, followed by the peak value.
     private static String formatSparkline(String title, List<JsonObject> points, String field) {
         List<Double> values = points.stream()
                 .map(point -> point.decimal(field))

@@ -13,6 +13,7 @@ import java.util.Optional;
 
 /// Defines the subcommands of `panal service`.
 public final class ServiceCommands {
+    /// The usage and help of `service rm`.
     private static final CommandUsage REMOVE = new CommandUsage(
             "panal service rm",
             "SERVICE [SERVICE...]",
@@ -21,6 +22,7 @@ public final class ServiceCommands {
             "",
             CommandUsage.Arity.SOME);
 
+    /// The subcommands of `panal service`, in the order of the help.
     private static final List<String> NAMES =
             List.of("create", "inspect", "logs", "ls", "ps", "rm", "rollback", "scale", "update", "why");
 
@@ -31,6 +33,7 @@ public final class ServiceCommands {
         return new Subcommand.Group("panal service", "Manage Swarm services", NAMES, ServiceCommands::find);
     }
 
+    /// Returns the subcommand of `panal service` with this name or alias.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {

@@ -112,6 +112,8 @@ final class ServiceCreate implements Subcommand.Action {
         SpecEditor.putAll(spec.task().make("Resources.Reservations"), "GenericResources", resources);
     }
 
+    /// Builds the spec's `Mode` from `--mode`, `--replicas` and `--max-concurrent`, rejecting invalid
+    /// combinations.
     private static JsonObject parseMode(Arguments arguments) throws CommandFailure {
         String mode = arguments.text("mode", "replicated");
         boolean replicated = mode.equals("replicated") || mode.equals("replicated-job");
@@ -146,6 +148,7 @@ final class ServiceCreate implements Subcommand.Action {
         };
     }
 
+    /// Copies an integer option to the field `name` of a JSON object, if the option is present.
     private static void putNumber(Arguments arguments, String flag, JsonObject holder, String name) {
         if (arguments.has(flag)) {
             holder.put(name, Long.parseLong(arguments.text(flag)));

@@ -25,10 +25,12 @@ final class ServiceInspect implements Subcommand.Action {
             CommandUsage.INSPECT_FORMAT + "--pretty   Print the information in a human friendly format\n",
             CommandUsage.Arity.SOME);
 
+    /// Describes Docker's Go type for a service, so that `--format` templates behave as in the docker client.
     private static final Inspection.Kind KIND =
             new Inspection.Kind("swarm.Service", List.of("PreviousSpec", "UpdateStatus", "ServiceStatus", "JobStatus"));
 
-    /// The docker client's order of a container's settings, which may differ from the daemon's.
+    /// The order in which the docker client prints the JSON fields of a `ContainerSpec`. The daemon's order may
+    /// differ.
     private static final List<String> CONTAINER_FIELD_ORDER = List.of(
             "Image",
             "Labels",
@@ -87,6 +89,7 @@ final class ServiceInspect implements Subcommand.Action {
         return Inspection.run(arguments.operands(), pretty, lookup, session);
     }
 
+    /// Fetches a service by name or ID, with defaults inserted and the fields in the docker client's order.
     private static JsonObject service(Session session, String reference) throws CommandFailure, IOException {
         try {
             RequestPath query =

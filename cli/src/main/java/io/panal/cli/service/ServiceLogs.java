@@ -95,6 +95,7 @@ public final class ServiceLogs implements Subcommand.Action {
         return query;
     }
 
+    /// Resolves a name or ID to the log endpoint of a service, or else of a task.
     private static Source source(Session session, String reference) throws CommandFailure, IOException {
         try {
             JsonObject service = ServiceCommands.inspect(session.engine(), reference);

@@ -222,6 +222,7 @@ final class ServicePretty {
         return FormatTemplates.parse(LAYOUT).render(values) + "\n";
     }
 
+    /// Returns the template fields for the service's latest rolling update; null if there was none.
     private static @Nullable Object updateStatusFields(JsonObject service, Instant now) {
         JsonObject status = service.tree("UpdateStatus");
         if (status.text("State").isEmpty()) {
@@ -238,6 +239,7 @@ final class ServicePretty {
         return fields;
     }
 
+    /// Returns the template fields of each published port, including the host address.
     private static List<Map<String, @Nullable Object>> ports(JsonObject service) {
         List<Map<String, @Nullable Object>> ports = new ArrayList<>();
         for (JsonObject port : service.trees("Endpoint.Ports")) {
@@ -248,6 +250,7 @@ final class ServicePretty {
         return ports;
     }
 
+    /// Formats a task template's placement preferences as `spread=LABEL`.
     private static List<String> preferences(JsonObject task) {
         List<String> preferences = new ArrayList<>();
         for (JsonObject preference : task.trees("Placement.Preferences")) {
@@ -256,6 +259,7 @@ final class ServicePretty {
         return preferences;
     }
 
+    /// Returns the template fields of the update or rollback config at a JSON path; null if absent.
     private static @Nullable Object updateConfigFields(JsonObject service, String path) {
         JsonObject config = service.tree(path);
         if (config.map().isEmpty()) {
@@ -268,10 +272,12 @@ final class ServicePretty {
         return fields;
     }
 
+    /// Formats a duration like Go; returns an empty string for zero.
     private static String duration(long nanoseconds) {
         return nanoseconds == 0 ? "" : Durations.format(nanoseconds);
     }
 
+    /// Returns the template fields of each mount, with defaults for the source and the read-only flag.
     private static List<Map<String, @Nullable Object>> mounts(JsonObject container) {
         List<Map<String, @Nullable Object>> mounts = new ArrayList<>();
         for (JsonObject mount : container.trees("Mounts")) {
@@ -283,6 +289,7 @@ final class ServicePretty {
         return mounts;
     }
 
+    /// Returns the template fields of the resource limits or reservations at a JSON path; null if absent.
     private static @Nullable Object resourceFields(JsonObject task, String path) {
         JsonObject resources = task.tree(path);
         if (resources.map().isEmpty()) {
@@ -296,6 +303,9 @@ final class ServicePretty {
         return fields;
     }
 
+    /// Returns the names of a task template's networks.
+    ///
+    /// @param names the network names by ID
     private static List<String> networks(JsonObject task, Map<String, String> names) {
         List<String> networkNames = new ArrayList<>();
         for (JsonObject network : task.trees("Networks")) {
@@ -308,6 +318,7 @@ final class ServicePretty {
         return service.text("Spec.EndpointSpec.Mode");
     }
 
+    /// Returns the template fields of the container's health check; null if there is none.
     private static @Nullable Object healthcheckFields(JsonObject container) {
         JsonObject health = container.tree("Healthcheck");
         if (health.map().isEmpty()) {

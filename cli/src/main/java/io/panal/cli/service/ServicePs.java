@@ -92,6 +92,7 @@ final class ServicePs implements Subcommand.Action {
         return found;
     }
 
+    /// Replaces `self` in the `node` filter with the ID of the daemon's node.
     private static void resolveSelf(Map<String, List<String>> filters, Session session)
             throws CommandFailure, IOException {
         List<String> nodes = filters.getOrDefault("node", List.of());

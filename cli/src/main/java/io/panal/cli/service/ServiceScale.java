@@ -63,6 +63,7 @@ final class ServiceScale implements Subcommand.Action {
         return 0;
     }
 
+    /// Sets the replica count of one service. An autoscaled service may only be scaled to or from zero.
     private static void scale(Session session, String reference, String count) throws CommandFailure, IOException {
         long replicas = parseReplicas(count);
         JsonObject service = ServiceCommands.inspect(session.engine(), reference);
@@ -96,6 +97,7 @@ final class ServiceScale implements Subcommand.Action {
         throw invalid(count);
     }
 
+    /// Returns docker's error for a malformed replica count.
     private static CommandFailure invalid(String count) {
         return CommandFailure.because(
                 "invalid replicas value " + count + ": strconv.ParseUint: parsing \"" + count + "\": invalid syntax");

@@ -78,6 +78,7 @@ final class ServiceWhy implements Subcommand.Action {
         return 0;
     }
 
+    /// Returns a sentence with the start time and task counts of a job's latest run.
     private static String describeJob(JsonObject job, List<JsonObject> tasks, Session session) {
         List<String> states = tasks.stream()
                 .filter(task -> task.number("JobIteration.Index") == job.number("JobStatus.JobIteration.Index"))
@@ -95,7 +96,8 @@ final class ServiceWhy implements Subcommand.Action {
                         Collections.frequency(states, "complete"));
     }
 
-    /// Returns one status line per pinned volume of the service. The list is empty for a Docker daemon.
+    /// Returns one status line for each volume that ties the service to a node. The list is empty for a Docker
+    /// daemon.
     private static List<String> describePinnedVolumes(EngineClient engine, String service) throws IOException {
         try {
             return engine.list(Operation.VOLUME_LIST).stream()
@@ -110,6 +112,7 @@ final class ServiceWhy implements Subcommand.Action {
         }
     }
 
+    /// Returns a sentence on a node-bound volume: the node or the problem, and any running transfer.
     private static String describeVolume(JsonObject volume, String service) {
         // A task that waits for the volume has already reported the volume's problem.
         boolean isAwaited = volume.trees("Tasks").stream()

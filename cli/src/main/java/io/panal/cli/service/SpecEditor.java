@@ -15,14 +15,17 @@ import java.util.Map;
 ///
 /// @param tree the spec in the Engine API's format
 record SpecEditor(JsonObject tree) {
+    /// Returns the spec's mutable `TaskTemplate`, created if missing.
     JsonObject task() {
         return tree.make("TaskTemplate");
     }
 
+    /// Returns the spec's mutable `ContainerSpec`, created if missing.
     JsonObject container() {
         return tree.make("TaskTemplate.ContainerSpec");
     }
 
+    /// Returns the spec's mutable `Placement`, created if missing.
     JsonObject placement() {
         return tree.make("TaskTemplate.Placement");
     }
@@ -43,6 +46,7 @@ record SpecEditor(JsonObject tree) {
         }
     }
 
+    /// Applies options such as `--entrypoint`, `--user` and `--workdir` to the container spec.
     private void applyProcessOptions(Arguments arguments) throws CommandFailure {
         JsonObject container = container();
         copyStringOption(arguments, "hostname", container, "Hostname");
@@ -92,6 +96,9 @@ record SpecEditor(JsonObject tree) {
         }
     }
 
+    /// Applies one CPU, memory or PID option, if present.
+    ///
+    /// @param kind the section to change: `Limits` or `Reservations`
     private void applyResourceOption(Arguments arguments, String flag, String kind) {
         if (!arguments.has(flag)) {
             return;
@@ -112,6 +119,7 @@ record SpecEditor(JsonObject tree) {
         }
     }
 
+    /// Applies the `--restart-*`, `--update-*` and `--rollback-*` options to the spec.
     private void applyPolicyOptions(Arguments arguments) {
         if (hasAnyOption(arguments, "restart-condition", "restart-delay", "restart-max-attempts", "restart-window")) {
             if (!task().has("RestartPolicy")) {
@@ -220,6 +228,7 @@ record SpecEditor(JsonObject tree) {
         return false;
     }
 
+    /// Returns the value of an integer option, which must be present.
     private static long longOption(Arguments arguments, String flag) {
         return Long.parseLong(arguments.text(flag));
     }
@@ -228,18 +237,21 @@ record SpecEditor(JsonObject tree) {
         return Durations.parse(arguments.text(flag)).orElseThrow().toNanos();
     }
 
+    /// Copies an option, if present, to the field `name` of a JSON object. An empty value removes the field.
     private static void copyStringOption(Arguments arguments, String flag, JsonObject holder, String name) {
         if (arguments.has(flag)) {
             put(holder, name, arguments.text(flag));
         }
     }
 
+    /// Copies an option, if present, to the field `name` of a JSON object. False removes the field.
     private static void copyBooleanOption(Arguments arguments, String flag, JsonObject holder, String name) {
         if (arguments.has(flag)) {
             put(holder, name, arguments.isOn(flag));
         }
     }
 
+    /// Copies an option, if present, in nanoseconds to the field `name` of a JSON object. Zero removes the field.
     private static void copyDurationOption(Arguments arguments, String flag, JsonObject holder, String name) {
         if (arguments.has(flag)) {
             put(holder, name, durationOptionNanos(arguments, flag));

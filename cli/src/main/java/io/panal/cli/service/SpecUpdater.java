@@ -17,8 +17,10 @@ import java.util.TreeSet;
 
 /// Applies the options of `service update`, including each `--*-add` and `--*-rm`, to a service spec.
 final class SpecUpdater {
+    /// The options of `service update`.
     private final Arguments arguments;
     private final Session session;
+    /// The service's current spec, which is modified in place.
     private final SpecEditor spec;
 
     SpecUpdater(Arguments arguments, Session session, SpecEditor spec) {
@@ -27,6 +29,7 @@ final class SpecUpdater {
         this.spec = spec;
     }
 
+    /// Applies the options of `service update` to the spec in memory, without sending the update.
     void apply() throws CommandFailure, IOException {
         updateLabelsOrSysctls("label", spec.tree(), true);
         updateLabelsOrSysctls("container-label", spec.container(), false);
@@ -51,10 +54,14 @@ final class SpecUpdater {
         }
     }
 
+    /// Returns whether the command line has `--FLAG-add` or `--FLAG-rm`.
     private boolean hasAddOrRemove(String flag) {
         return arguments.has(flag + "-add") || arguments.has(flag + "-rm");
     }
 
+    /// Applies `--FLAG-rm` and `--FLAG-add` to the labels or sysctls of a JSON object.
+    ///
+    /// @param keepEmpty whether an empty map is kept instead of removed
     private void updateLabelsOrSysctls(String flag, JsonObject holder, boolean keepEmpty) {
         if (!hasAddOrRemove(flag)) {
             return;
@@ -177,6 +184,8 @@ final class SpecUpdater {
         return removed.contains(host + ":" + ip) || removed.contains(host);
     }
 
+    /// Applies `--FLAG-rm` and `--FLAG-add` to the list `name` of a JSON object, leaving the list sorted and
+    /// distinct.
     private void updateStringSet(String flag, JsonObject holder, String name) {
         if (hasAddOrRemove(flag)) {
             Set<String> all = new TreeSet<>(holder.texts(name));
@@ -232,6 +241,9 @@ final class SpecUpdater {
         SpecEditor.putAll(spec.container(), "Ulimits", List.copyOf(byName.values()));
     }
 
+    /// Applies `--FLAG-rm` and `--FLAG-add` to the container's references.
+    ///
+    /// @param name the JSON field: `Secrets` or `Configs`
     private void updateSecretsOrConfigs(ObjectIds.Kind kind, String flag, String name)
             throws CommandFailure, IOException {
         if (!hasAddOrRemove(flag)) {

@@ -2,6 +2,7 @@ package io.panal.cli.service;
 
 /// The option definitions and help text of `service update`.
 final class UpdateOptions {
+    /// The option definitions and help of `service update`.
     static final String TEXT = """
             --args command   Service command args
             --cap-add list   Add Linux capabilities

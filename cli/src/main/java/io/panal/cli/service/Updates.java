@@ -24,6 +24,7 @@ final class Updates {
         return session.engine().post(query, service.tree("Spec").map(), headers).texts("Warnings");
     }
 
+    /// Flushes stdout, then prints each warning to stderr.
     static void warn(Session session, List<String> warnings) {
         session.out().flush();
         for (String warning : warnings) {

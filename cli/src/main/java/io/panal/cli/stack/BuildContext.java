@@ -29,7 +29,9 @@ final class BuildContext {
 
     private static final String DOCKERIGNORE = ".dockerignore";
 
+    /// The tar stream into which the build context is packed.
     private final TarWriter archive;
+    /// The `.dockerignore` patterns, in file order. The last match wins.
     private final List<Rule> rules;
 
     /// One pattern of a `.dockerignore`.
@@ -42,6 +44,7 @@ final class BuildContext {
         this.rules = rules;
     }
 
+    /// Writes a build's context directory and Dockerfile as a tar archive, honouring `.dockerignore`.
     static void write(ImageBuild build, OutputStream out) throws IOException {
         var context = new BuildContext(new TarWriter(out), readIgnoreRules(build));
         context.addBelow(Path.of(build.context()), "");
@@ -70,6 +73,7 @@ final class BuildContext {
         return rules;
     }
 
+    /// Returns whether `.dockerignore` excludes this path, relative to the build context.
     private boolean isExcluded(String name) {
         return rules.reversed().stream()
                 .filter(rule -> rule.pattern().matchesPathOrParent(name))
@@ -78,6 +82,9 @@ final class BuildContext {
                 .isPresent();
     }
 
+    /// Adds a directory's files to the archive recursively, except for ignored files.
+    ///
+    /// @param above the directory's prefix in the archive
     private void addBelow(Path directory, String above) throws IOException {
         List<Path> files = Directories.list(directory).stream().sorted().toList();
         for (Path file : files) {
@@ -94,6 +101,7 @@ final class BuildContext {
         }
     }
 
+    /// Returns whether `.dockerignore` has a `!` pattern, which may include files of an excluded directory.
     private boolean hasNegatedRules() {
         return rules.stream().anyMatch(rule -> !rule.excludes());
     }
@@ -116,6 +124,7 @@ final class BuildContext {
         }
     }
 
+    /// Adds a file with this content to the archive, owned by root.
     private void add(String name, byte[] content) throws IOException {
         archive.add(
                 TarEntry.file(name, 0600, Owner.ROOT, Instant.EPOCH, content.length),

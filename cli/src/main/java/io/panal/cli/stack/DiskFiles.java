@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class DiskFiles implements FileSource {
     private static final String STDIN_PATH = "-";
 
+    /// The stdin stream, which is read for the path `-`.
     private final InputStream in;
     /// Caches the contents of pipes by path, because a project is read several times and a pipe only once.
     private final Map<String, Result> pipes = new HashMap<>();
 
+    /// The content of stdin, kept for repeated reads; null until first read.
     private @Nullable Result cachedStdin;
 
     /// Creates a file source for the local disk.

@@ -25,13 +25,15 @@ import java.util.Set;
 /// Implements `panal import` and `panal stack move`, which migrate from a Docker swarm on the same servers.
 public final class MigrationCommands {
     private static final String DOCKER_SOCKET = "unix:///run/docker.sock";
+    /// The definition and help of `--from`, which selects Docker's socket.
     private static final String FROM_OPTION =
             "--from string   Socket of Docker's manager (default \"%s\")\n".formatted(DOCKER_SOCKET);
+    /// The lock file that prevents concurrent migrations from or to Docker on this server.
     private static final Path LOCK = Path.of("/run/panal-migration.lock");
 
     private MigrationCommands() {}
 
-    /// An import or move, which runs while this server's migration lock is held.
+    /// The work of `panal import` or `panal stack move`, which runs while this server's migration lock is held.
     private interface MigrationAction {
         /// Runs the migration with open connections to Docker's and Panal's swarm.
         void run(MigrationSwarms swarms) throws CommandFailure, IOException;
@@ -61,6 +63,7 @@ public final class MigrationCommands {
         }
     }
 
+    /// Returns the command `stack move`, which migrates stacks from Docker to Panal, or back.
     static Subcommand moveCommand() {
         return new Subcommand.Leaf(
                 CommandUsage.of(
@@ -78,6 +81,7 @@ public final class MigrationCommands {
                 MigrationCommands::move);
     }
 
+    /// Implements `stack move`: migrates stacks or compose projects from Docker to Panal, or back with `--back`.
     private static int move(Arguments arguments, Session session) throws CommandFailure, IOException {
         if (arguments.isOn("back") && (arguments.isOn("stop-only") || arguments.has("without"))) {
             throw CommandFailure.because("--back starts all services in Docker: leave out --stop-only and --without");
@@ -118,6 +122,8 @@ public final class MigrationCommands {
         }
     }
 
+    /// Connects to Docker and Panal, and runs a migration under the server's lock file. Fails if another migration
+    /// is running.
     private static int runWithLock(Arguments arguments, Session session, MigrationAction action)
             throws CommandFailure, IOException {
         if (!Files.isWritable(LOCK.resolveSibling("."))) {

@@ -27,23 +27,27 @@ import java.util.Set;
 /// Each [DockerRule] is tested separately, because a Docker user may have worked around a single rule, for example
 /// by exporting `.env`. Messages name keys and never values, which may be passwords.
 record ReaderChoice(Request request, FileSource disk, Session session) {
+    /// The part of a warning that names the options for choosing how compose files are interpreted.
     private static final String REMEDY = "`--read-as docker` or `--read-as compose`";
+    /// The suffix of the warning that `docker stack deploy` and Compose interpret a file differently. The suffix
+    /// says that the running stack keeps the current values.
     private static final String KEEPS_VALUES =
             "; the stack runs with such values, and keeps them unless you add `--read-as compose`";
+    /// The error that asks for `--read-as` when compose and `docker stack deploy` would read different values.
     private static final String CHOOSE = "Compose reads these keys differently, so nothing was changed: add"
             + " `--read-as docker` if the files were written for `docker stack deploy`, or else `--read-as compose`";
 
-    /// The interpretation of a compose file that the running services match, among the values on which the two
-    /// interpretations differ.
+    /// Shows whether a running stack was deployed with the parsing rules of `docker compose` or of
+    /// `docker stack deploy`. Only values that differ between the two count.
     private enum Evidence {
-        /// The running services have all of compose's values and none of Docker's, where compose and
-        /// `docker stack deploy` interpret the files differently.
+        /// The running stack fully matches the way `docker compose` reads the files, and has no value specific
+        /// to `docker stack deploy`.
         ALL_OF_COMPOSE,
-        /// The running services have only some of compose's values and none of Docker's, where compose and
-        /// `docker stack deploy` interpret the files differently.
+        /// The running stack partly matches the way `docker compose` reads the files, and has no value
+        /// specific to `docker stack deploy`.
         SOME_OF_COMPOSE,
-        /// The running services have some of Docker's values and none of compose's, where compose and
-        /// `docker stack deploy` interpret the files differently.
+        /// The running stack has values specific to the way `docker stack deploy` reads the files, and none
+        /// specific to `docker compose`.
         DOCKER,
         /// The running services mix values from both interpretations of the files: compose's and that of
         /// `docker stack deploy`.
@@ -56,8 +60,8 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
         NOT_COMPARABLE
     }
 
-    /// Returns the interpretation of the project that preserves the running services' values, and warns about
-    /// differences.
+    /// Chooses between the parsing rules of `docker compose` and `docker stack deploy`, so that running services
+    /// keep the current values. Returns the project as read with these rules, and warns about differences.
     ///
     /// @param hasSwarm whether to consult the running stack; false to only warn
     /// @throws CommandFailure if the user must choose with `--read-as`
@@ -100,8 +104,9 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
         return chosen;
     }
 
-    /// Returns whether the user must choose with `--read-as`, because guessing the files' interpretation could
-    /// change a value that the application receives, such as a password.
+    /// Returns whether the user must state with `--read-as` if the files are interpreted as by `docker compose` or
+    /// by `docker stack deploy`. The choice is required if a wrong guess could change a value that the application
+    /// receives, such as a password.
     private static boolean needsChoice(DockerRule rule, Evidence evidence) {
         return switch (evidence) {
             case ALL_OF_COMPOSE, SOME_OF_COMPOSE, NOT_COMPARABLE -> false;
@@ -135,14 +140,15 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
         return rest;
     }
 
-    /// Reads the project with a subset of Docker's rules; returns empty if the project is invalid under these
-    /// rules.
+    /// Reads the compose project with these parsing rules of `docker stack deploy`; empty if the project is then
+    /// invalid.
     Optional<ReadResult.Read> read(Set<DockerRule> rules) {
         return Projects.read(request.withRules(rules), disk) instanceof ReadResult.Read read
                 ? Optional.of(read)
                 : Optional.empty();
     }
 
+    /// Returns the individual spec values of the stack's running services.
     private Set<SpecValue> runningValues(ReadResult.Read read) throws CommandFailure, IOException {
         return SpecValue.allOf(
                 RunningStack.read(session.engine(), read.project().text("name").orElseThrow()).services().stream()
@@ -150,6 +156,7 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
                         .toList());
     }
 
+    /// Returns the individual spec values that deploying this project would produce; empty if planning fails.
     private Set<SpecValue> plannedValues(ReadResult.Read read) throws CommandFailure, IOException {
         var host = new ThisHost(Optional.of(session.engine()));
         return Stacks.plan(read.project(), disk, host, read.environment()) instanceof Planning.Planned planned

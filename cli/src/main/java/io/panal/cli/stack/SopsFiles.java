@@ -20,7 +20,9 @@ import java.util.stream.Stream;
 /// Decrypts a compose project's files with the user's `sops` program and keys. The plaintext passes only through a
 /// pipe.
 final class SopsFiles implements FileSource {
+    /// The underlying source of the possibly encrypted files.
     private final FileSource files;
+    /// Supplies the environment for `sops`, and redacts decrypted values from the output.
     private final Session session;
 
     /// Caches decryption results by ciphertext. A key may require a passphrase or a touch, so each file is
@@ -59,6 +61,7 @@ final class SopsFiles implements FileSource {
                 .findFirst();
     }
 
+    /// Pipes encrypted content through `sops --decrypt`, and returns the plaintext or the error.
     private Result run(Path sops, byte[] content, SopsFormat format) {
         String type = format.inputType();
         var command = new ProcessBuilder(

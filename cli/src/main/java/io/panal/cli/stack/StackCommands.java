@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /// Defines the subcommands of `panal stack`.
 public final class StackCommands {
+    /// The key of the label that names the stack to which an object belongs.
     static final String LABEL = "com.docker.stack.namespace";
 
     private StackCommands() {}
@@ -38,6 +39,7 @@ public final class StackCommands {
                 StackCommands::find);
     }
 
+    /// Returns the subcommand of `panal stack` with this name or alias.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {

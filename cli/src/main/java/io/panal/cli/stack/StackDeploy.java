@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 
 /// Implements `stack deploy`, which creates or updates a stack from a compose file.
 final class StackDeploy implements Subcommand.Action {
+    /// The default of `--timeout`: how long to wait for a stack's tasks to run.
     private static final String DEFAULT_TIMEOUT = "10m";
     private static final CommandUsage USAGE = new CommandUsage(
             "panal stack deploy",
@@ -83,10 +84,12 @@ final class StackDeploy implements Subcommand.Action {
         return new StackDeployment(session, TargetStack.of(plan), pinning, arguments.isOn("prune")).preview();
     }
 
+    /// Returns how long to wait for a stack's tasks: `--timeout`, by default ten minutes.
     static Duration timeout(Arguments arguments) {
         return Durations.parse(arguments.text("timeout", DEFAULT_TIMEOUT)).orElseThrow();
     }
 
+    /// Returns the policy for resolving image tags to digests, from `--resolve-image` and `--with-registry-auth`.
     private static ImagePinning pinning(Arguments arguments, Session session) throws CommandFailure {
         String word = arguments.text("resolve-image", "always");
         for (ImagePinning.Resolution resolution : ImagePinning.Resolution.values()) {

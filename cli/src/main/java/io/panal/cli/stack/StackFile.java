@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 /// @param read the project in the long syntax
 /// @param disk the source for the files of configs and secrets
 record StackFile(ReadResult.Read read, FileSource disk) {
+    /// The definitions of the options that select and interpret compose files, shared by the stack commands.
     static final String OPTIONS = """
             -c, --compose-file list   As --file; the docker client calls it so
             --env-file list   Files with variables for the compose file (default ".env" beside it)
@@ -69,6 +70,8 @@ record StackFile(ReadResult.Read read, FileSource disk) {
         return of(result, disk, session);
     }
 
+    /// Returns the parsing rules of `docker stack deploy` that `--read-as` enables: all for `docker`, none for
+    /// `compose`.
     private static Set<DockerRule> rules(Arguments arguments) throws CommandFailure {
         return switch (arguments.text("read-as")) {
             case "compose" -> Set.of();
@@ -77,10 +80,13 @@ record StackFile(ReadResult.Read read, FileSource disk) {
         };
     }
 
+    /// Returns a source for local files and stdin that can decrypt SOPS files.
     private static FileSource disk(Session session) {
         return new SopsFiles(new DiskFiles(session.in()), session);
     }
 
+    /// Returns a successfully read compose project after printing the warnings, or throws with the project's
+    /// errors.
     private static StackFile of(ReadResult result, FileSource disk, Session session) throws CommandFailure {
         return switch (result) {
             case ReadResult.Read read -> {
@@ -126,6 +132,7 @@ record StackFile(ReadResult.Read read, FileSource disk) {
         session.hidden().exempt(read.project().mappingAt("services").entries().keySet());
     }
 
+    /// Prints the warnings about a compose project to stderr.
     private static void warn(Session session, List<Problem> remarks) {
         remarks.forEach(session.err()::println);
     }

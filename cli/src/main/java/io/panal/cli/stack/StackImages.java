@@ -61,11 +61,14 @@ final class StackImages {
         return images;
     }
 
+    /// Returns the error for a failed image build, with the position in the compose file.
     private static CommandFailure buildFailure(ImageBuild build, String reason) {
         return CommandFailure.because("%s: could not build %s, so the stack is unchanged: %s"
                 .formatted(build.place(), build.image(), reason));
     }
 
+    /// Builds one image of a stack through the daemon's `POST /build`, uploading a local context and printing the
+    /// output.
     private static void build(ImageBuild build, Session session, boolean quiet) throws CommandFailure, IOException {
         RequestPath query = RequestPath.of(Operation.BUILD);
         query.with("q", quiet).with("forcerm", true).with("likebuildkit", true);

@@ -27,6 +27,7 @@ final class StackList implements Subcommand.Action {
             List.of("panal stack ls", "panal stack list"),
             CommandUsage.TABLE_FORMAT,
             CommandUsage.Arity.NONE);
+    /// The default table format and column headers of `stack ls`.
     private static final ListKind LISTING = new ListKind(
             "*formatter.stackContext",
             "table {{.Name}}\t{{.Services}}",

@@ -80,6 +80,7 @@ final class StackLogs implements Subcommand.Action {
 
     /// Formats and prints timestamped log lines from several streams, one line at a time.
     private record Printer(Session session, Arguments arguments, LogPrefixes lines) {
+        /// Prints one log line to stdout or stderr, with the prefix and timestamp that the options request.
         synchronized void print(FrameReader.Frame frame) throws CommandFailure, IOException {
             String line = frame.line();
             String timed = arguments.isOn("timestamps") ? line : line.substring(line.indexOf(' ') + 1);
@@ -88,6 +89,7 @@ final class StackLogs implements Subcommand.Action {
             new FrameReader.Frame(frame.isError(), text).print(session);
         }
 
+        /// Removes the `key=value` attributes from a raw log line, unless `--details` is set.
         private String withoutDetails(String timed) {
             int details = arguments.isOn("timestamps") ? timed.indexOf(' ') + 1 : 0;
             int text = timed.indexOf(' ', details) + 1;
@@ -97,6 +99,7 @@ final class StackLogs implements Subcommand.Action {
 
     /// A log stream and the stream's next unprinted line, for merging by time.
     private record Head(InputStream rest, FrameReader.Frame frame) {
+        /// Reads the next line of a log stream for merging; empty at the end of the stream.
         static Optional<Head> of(InputStream stream) throws CommandFailure, IOException {
             return FrameReader.next(stream).map(frame -> new Head(stream, frame));
         }
@@ -143,6 +146,7 @@ final class StackLogs implements Subcommand.Action {
         }
     }
 
+    /// Prints each line of a log stream on arrival, until the stream ends. Always returns true.
     private static boolean copy(InputStream stream, Printer printer) throws CommandFailure, IOException {
         for (var frame = FrameReader.next(stream); frame.isPresent(); frame = FrameReader.next(stream)) {
             printer.print(frame.get());

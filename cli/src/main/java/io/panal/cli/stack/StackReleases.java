@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements `stack history`, which lists a stack's releases (recorded deployments), newest first.
 final class StackReleases implements Subcommand.Action {
+    /// The number of changed services listed per deployment without `--no-trunc`.
     private static final int CHANGES_SHOWN = 3;
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack history",
@@ -27,6 +28,7 @@ final class StackReleases implements Subcommand.Action {
             "List the releases of a stack, the newest first",
             CommandUsage.TABLE_FORMAT + "--no-trunc   Show all changed services, and whole digests\n",
             CommandUsage.Arity.ONE);
+    /// The default table format and column headers of `stack history`.
     private static final ListKind LISTING = new ListKind(
             "*formatter.releaseContext",
             "table {{.Release}}\t{{.CreatedAt}}\t{{.By}}\t{{.Verdict}}\t{{.Changes}}\t{{.Note}}",
@@ -48,6 +50,7 @@ final class StackReleases implements Subcommand.Action {
 
     private StackReleases() {}
 
+    /// Returns the command `stack history`, which lists a stack's recorded deployments.
     static Subcommand command() {
         return new Subcommand.Leaf(USAGE, new StackReleases());
     }
@@ -76,6 +79,9 @@ final class StackReleases implements Subcommand.Action {
         return 0;
     }
 
+    /// Formats services of a recorded deployment as `name=image`.
+    ///
+    /// @param isWhole whether to show all services and full digests
     private static String formatImages(JsonObject release, Collection<String> services, boolean isWhole) {
         Map<String, String> images = release.strings("Images");
         String text = services.stream()

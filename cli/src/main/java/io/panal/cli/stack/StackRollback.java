@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Implements `stack rollback`, which returns a whole stack to the previous good release or to a chosen release.
+/// Implements `stack rollback`, which reverts a whole stack to the previous good release (recorded deployment) or
+/// to a chosen release.
 final class StackRollback implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack rollback",
@@ -62,6 +63,7 @@ final class StackRollback implements Subcommand.Action {
         return 0;
     }
 
+    /// Fetches the current specs of a stack's services, by service name.
     private static Map<String, JsonObject> specs(String stack, Session session) throws CommandFailure, IOException {
         Map<String, JsonObject> specs = new TreeMap<>();
         for (JsonObject service :

@@ -51,14 +51,19 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
     /// Reads a directory tree into memory in name order, and fails as soon as a size or file count limit is
     /// exceeded.
     private static final class TreeReader {
+        /// The files, directories and symlinks read so far, with contents.
         private final List<Entry> entries = new ArrayList<>();
+        /// The limit on the total content size of the directory tree.
         private final int atMostBytes;
+        /// The total content size read so far.
         private int bytes;
 
         TreeReader(int atMostBytes) {
             this.atMostBytes = atMostBytes;
         }
 
+        /// Reads a file or directory recursively into memory, under the relative name `path`. Throws above the
+        /// size or file count limit.
         void add(Path file, String path) throws IOException {
             Map<String, Object> facts =
                     java.nio.file.Files.readAttributes(file, "unix:mode,uid,gid", LinkOption.NOFOLLOW_LINKS);
@@ -84,6 +89,8 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
             }
         }
 
+        /// Returns a file's bytes, a symlink's target, or nothing for a directory. Reads at most one byte
+        /// beyond the size limit.
         private byte[] content(Path file, Kind kind) throws IOException {
             return switch (kind) {
                 case DIRECTORY -> new byte[0];
@@ -128,6 +135,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
         }
     }
 
+    /// Returns whether a path refers to the same file for the daemon as for this client.
     private static boolean isShared(EngineClient engine, String path) throws IOException {
         try {
             String identity = engine.get(RequestPath.of(Operation.SYSTEM_PATH).with("path", path))
@@ -141,6 +149,8 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
         }
     }
 
+    /// Returns the result that the connected daemon's node sees the same files as this client. The result also
+    /// lists the swarm's other nodes.
     private static Sharing sharingWithDaemonNode(EngineClient engine) throws IOException {
         String nodeId = engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
         List<Node> nodes = new ArrayList<>(SwarmNodes.list(engine));

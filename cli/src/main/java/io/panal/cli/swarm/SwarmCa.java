@@ -26,8 +26,11 @@ final class SwarmCa implements Subcommand.Action {
             -q, --quiet   Suppress progress output
             --rotate   Rotate the swarm CA - if no certificate or key are provided, new ones will be generated
             """, CommandUsage.Arity.NONE);
+    /// The title of the progress line with the new root CA's digest.
     private static final String ROOT_DIGEST_LABEL = "desired root digest";
+    /// The title of the progress bar that counts nodes with a certificate from the new CA.
     private static final String TLS_PROGRESS_LABEL = "  rotated TLS certificates";
+    /// The title of the progress bar that counts nodes that trust the new root CA.
     private static final String CA_PROGRESS_LABEL = "  rotated CA certificates";
 
     private SwarmCa() {}
@@ -69,6 +72,7 @@ final class SwarmCa implements Subcommand.Action {
         session.out().println(root.strip());
     }
 
+    /// Validates the options of `swarm ca --rotate`, and changes the swarm spec to trigger a root CA rotation.
     private static void applyRotationOptions(Arguments arguments, JsonObject spec) throws CommandFailure {
         if (arguments.has("ca-key") && !arguments.has("ca-cert")) {
             throw CommandFailure.because("the --ca-key flag requires that a --ca-cert flag and/or --external-ca flag "

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 /// Defines the subcommands of `panal swarm`.
 public final class SwarmCommands {
+    /// The subcommands of `panal swarm`, in the order of the help.
     private static final List<String> NAMES = List.of(
             "backup",
             "ca",
@@ -28,6 +29,7 @@ public final class SwarmCommands {
         return new Subcommand.Group("panal swarm", "Manage Swarm", NAMES, SwarmCommands::find);
     }
 
+    /// Returns the subcommand of `panal swarm` with this name.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {

@@ -39,6 +39,7 @@ final class SwarmInit implements Subcommand.Action {
             --listen-addr node-addr   Listen address (format: "<ip|interface>[:port]") (default 0.0.0.0:2377)
             """ + SwarmOptions.RAFT_OPTIONS,
             CommandUsage.Arity.NONE);
+    /// The JSON of a swarm spec without settings, to which `swarm init` applies the options.
     private static final String EMPTY_SPEC = """
             {"Labels":null,"Orchestration":{},"Raft":{"ElectionTick":0,"HeartbeatTick":0},"Dispatcher":{},"CAConfig":{},
             "TaskDefaults":{},"EncryptionConfig":{"AutoLockManagers":false}}""";
@@ -90,6 +91,7 @@ final class SwarmInit implements Subcommand.Action {
         return pools;
     }
 
+    /// Sends the request that creates the swarm, and returns the new manager's node ID.
     private static String initialize(Session session, JsonObject request) throws CommandFailure, IOException {
         try {
             return session.engine().postText(Operation.SWARM_INIT, request.map());

@@ -28,6 +28,8 @@ final class SwarmInvite implements Subcommand.Action {
 
     private SwarmInvite() {}
 
+    /// Returns the command `swarm invite`, which prints a shell line that installs Panal on a new host and joins
+    /// the swarm.
     static Subcommand command() {
         return new Subcommand.Leaf(USAGE, new SwarmInvite());
     }
@@ -79,6 +81,7 @@ final class SwarmInvite implements Subcommand.Action {
         return Durations.format(nanoseconds).replaceFirst("(?<=m)0s$", "").replaceFirst("(?<=h)0m$", "");
     }
 
+    /// Extracts the port number from an HTTPS URL.
     private static String port(String url) {
         return url.replaceFirst("^https://.*:([0-9]+)/.*$", "$1");
     }

@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses the options that the swarm commands share, and sends updates of the swarm's spec.
 final class SwarmOptions {
+    /// The definitions and help of the swarm's certificate and heartbeat options.
     static final String OPTIONS = """
             --cert-expiry duration   Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h0m0s)
             --dispatcher-heartbeat duration   Dispatcher heartbeat period (ns|us|ms|s|m|h) (default 5s)
             --external-ca external-ca   Specifications of one or more certificate signing endpoints
             """;
+    /// The definitions and help of the Raft snapshot and task history options of `swarm init` and `swarm update`.
     static final String RAFT_OPTIONS = """
             --max-snapshots uint   Number of additional Raft snapshots to retain
             --snapshot-interval uint   Number of log entries between Raft snapshots (default 10000)
@@ -30,9 +32,13 @@ final class SwarmOptions {
 
     /// The credential, if any, that a swarm update rotates.
     enum Rotation {
+        /// Keeps both join tokens and the unlock key.
         NOTHING,
+        /// Replaces the join token for workers.
         WORKER_TOKEN,
+        /// Replaces the join token for managers.
         MANAGER_TOKEN,
+        /// Replaces the managers' autolock key.
         UNLOCK_KEY
     }
 
@@ -101,6 +107,9 @@ final class SwarmOptions {
         return all;
     }
 
+    /// Stores one `key=value` field of `--external-ca` in the CA's JSON.
+    ///
+    /// @param whole the complete option value, for error messages
     private static void applyExternalCaField(
             Arguments arguments, String whole, JsonObject externalCa, String key, String value) throws CommandFailure {
         switch (key.toLowerCase(Locale.ROOT)) {

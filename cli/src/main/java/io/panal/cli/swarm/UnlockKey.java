@@ -48,6 +48,7 @@ final class UnlockKey implements Subcommand.Action {
         return 0;
     }
 
+    /// Fetches the swarm's autolock key from the daemon; an empty string if none is set.
     private static String fetch(Session session) throws CommandFailure, IOException {
         try {
             return session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey");

@@ -11,6 +11,7 @@ import io.panal.core.text.Architectures;
 final class ClientInfo {
     private ClientInfo() {}
 
+    /// Returns the client section of `version` and `info`: versions, platform and Docker context.
     static JsonObject of(String apiVersion, Session session) throws CommandFailure {
         return JsonObject.empty()
                 .put("Version", Release.CURRENT)

@@ -12,6 +12,7 @@ final class DaemonInfo {
 
     private DaemonInfo() {}
 
+    /// Formats the daemon's `/info` response as the server section of `panal info`.
     static void append(Lines out, JsonObject info) {
         out.add(" Containers:", info.number("Containers"));
         out.add("  Running:", info.number("ContainersRunning"));
@@ -37,6 +38,7 @@ final class DaemonInfo {
         appendRegistries(out, info);
     }
 
+    /// Appends a `name: value` line for each two-element array in the list at a JSON path.
     private static void appendPairs(Lines out, JsonObject info, String path, String indentation) {
         if (info.at(path) instanceof List<?> pairs) {
             for (Object pair : pairs) {
@@ -47,6 +49,7 @@ final class DaemonInfo {
         }
     }
 
+    /// Appends this node's swarm membership to the output of `panal info`.
     private static void appendSwarm(Lines out, JsonObject swarm) {
         String state = swarm.text("LocalNodeState");
         out.add(" Swarm:", state);
@@ -73,6 +76,7 @@ final class DaemonInfo {
         }
     }
 
+    /// Appends the swarm-wide settings that only a manager reports, such as Raft and CA settings.
     private static void appendCluster(Lines out, JsonObject swarm, JsonObject cluster) {
         JsonObject spec = cluster.tree("Spec");
         out.add("  ClusterID:", cluster.text("ID"));
@@ -128,6 +132,9 @@ final class DaemonInfo {
         }
     }
 
+    /// Appends the version line of a component such as runc.
+    ///
+    /// @param path the component's field in `info`
     private static void appendComponentVersion(Lines out, JsonObject info, String name, String path) {
         out.add(" " + name + " version:", info.text(path + ".ID"));
     }
@@ -146,6 +153,7 @@ final class DaemonInfo {
         }
     }
 
+    /// Appends the host's kernel, hardware, proxy settings and labels to the output of `panal info`.
     private static void appendHost(Lines out, JsonObject info) {
         out.addIfPresent(" Kernel Version:", info, "KernelVersion");
         out.addIfPresent(" Operating System:", info, "OperatingSystem");

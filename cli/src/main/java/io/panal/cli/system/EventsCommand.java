@@ -21,17 +21,20 @@ import java.util.stream.Stream;
 
 /// Implements `panal events`, which lists the leader's recorded decisions with reasons.
 public final class EventsCommand {
+    /// The description of `panal events` in the help.
     private static final String SUMMARY = """
             Show what the leader has decided, and why
 
             It lists nodes that went down or came back, replaced tasks, rollbacks,
             scaling, moved volumes, failovers and moved addresses, oldest first.
             For the live stream of a daemon's events, use `docker events`.""";
+    /// The option definitions and help of `panal events`.
     private static final String OPTIONS = """
             --json   Print one JSON object for each event
             --since string   Show events since a timestamp (2026-01-02T13:23:37Z) or a relative time (42m, 7d)
             --until string   Show events before a timestamp or a relative time
             """;
+    /// The tab-separated header row of the events table.
     private static final String HEADER = "TIME\tOBJECT\tEVENT\tDETAILS\tREASON\n";
 
     private EventsCommand() {}
@@ -44,6 +47,7 @@ public final class EventsCommand {
                 EventsCommand::run);
     }
 
+    /// Prints the leader's recorded decisions, such as rollbacks and failovers, as a table or as JSON lines.
     private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<JsonObject> events = fetch(arguments, session);
         if (arguments.isOn("json")) {
@@ -55,6 +59,7 @@ public final class EventsCommand {
         return 0;
     }
 
+    /// Fetches the leader's recorded decisions, filtered by stack, `--since` and `--until`.
     private static List<JsonObject> fetch(Arguments arguments, Session session) throws CommandFailure, IOException {
         RequestPath path = RequestPath.of(Operation.DECISION_LIST);
         for (String stack : arguments.operands()) {
@@ -86,6 +91,7 @@ public final class EventsCommand {
                 .collect(Collectors.joining("\t", "", "\n"));
     }
 
+    /// Formats an event's details as `key=value`, adding the count and first time of a repeated event.
     private static String formatDetails(JsonObject event) {
         List<String> details = new ArrayList<>();
         event.tree("Details").map().forEach((key, detail) -> details.add(key + "=" + detail));
@@ -98,6 +104,7 @@ public final class EventsCommand {
         return String.join(" ", details);
     }
 
+    /// Returns a timestamp field of an event without fractional seconds.
     private static String formatTime(JsonObject event, String field) {
         return event.text(field).replaceFirst("\\.[0-9]+", "");
     }

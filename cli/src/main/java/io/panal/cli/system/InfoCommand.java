@@ -55,6 +55,7 @@ public final class InfoCommand implements Subcommand.Action {
         return 0;
     }
 
+    /// Prints the warnings of the daemon's `/info` response to stderr.
     private static void warn(JsonObject info, Session session) {
         session.out().flush();
         for (String warning : info.texts("Warnings")) {
@@ -62,6 +63,7 @@ public final class InfoCommand implements Subcommand.Action {
         }
     }
 
+    /// Formats the default output of `panal info`. A non-empty `connectionError` replaces the server section.
     private static String formatInfo(JsonObject info, JsonObject client, String connectionError) {
         var lines = new Lines();
 

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds a text line by line.
 final class Lines {
+    /// The lines added so far, each ending with a line feed.
     private final StringBuilder out = new StringBuilder();
 
     void add(String line) {
@@ -24,6 +25,7 @@ final class Lines {
         }
     }
 
+    /// Returns all added lines as one string.
     String text() {
         return out.toString();
     }

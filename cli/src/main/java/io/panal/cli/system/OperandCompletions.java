@@ -17,6 +17,7 @@ final class OperandCompletions {
     private record Kind(String word, String name) {}
 
     private static final String STACK_LABEL = "com.docker.stack.namespace";
+    /// The object types whose names the shell can complete, such as services and nodes.
     private static final List<Kind> KINDS = List.of(
             new Kind("SERVICE", "Spec.Name"),
             new Kind("NODE", "Description.Hostname"),
@@ -59,6 +60,7 @@ final class OperandCompletions {
         }
     }
 
+    /// Fetches the names of all objects of a type for shell completion; empty if the request fails.
     private static List<String> names(Kind kind, Session session) {
         try {
             return session.engine().list(Verb.LIST.of(kind.word())).stream()

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements `panal completion`, which prints shell scripts that call this program for completion candidates.
 public final class ShellCompletion {
+    /// The completion script that `panal completion bash` prints.
     private static final String BASH = """
             # bash completion for panal: source <(panal completion bash)
             _panal() {
@@ -20,6 +21,7 @@ public final class ShellCompletion {
             }
             complete -o default -F _panal panal
             """;
+    /// The completion script that `panal completion zsh` prints.
     private static final String ZSH = """
             #compdef panal
             # zsh completion for panal: source <(panal completion zsh)
@@ -30,11 +32,13 @@ public final class ShellCompletion {
             }
             compdef _panal panal
             """;
+    /// The completion script that `panal completion fish` prints.
     private static final String FISH = """
             # fish completion for panal: panal completion fish | source
             complete -c panal -f -a '(panal __complete (commandline -opc)[2..-1] (commandline -ct) 2>/dev/null)'
             """;
 
+    /// The command tree from which candidates are taken. If null, completion requests fail.
     private final @Nullable CommandLine commandLine;
 
     /// Creates the completion commands.
@@ -53,6 +57,7 @@ public final class ShellCompletion {
                 ShellCompletion::shell);
     }
 
+    /// Returns the subcommand that prints the named shell's completion script; empty for an unsupported shell.
     private static Optional<Subcommand> shell(String name) {
         return switch (name) {
             case "bash" -> Optional.of(script(name, BASH));
@@ -62,6 +67,7 @@ public final class ShellCompletion {
         };
     }
 
+    /// Defines the subcommand that prints `text` as a shell's completion script.
     private static Subcommand script(String shell, String text) {
         return new Subcommand.Leaf(
                 CommandUsage.of(
@@ -84,6 +90,7 @@ public final class ShellCompletion {
         return new Subcommand.Leaf(usage, this::printCandidates);
     }
 
+    /// Prints the commands, options or object names that complete the last typed word, one per line.
     private int printCandidates(Arguments arguments, Session session) {
         if (commandLine == null) {
             return 1;

@@ -83,6 +83,7 @@ public final class VersionCommand implements Subcommand.Action {
         return Columns.align(out.toString(), 20, 1);
     }
 
+    /// Appends the versions of the daemon's components to the output of `panal version`.
     private static void appendServer(StringBuilder out, JsonObject server) {
         String platform = server.text("Platform.Name");
         out.append("\nServer:").append(platform.isEmpty() ? "" : " " + platform).append('\n');
@@ -98,6 +99,7 @@ public final class VersionCommand implements Subcommand.Action {
         }
     }
 
+    /// Appends the `Engine` component's version, API range and build details to the output of `panal version`.
     private static void appendEngine(StringBuilder out, JsonObject component, Map<String, String> details) {
         appendLine(out, "  Version:", component.text("Version"));
         appendLine(
@@ -120,6 +122,7 @@ public final class VersionCommand implements Subcommand.Action {
         }
     }
 
+    /// Appends a name and a value, separated by a tab, unless the value is missing.
     private static void appendLine(StringBuilder out, String name, @Nullable String value) {
         if (value != null && !value.equals("null")) {
             out.append(name).append('\t').append(value).append('\n');

@@ -6,10 +6,15 @@ import java.util.List;
 /// Aligns tab-terminated cells by the rules of Go's `text/tabwriter`: consecutive lines with a cell in a column
 /// share that column's width.
 public final class Columns {
+    /// The minimum width of a column in characters, including the gap.
     private final int minWidth;
+    /// The number of spaces between a column's widest cell and the next column.
     private final int gutter;
+    /// The input rows, each split into cells.
     private final List<String[]> lines;
+    /// The aligned table written so far.
     private final StringBuilder out = new StringBuilder();
+    /// The column widths computed so far for the current block of rows, from left to right.
     private final List<Integer> widths = new ArrayList<>();
 
     private Columns(int minWidth, int gutter, List<String[]> lines) {
@@ -43,6 +48,7 @@ public final class Columns {
         return columns.out.toString();
     }
 
+    /// Splits a line at tabs, keeping empty cells.
     private static String[] cells(String line) {
         List<String> cells = new ArrayList<>();
         int at = 0;
@@ -54,8 +60,8 @@ public final class Columns {
         return cells.toArray(new String[0]);
     }
 
-    /// Writes a range of lines, recursively computing the widths of this column and the following columns for each
-    /// block of lines.
+    /// Writes a range of table lines, aligning the cells from `column` onwards. Consecutive lines that have a cell
+    /// in a column share that column's width. Recurses for the following columns.
     private void format(int column, int from, int to) {
         int written = from;
         int line = from;
@@ -79,6 +85,7 @@ public final class Columns {
         write(written, to);
     }
 
+    /// Outputs the rows from index `from` to `to` (exclusive), padded to the current column widths.
     private void write(int from, int to) {
         for (String[] cells : lines.subList(from, to)) {
             for (int i = 0; i < cells.length; i++) {
@@ -91,6 +98,7 @@ public final class Columns {
         }
     }
 
+    /// Returns a cell's width in Unicode code points.
     private static int length(String cell) {
         return cell.codePointCount(0, cell.length());
     }

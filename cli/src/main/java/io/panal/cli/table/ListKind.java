@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param table the default format, such as `table {{.ID}}\t{{.Name}}`, with real tabs
 /// @param headers the column headers by placeholder
 public record ListKind(String kind, String table, Map<String, String> headers) {
+    /// The `--format` prefix that selects aligned columns with headers.
     private static final String TABLE = "table";
 
     /// Renders rows as text, ending every line with a line feed.
@@ -34,6 +35,7 @@ public record ListKind(String kind, String table, Map<String, String> headers) {
         return Columns.align(template.renderHeader(new Row(kind, titles)) + "\n" + out);
     }
 
+    /// Converts a `--format` value to the Go template for one row, resolving `table`, `json` and escape sequences.
     private String templateText(String format) {
         String text = format.isEmpty() || format.equals(TABLE) ? table : format;
         text = text.startsWith(TABLE) ? text.substring(TABLE.length()).strip() : text;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses Go templates with the extra functions of the docker client, such as `json` and `join`.
 public final class FormatTemplates {
+    /// The docker client's extra template functions, such as `json` and `join`, by name.
     private static final Map<String, TemplateFunction> FUNCTIONS = functions();
 
     private FormatTemplates() {}
@@ -32,6 +33,7 @@ public final class FormatTemplates {
         return GoTemplate.parse(text, FUNCTIONS);
     }
 
+    /// Builds the table of the docker client's extra template functions, by name.
     private static Map<String, TemplateFunction> functions() {
         Map<String, TemplateFunction> functions = new TreeMap<>();
         for (String name :
@@ -41,6 +43,7 @@ public final class FormatTemplates {
         return functions;
     }
 
+    /// Evaluates one of the docker client's extra template functions, such as `json` or `upper`.
     private static @Nullable Object callDockerFunction(String name, List<@Nullable Object> arguments) {
         return switch (name) {
             case "json" -> json(singleArgument(name, arguments));
@@ -64,6 +67,7 @@ public final class FormatTemplates {
                 : Json.plain(toJsonValue(value));
     }
 
+    /// Prepares a template value for JSON serialization: a row becomes a map, and a missing value becomes null.
     private static @Nullable Object toJsonValue(@Nullable Object value) {
         if (value instanceof Row row) {
             return toJsonValue(row);
@@ -82,6 +86,7 @@ public final class FormatTemplates {
         return plain;
     }
 
+    /// Implements the template function `split`. An empty separator splits into single characters.
     private static List<String> split(String text, String separator) {
         var parts = new ArrayList<String>();
         if (separator.isEmpty()) {
@@ -100,6 +105,7 @@ public final class FormatTemplates {
         }
     }
 
+    /// Implements the template function `join`, whose arguments are a list and a separator.
     private static String join(List<@Nullable Object> arguments) {
         if (!(arguments.getFirst() instanceof List<?> list)) {
             throw TemplateFailure.executionError(
@@ -112,6 +118,7 @@ public final class FormatTemplates {
         return out.toString();
     }
 
+    /// Implements the template function `title`, which capitalizes each word.
     private static String title(String text) {
         var out = new StringBuilder(text);
         boolean start = true;
@@ -125,6 +132,7 @@ public final class FormatTemplates {
         return out.toString();
     }
 
+    /// Implements the template function `pad`, which adds spaces around a non-empty string.
     private static String pad(String text, int before, int after) {
         return text.isEmpty() ? text : " ".repeat(before) + text + " ".repeat(after);
     }

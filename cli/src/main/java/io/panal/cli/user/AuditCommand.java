@@ -21,8 +21,11 @@ import java.util.stream.Collectors;
 
 /// Implements `panal audit`, which prints the audit log of changes and denied requests.
 public final class AuditCommand {
+    /// The fields of an audit log entry that the table shows, in order.
     private static final List<String> COLUMNS = List.of("Time", "User", "From", "Action", "Object", "Result", "Fields");
+    /// The audit log filters that also exist as separate options, such as `--user`.
     private static final List<String> FILTERS = List.of("user", "stack");
+    /// The option definitions and help of `panal audit`.
     private static final String OPTIONS = """
             -f, --filter filter   Filter by user, stack, from, result (ok, denied, failed), or the beginning of action or object
             --json   Print one JSON object for each line
@@ -72,6 +75,7 @@ public final class AuditCommand {
         return response.texts("Problems").isEmpty() ? 0 : 1;
     }
 
+    /// Formats an audit log entry as a tab-separated table row that is safe to print.
     private static String row(JsonObject line) {
         line.put("Time", line.text("Time").replaceFirst("\\.[0-9]+", ""))
                 .put(

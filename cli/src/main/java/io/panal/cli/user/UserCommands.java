@@ -35,25 +35,31 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements `panal user`, which manages users with rights and keys, and `panal whoami`.
 public final class UserCommands {
+    /// The subcommands of `panal user`, in the order of the help.
     private static final List<String> NAMES = List.of("add", "ca", "ls", "rm", "update");
+    /// The maximum number of tasks per stack for a new user without `--max-tasks`.
     private static final int DEFAULT_TASK_QUOTA = 100;
+    /// The default table format and column headers of `user ls` and `whoami`.
     private static final ListKind LISTING = new ListKind(
             "*user.userContext",
             "table {{.Name}}\t{{.Roles}}\t{{.Grants}}\t{{.Key}}\t{{.Expires}}",
             Map.of("Name", "NAME", "Roles", "ROLES", "Grants", "GRANTS", "Key", "KEY", "Expires", "EXPIRES"));
 
-    /// A list-valued role or grant of a user, with the option and the JSON field that set the list.
+    /// Defines a user permission whose value is a list, such as the deployable stacks: the command line option,
+    /// JSON field and help text.
     private record Right(String flag, String field, String help) {
-        /// Returns the JSON object that contains this list: `Rights` for a role, or `Rights.Grants` for a
-        /// grant.
+        /// Returns the JSON object in which this user permission is stored: `Rights` for a role, or
+        /// `Rights.Grants` for a grant.
         JsonObject parentObject(JsonObject rights) {
             return ROLES.contains(this) ? rights : rights.make("Grants");
         }
     }
 
+    /// The options that name the stacks a user may deploy or view.
     private static final List<Right> ROLES = List.of(
             new Right("deploy", "Deploy", "Stacks that the user may change and enter"),
             new Right("view", "View", "Stacks whose state and logs the user may see"));
+    /// The options that give a non-admin user extra permissions, such as host names and published ports.
     private static final List<Right> GRANTS = List.of(
             new Right("grant", "Features", "Features that the user may use: " + String.join(", ", Grant.words())),
             new Right("names", "Names", "Host names for routes, such as '*.shop.example.com'"),
@@ -61,9 +67,11 @@ public final class UserCommands {
             new Right("networks", "Networks", "Networks outside the stacks that services may join"),
             new Right("secrets", "Secrets", "Secrets outside the stacks that services may read"),
             new Right("backup-to", "Repositories", "Secrets of repositories to which volumes may be saved"));
+    /// All list-valued permission options of a user: roles and grants.
     private static final List<Right> RIGHTS =
             Stream.concat(ROLES.stream(), GRANTS.stream()).toList();
 
+    /// The definitions of the key, quota and admin options that `user add` and `user update` share.
     private static final String OPTIONS = """
             --address string   Name or address under which the user reaches a manager (default this manager's address)
             --admin   Allow everything; that is root on every node
@@ -94,6 +102,7 @@ public final class UserCommands {
                         List.of(session.engine().get(Operation.SYSTEM_WHOAMI)), arguments.text("format"), session));
     }
 
+    /// Returns the sorted option definitions of `user update` or `user add`.
     private static String options(boolean isUpdate) {
         Stream<String> lists = RIGHTS.stream()
                 .flatMap(right -> Stream.of(
@@ -112,6 +121,7 @@ public final class UserCommands {
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
+    /// Returns the subcommand of `panal user` with this name or alias.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
@@ -170,6 +180,7 @@ public final class UserCommands {
                 });
     }
 
+    /// Implements `user add`: creates a user, and writes a Docker context archive with the user's key to stdout.
     private static int add(Arguments arguments, Session session) throws CommandFailure, IOException {
         if (!arguments.isOn("admin") && ROLES.stream().noneMatch(role -> arguments.has(role.flag()))) {
             throw CommandFailure.because("a user needs a role: --deploy STACK, --view STACK or --admin");
@@ -183,6 +194,8 @@ public final class UserCommands {
         return 0;
     }
 
+    /// Implements `user ca`: prints the CA certificate with which users verify the managers, after an optional
+    /// rotation.
     private static int printOrRotateCa(Arguments arguments, Session session) throws CommandFailure, IOException {
         JsonObject ca = arguments.isOn("rotate")
                 ? session.engine().post(RequestPath.of(Operation.USER_CA_ROTATE), null)
@@ -198,6 +211,7 @@ public final class UserCommands {
         return 0;
     }
 
+    /// Implements `user update`: changes a user's permissions, quotas, key or key expiry.
     private static int update(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
         JsonObject user = session.engine().get(Operation.USER_INSPECT, name);
@@ -235,7 +249,7 @@ public final class UserCommands {
         return 0;
     }
 
-    /// Sends a user's record, and prints the leader's warnings.
+    /// Creates or updates a user through the Engine API, and prints the leader's warnings.
     private static void store(Session session, RequestPath path, JsonObject user) throws CommandFailure, IOException {
         for (String warning : session.engine().post(path, user.map()).texts("Warnings")) {
             session.err().println("Warning: " + warning);
@@ -249,6 +263,7 @@ public final class UserCommands {
                 .toList();
     }
 
+    /// Adds the permissions and quotas from the command line to a user's `Rights` JSON.
     private static void applyRightOptions(Arguments arguments, JsonObject rights) {
         for (Right right : RIGHTS) {
             right.parentObject(rights)
@@ -274,6 +289,7 @@ public final class UserCommands {
         }
     }
 
+    /// Returns the time at which a user's key expires, from `--expires`; by default in 90 days.
     private static Instant expiry(Arguments arguments, Session session) throws CommandFailure {
         String text = arguments.text("expires", "90d");
         return session.now()
@@ -283,6 +299,8 @@ public final class UserCommands {
                 .truncatedTo(ChronoUnit.SECONDS);
     }
 
+    /// Saves a user with a new client key, or with `--cert`, and writes the archive for `docker context import` to
+    /// stdout.
     private static void storeWithNewKey(Arguments arguments, Session session, JsonObject user, RequestPath path)
             throws CommandFailure, IOException {
         String name = arguments.operand(0);
@@ -325,6 +343,7 @@ public final class UserCommands {
                         path.operation() == Operation.USER_UPDATE ? "docker context rm -f %s; ".formatted(name) : "");
     }
 
+    /// Prints users with permissions and key expiry, in the `--format` layout. Returns exit code 0.
     private static int print(List<JsonObject> users, String format, Session session) throws CommandFailure {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject user : users) {
@@ -356,6 +375,7 @@ public final class UserCommands {
                 + (memoryBytes == 0 ? "" : " max-memory=" + Sizes.binary(memoryBytes));
     }
 
+    /// Formats a user's non-empty permissions among `lists`, such as `deploy=shop,blog`.
     private static String formatRights(List<Right> lists, JsonObject rights) {
         return lists.stream()
                 .filter(right ->

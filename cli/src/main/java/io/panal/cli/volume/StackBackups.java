@@ -21,9 +21,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Implements `stack backup`, `stack verify` and `stack restore`, which apply the `volume` command of the same
-/// name to all pinned volumes of a stack.
+/// Implements `stack backup`, `stack verify` and `stack restore`. Each applies the `volume` command of the same
+/// name to all of a stack's pinned (node-bound) volumes.
 public final class StackBackups {
+    /// The option definitions of the stack backup commands. The placeholder names the repository option: `to` or
+    /// `from`.
     private static final String OPTIONS = """
             --%s string   Secret with the repository's settings (default: the label io.panal.backup.to)
             -q, --quiet   Suppress progress output
@@ -101,6 +103,8 @@ public final class StackBackups {
         return 0;
     }
 
+    /// Implements `stack restore`: restores all backed-up volumes of a stack together, and waits until the
+    /// services run.
     private static int restore(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<JsonObject> volumes = listStackVolumes(arguments.operand(0), arguments.text("from"), session);
         List<Map.Entry<String, String>> snapshots =
@@ -139,8 +143,10 @@ public final class StackBackups {
         return 0;
     }
 
-    /// Selects the snapshot to restore for each volume. The user's explicit choices come first, because a snapshot
-    /// determines the snapshots of the volumes that were backed up together.
+    /// Selects the snapshot to restore for each volume.
+    ///
+    /// The user's explicit choices come first in the map: choosing one snapshot also selects the snapshots of the
+    /// other volumes in the same backup.
     ///
     /// @return the snapshot by volume name; an empty string means the last good backup
     private static Map<String, String> chooseSnapshots(List<JsonObject> volumes, Arguments arguments)
@@ -167,8 +173,8 @@ public final class StackBackups {
         return snapshots;
     }
 
-    /// Lists a stack's pinned volumes, with the volumes that name a backup repository first. Fails if no volume
-    /// has a repository.
+    /// Lists a stack's pinned (node-bound) volumes, starting with the volumes that name a backup repository. Fails
+    /// if no volume has a repository.
     private static List<JsonObject> listStackVolumes(String stack, String repository, Session session)
             throws CommandFailure, IOException {
         Set<String> services = session.engine().list(Operation.SERVICE_LIST).stream()
@@ -195,6 +201,7 @@ public final class StackBackups {
         return users.isEmpty() ? isLabelled && services.isEmpty() : isLabelled || services.containsAll(users);
     }
 
+    /// Returns whether a volume has a backup repository, from the command line value `requested` or from a label.
     private static boolean hasRepository(JsonObject volume, String requested) {
         return !requested.isEmpty() || volume.strings("Labels").containsKey(Label.BACKUP_TO.key());
     }

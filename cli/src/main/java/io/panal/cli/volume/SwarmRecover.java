@@ -57,6 +57,8 @@ public final class SwarmRecover {
         return new Subcommand.Leaf(USAGE, (arguments, session) -> new SwarmRecover(arguments, session).run());
     }
 
+    /// Removes all nodes that are not ready, after confirmation. Then recovers the lost volumes from replicas or
+    /// backups, and waits for the result.
     private int run() throws CommandFailure, IOException {
         Map<Boolean, List<JsonObject>> byReadiness = engine.list(Operation.NODE_LIST).stream()
                 .collect(Collectors.partitioningBy(
@@ -103,6 +105,7 @@ public final class SwarmRecover {
         return 0;
     }
 
+    /// Returns whether the node that stored the volume has been removed from the swarm.
     private static boolean isLost(JsonObject volume) {
         return volume.text("State").equals("node removed");
     }
@@ -127,6 +130,7 @@ public final class SwarmRecover {
         session.out().println("Removed the lost node %s (%s).".formatted(name, node.text("ID")));
     }
 
+    /// Fetches a node again, applies `change` to the current spec, and sends the update.
     private void updateNodeSpec(JsonObject known, Consumer<JsonObject> change) throws IOException {
         JsonObject node = engine.get(Operation.NODE_INSPECT, known.text("ID"));
         JsonObject spec = node.tree("Spec").copy();
@@ -136,8 +140,8 @@ public final class SwarmRecover {
                 spec.map());
     }
 
-    /// Starts recovering a lost volume from a standby or a backup. Volumes of the same lost node stay together,
-    /// because a task may need several.
+    /// Starts recovering a lost volume from a standby replica or a backup. Volumes of the same lost node stay
+    /// together, because a task may need several.
     ///
     /// @return the ID of the volume's transfer; empty if the transfer has already ended
     private Optional<String> restore(JsonObject listedVolume) throws CommandFailure, IOException {
@@ -166,8 +170,8 @@ public final class SwarmRecover {
         return Optional.of(id);
     }
 
-    /// Returns whether to fail over instead of restoring: the standby is usable, and less than one replication
-    /// interval older than the last good backup, if any.
+    /// Returns whether to recover a lost volume from the standby replica instead of a backup. The replica must be
+    /// usable. If there is a good backup, the replica must lag that backup by less than one replication interval.
     private static boolean prefersStandby(JsonObject volume) {
         if (!VolumeFailover.isPossible(volume)) {
             return false;
@@ -181,6 +185,9 @@ public final class SwarmRecover {
         return nextRoundAt.isAfter(backupAt);
     }
 
+    /// Starts restoring a volume from a backup, and returns the transfer's ID.
+    ///
+    /// @param node the destination; empty to let the manager choose
     private String beginRestore(String name, String node) throws CommandFailure, IOException {
         return VolumeRestore.begin(
                 name,

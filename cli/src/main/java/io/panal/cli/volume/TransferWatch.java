@@ -19,27 +19,36 @@ import java.util.Set;
 /// Shows the progress of a volume move, restore or failover, until the services run with the new copy.
 final class TransferWatch {
     static final int INTERRUPTED_EXIT_CODE = 130;
+    /// The operation name for promoting a volume's standby replica, which selects the failover messages.
     static final String FAILOVER_KIND = "failover";
 
     /// The time for which polling tolerates an unresponsive manager: long enough for a leader election or a daemon
     /// restart.
     static final Duration MANAGERS_TIMEOUT = Duration.ofSeconds(60);
 
+    /// Limits the wait for the services to run after a volume's data has been transferred.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     private final Session session;
+    /// The name of the transferred volume, for messages.
     private final String name;
+    /// The IDs of the volume transfers to wait for.
     private final Set<String> ids;
+    /// The operation's name in messages: `move`, `restore`, `failover` or `recovery`.
     private final String kind;
     private final ProgressDisplay display;
+    /// The text last shown on each progress line, by volume name or `manager`, to avoid repeats.
     private final Map<String, String> lastStatusBySubject = new HashMap<>();
+    /// The monotonic clock reading at the manager's last successful response.
     private Duration lastResponseAt;
+    /// The start of the timeout for services to run again after a volume transfer: the monotonic time at which the
+    /// transfer was last seen running.
     private Duration lastInProgressAt;
 
     /// Creates a progress display for volume transfers.
     ///
     /// @param ids the IDs of the transfers
-    /// @param kind the operation's name in messages: `move`, `restore`, `take-over` or `recovery`
+    /// @param kind the operation's name in messages: `move`, `restore`, `failover` or `recovery`
     TransferWatch(Session session, String name, Set<String> ids, String kind, boolean quiet) {
         this.session = session;
         this.name = name;
@@ -64,7 +73,8 @@ final class TransferWatch {
                                 .formatted(kind, cancel)));
     }
 
-    /// Polls once and returns whether the wait is over, tolerating an unreachable manager for [#MANAGERS_TIMEOUT].
+    /// Polls the volume transfers once, and returns whether all are complete and in use. Tolerates an unreachable
+    /// manager for [#MANAGERS_TIMEOUT].
     private boolean poll() throws CommandFailure {
         try {
             boolean isDone = poll(session.engine());
@@ -110,12 +120,14 @@ final class TransferWatch {
         return checkReadiness(watched);
     }
 
+    /// Updates the progress line titled `subject`, unless the line already shows this text.
     private void showIfChanged(String subject, String text) {
         if (!text.equals(lastStatusBySubject.put(subject, text))) {
             display.updateLine(subject, text);
         }
     }
 
+    /// Displays the phase and copied bytes of a volume's transfer.
     private void showProgress(JsonObject volume) {
         String volumeName = volume.text("Name");
         if (volume.has("WaitsFor")) {

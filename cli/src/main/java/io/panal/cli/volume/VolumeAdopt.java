@@ -15,6 +15,7 @@ import java.util.Set;
 final class VolumeAdopt {
     private VolumeAdopt() {}
 
+    /// Returns the command `volume copies`, which lists a volume's copies on all nodes.
     static Subcommand copiesCommand() {
         var usage = CommandUsage.of(
                 "panal volume copies",
@@ -46,6 +47,7 @@ final class VolumeAdopt {
         });
     }
 
+    /// Returns the command `volume adopt`, which replaces a volume's data with a copy found on a node.
     static Subcommand adoptCommand() {
         var usage = CommandUsage.of(
                 "panal volume adopt",

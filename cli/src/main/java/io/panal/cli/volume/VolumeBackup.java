@@ -30,14 +30,18 @@ final class VolumeBackup {
             CommandUsage.Arity.ONE);
 
     private final Session session;
+    /// The name of the volume to back up or verify.
     private final String name;
+    /// Suppresses progress output, so that only the snapshot's ID is printed.
     private final boolean isQuiet;
 
-    /// The operation as spelled in the API's field names: `Backup` or `Check`.
+    /// Selects a backup (`Backup`) or a test restore (`Check`), spelled as in the API's field names.
     private final String kind;
 
     private final ProgressDisplay display;
+    /// The monotonic clock reading at the manager's last successful response.
     private Duration lastResponseAt;
+    /// The progress text last shown, to avoid repeats.
     private String lastStatus = "";
 
     VolumeBackup(String name, Arguments arguments, Session session, String kind) {
@@ -56,6 +60,8 @@ final class VolumeBackup {
                         new VolumeBackup(arguments.operand(0), arguments, session, "Backup").backUp(arguments));
     }
 
+    /// Returns the command `volume verify`, which tests the last backup by running the services on a restored
+    /// copy.
     static Subcommand verify() {
         var usage = CommandUsage.of(
                 "panal volume verify",
@@ -76,20 +82,23 @@ final class VolumeBackup {
         });
     }
 
+    /// Returns whether this command verifies a backup instead of creating a backup.
     private boolean isCheck() {
         return kind.equals("Check");
     }
 
+    /// Returns `backup` or `check`, for messages.
     private String operationName() {
         return kind.toLowerCase(Locale.ROOT);
     }
 
+    /// Sends the request that starts a backup or test restore, then waits and prints the result.
     void run(RequestPath request) throws CommandFailure, IOException {
         String id = session.engine().post(request, null).text("ID");
         await(id);
     }
 
-    /// Waits for the backup or check with this ID to end, and prints the result.
+    /// Waits for the backup or test restore with this ID to end, and prints the result.
     void await(String id) throws CommandFailure, IOException {
         ProgressPoller.pollUntil(
                 session,
@@ -101,6 +110,8 @@ final class VolumeBackup {
                                         .formatted(operationName(), name)));
     }
 
+    /// Implements `volume backup`, and waits for the result. After the first backup, reminds the user to keep the
+    /// password.
     private int backUp(Arguments arguments) throws CommandFailure, IOException {
         boolean isFirst = !VolumeCommands.fetchVolume(session.engine(), name).has("LastGoodBackup");
         run(RequestPath.of(Operation.VOLUME_BACKUP, name)
@@ -114,6 +125,8 @@ final class VolumeBackup {
         return 0;
     }
 
+    /// Polls a backup or test restore once, prints the progress or result, and returns true on success. Throws on
+    /// failure.
     private boolean hasEnded(String id) throws CommandFailure {
         JsonObject volume;
         try {

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 final class VolumeCarry {
     private VolumeCarry() {}
 
+    /// Returns the command `volume carry`, which hands volumes over between Docker and Panal without copying.
     static Subcommand command() {
         var usage = CommandUsage.of(
                 "panal volume carry",
@@ -38,6 +39,8 @@ final class VolumeCarry {
         return new Subcommand.Leaf(usage, VolumeCarry::run);
     }
 
+    /// Implements `volume carry`: lists Docker's volumes with `--list`, or else hands volumes over between Docker
+    /// and Panal.
     private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<String> names = arguments.operands().stream().distinct().toList();
         if (names.isEmpty() && !arguments.isOn("list")) {
@@ -59,6 +62,8 @@ final class VolumeCarry {
         }
     }
 
+    /// Hands the named volumes over from Docker to Panal, or back, and prints each result. Returns exit code 1 if
+    /// any fails.
     private static int carry(List<String> names, Arguments arguments, Session session)
             throws CommandFailure, IOException {
         boolean isBack = arguments.isOn("back");
@@ -94,9 +99,11 @@ final class VolumeCarry {
         return status;
     }
 
-    /// The node that holds a volume to hand over. Both fields are empty for the daemon's own server.
+    /// The node on which a volume is handed over between Docker and Panal. Both fields are empty for the daemon's
+    /// own server.
     private record Server(String id, String hostname) {}
 
+    /// Returns the hostname, or `this server` for an empty hostname.
     private static String displayName(String hostname) {
         return hostname.isEmpty() ? "this server" : hostname;
     }
@@ -145,6 +152,8 @@ final class VolumeCarry {
         return "Docker's volumes on %s are unknown: %s".formatted(displayName(silent.hostname()), silent.reason());
     }
 
+    /// Prints Docker's volumes on all nodes, optionally only the named volumes. Returns exit code 1 if a node did
+    /// not respond.
     private static int list(List<String> names, String node, Session session) throws CommandFailure, IOException {
         if (!node.isEmpty()) {
             throw CommandFailure.because("--list shows all nodes: leave --node out");
@@ -169,6 +178,8 @@ final class VolumeCarry {
         return listing.failedNodes().isEmpty() ? 0 : 1;
     }
 
+    /// Formats a Docker volume for `volume carry --list`: node, name, status and the containers that mount the
+    /// volume.
     private static String row(DockerVolumes.ListedVolume volume) {
         String status = switch (volume.state()) {
             case FILLED, EMPTY ->

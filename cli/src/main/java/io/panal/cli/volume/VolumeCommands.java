@@ -14,6 +14,7 @@ import java.util.Optional;
 /// Defines the subcommands of `panal volume`, and implements `inspect` and `cancel`.
 public final class VolumeCommands {
 
+    /// The subcommands of `panal volume`, in the order of the help.
     private static final List<String> NAMES = List.of(
             "adopt",
             "backup",
@@ -38,6 +39,7 @@ public final class VolumeCommands {
         return new Subcommand.Group("panal volume", "Manage the swarm's volumes", NAMES, VolumeCommands::find);
     }
 
+    /// Returns the subcommand of `panal volume` with this name or alias.
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
@@ -60,6 +62,7 @@ public final class VolumeCommands {
                 });
     }
 
+    /// Returns the command `volume inspect`.
     private static Subcommand inspect() {
         var usage = CommandUsage.of(
                 "panal volume inspect",
@@ -78,6 +81,7 @@ public final class VolumeCommands {
         });
     }
 
+    /// Returns the command `volume cancel`, which aborts a running move, restore or backup.
     private static Subcommand cancel() {
         var usage = CommandUsage.of(
                 "panal volume cancel",

@@ -23,6 +23,8 @@ import java.util.Set;
 final class VolumeFailover {
     private VolumeFailover() {}
 
+    /// Returns the command `volume takeover`, which promotes a volume's standby replica after the loss of the
+    /// volume's node.
     static Subcommand command() {
         var usage = CommandUsage.of(
                 "panal volume takeover",
@@ -36,6 +38,8 @@ final class VolumeFailover {
         return new Subcommand.Leaf(usage, VolumeFailover::run);
     }
 
+    /// Promotes a volume's standby replica once the user accepts the possible data loss, and waits until the
+    /// services run.
     private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
         JsonObject volume = VolumeCommands.fetchVolume(session.engine(), name);
@@ -60,19 +64,20 @@ final class VolumeFailover {
         return 0;
     }
 
+    /// Returns whether the volume has a standby replica that can be promoted now.
     static boolean isPossible(JsonObject volume) {
         return volume.has("Standby") && volume.text("Standby.Refusal").isEmpty();
     }
 
-    /// Requests the failover of a volume at the epoch that was read, and returns the ID under which the result is
-    /// reported.
+    /// Requests the promotion of a volume's standby replica, and returns the ID for tracking the failover. The
+    /// volume's epoch is sent for optimistic locking.
     static String begin(JsonObject volume, Session session) throws CommandFailure, IOException {
         RequestPath path =
                 RequestPath.of(Operation.VOLUME_TAKEOVER, volume.text("Name")).with("version", volume.number("Epoch"));
         return session.engine().post(path, null).text("ID");
     }
 
-    /// Returns the lines that tell the user which writes a failover to the standby would lose.
+    /// Returns a warning about the writes that a failover to the volume's standby replica would lose.
     static String formatLossWarning(JsonObject volume, Instant now) {
         JsonObject standby = volume.tree("Standby");
         String owner = volume.text("Hostname");
@@ -114,14 +119,14 @@ final class VolumeFailover {
                                 .formatted(owner);
     }
 
-    /// Describes the writes that a standby lacks, such as `no write` or `up to 36s of writes`.
+    /// Describes the writes missing from a volume's standby replica, such as `no write` or `up to 36s of writes`.
     ///
     /// @param standby a volume's `Standby` or `LastTakeover`, with `LossSeconds`
     static String describeLoss(JsonObject standby) {
         return Standby.describeLoss(Duration.ofSeconds(standby.number("LossSeconds")));
     }
 
-    /// Formats the age of a standby's copy, such as `14 s` or `3 hours`.
+    /// Formats the age of the data in a volume's standby replica, such as `14 s` or `3 hours`.
     static String age(JsonObject standby, Instant now) {
         long seconds = Math.max(
                 0,

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Implements `volume ls`, which lists the pinned volumes with node, status, last backup and standby.
+/// Implements `volume ls`, which lists the pinned (node-bound) volumes with node, status, last backup and standby
+/// replica.
 final class VolumeList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal volume ls",
@@ -28,8 +29,10 @@ final class VolumeList implements Subcommand.Action {
             CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display volume names\n",
             CommandUsage.Arity.NONE);
 
+    /// The default `--format` template of `volume ls`, without the optional column for standby replicas.
     private static final String TABLE =
             "table {{.Name}}\t{{.Node}}\t{{.Status}}\t{{.Size}}\t{{.Services}}\t{{.LastBackup}}\t{{.Proven}}";
+    /// The default table format and column headers of `volume ls`.
     private static final ListKind LISTING = new ListKind(
             "*volume.volumeContext",
             TABLE,
@@ -84,6 +87,7 @@ final class VolumeList implements Subcommand.Action {
         return 0;
     }
 
+    /// Returns the text of a volume's `STATUS` column, such as `Ready` or `Node down`.
     private static String status(JsonObject volume) {
         if (volume.has("Transfer")) {
             return (volume.text("Transfer.Kind").equals("move") ? "Moving to " : "Restoring on ")
@@ -103,6 +107,7 @@ final class VolumeList implements Subcommand.Action {
         };
     }
 
+    /// Formats the node and replication lag of a volume's standby replica, for `volume ls`.
     private static String formatStandby(JsonObject standby, Instant now) {
         if (standby.text("Hostname").isEmpty()) {
             return "No node";
@@ -116,7 +121,7 @@ final class VolumeList implements Subcommand.Action {
         return standby.text("Error").isEmpty() ? text : text + " (the latest failed)";
     }
 
-    /// Formats the age of a volume's last successful backup or check, noting a later failure.
+    /// Formats the age of a volume's last successful backup or test restore, noting a later failure.
     ///
     /// @param kind the operation: `Backup` or `Check`
     private static String formatLastSuccess(String kind, JsonObject volume, Instant now) {

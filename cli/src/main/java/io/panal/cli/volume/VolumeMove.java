@@ -10,7 +10,7 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.Set;
 
-/// Implements `volume move`, which moves a pinned volume and the volume's services to another node.
+/// Implements `volume move`, which moves a pinned (node-bound) volume and the volume's services to another node.
 final class VolumeMove implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal volume move",

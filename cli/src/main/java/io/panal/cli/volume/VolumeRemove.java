@@ -21,10 +21,12 @@ import java.util.Optional;
 /// Implements `volume rm`, which deletes a volume's files, and `volume forget`, which abandons the data so that
 /// services can start on another node.
 final class VolumeRemove {
+    /// The time after which `volume rm` stops waiting for a blocked deletion.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private VolumeRemove() {}
 
+    /// Returns the command `volume rm`.
     static Subcommand remove() {
         var usage = new CommandUsage(
                 "panal volume rm",
@@ -37,6 +39,7 @@ final class VolumeRemove {
                 usage, (arguments, session) -> OneByOne.run(arguments.operands(), name -> remove(name, session)));
     }
 
+    /// Requests a volume's deletion, and waits until the node has deleted the files.
     private static void remove(String name, Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
         engine.delete(Operation.VOLUME_REMOVE, name);
@@ -67,6 +70,8 @@ final class VolumeRemove {
         session.out().println(name);
     }
 
+    /// Returns the command `volume forget`, which abandons a volume's data so that services can start on another
+    /// node.
     static Subcommand forget() {
         var usage = CommandUsage.of(
                 "panal volume forget",
@@ -77,6 +82,7 @@ final class VolumeRemove {
         return new Subcommand.Leaf(usage, VolumeRemove::forget);
     }
 
+    /// Abandons a volume's data after confirmation, so that the volume's services can start on another node.
     private static int forget(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
         JsonObject volume = VolumeCommands.fetchVolume(session.engine(), name);

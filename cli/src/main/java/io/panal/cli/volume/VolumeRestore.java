@@ -18,11 +18,13 @@ import java.util.Set;
 /// Implements `volume restore`, `volume snapshots` and `volume repository`. None of these commands requires the
 /// volume to exist.
 final class VolumeRestore {
+    /// The definition and help of `--from`, which selects the backup repository.
     private static final String FROM_OPTION =
             "--from string   Secret with the repository's settings (default: the label io.panal.backup.to)\n";
 
     private VolumeRestore() {}
 
+    /// Returns the command `volume restore`.
     static Subcommand restore() {
         var usage = CommandUsage.of(
                 "panal volume restore",
@@ -37,6 +39,7 @@ final class VolumeRestore {
         return new Subcommand.Leaf(usage, VolumeRestore::restore);
     }
 
+    /// Restores a volume from a backup snapshot, and waits until the volume's services run.
     private static int restore(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.text("as", arguments.operand(0));
         RequestPath path = RequestPath.of(Operation.VOLUME_RESTORE, name)
@@ -99,6 +102,8 @@ final class VolumeRestore {
         return response.text("ID");
     }
 
+    /// Returns the command `volume repository`, which prints the environment variables for opening a backup
+    /// directly with restic.
     static Subcommand repositoryCommand() {
         var usage = CommandUsage.of(
                 "panal volume repository",
@@ -130,12 +135,14 @@ final class VolumeRestore {
         });
     }
 
+    /// Returns the API request that lists a volume's backup snapshots.
     private static RequestPath snapshotsPath(Arguments arguments) {
         return RequestPath.of(Operation.VOLUME_SNAPSHOTS, arguments.operand(0))
                 .with("repository", arguments.text("from"))
                 .with("node", arguments.text("node"));
     }
 
+    /// Returns the command `volume snapshots`, which lists a volume's backups.
     static Subcommand snapshotsCommand() {
         var usage = CommandUsage.of(
                 "panal volume snapshots",

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Applies the unavoidable changes that a service made by `service create` undergoes when exported into a stack's
-/// compose file.
+/// Converts a standalone service, made by `service create`, to a member of a stack for export to a compose file.
+/// Makes only unavoidable changes.
 final class Adoption {
+    /// A regular expression for the placeholder `{{.Service.Name}}` in a mount's source.
     private static final String NAME_TEMPLATE = "\\{\\{\\s*\\.Service\\.Name\\s*}}";
 
     private Adoption() {}

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Normalizes a service spec by dropping empty and default values and sorting lists, so that equivalent specs from
 /// different clients are equal.
 final class CanonicalSpec {
-    /// The default values by field path (Docker 20.10, `insertDefaults=true`). For these fields, zero and false
-    /// are significant.
+    /// Docker's default values in a service spec, by field path, which normalization removes (Docker 20.10,
+    /// `insertDefaults=true`). In these fields zero and false are kept, because both differ from an unset value.
     private static final Map<String, Object> DEFAULTS = Map.ofEntries(
             Map.entry("TaskTemplate.Runtime", "container"),
             Map.entry("TaskTemplate.ContainerSpec.Isolation", "default"),
@@ -100,6 +100,7 @@ final class CanonicalSpec {
         return canonical;
     }
 
+    /// Returns an image reference in the short form, with the default tag if none is set.
     static String normalizeImage(String name) {
         return ImageNames.withDefaultTag(ImageNames.familiar(name));
     }
@@ -158,6 +159,7 @@ final class CanonicalSpec {
         };
     }
 
+    /// Returns the JSON object at a spec path without empty and default fields; null if the object can be omitted.
     private static @Nullable Object stripObjectDefaults(String path, Map<?, ?> members) {
         Map<String, @Nullable Object> retained = new TreeMap<>();
         members.forEach((name, member) -> {
@@ -177,6 +179,8 @@ final class CanonicalSpec {
         return path.endsWith("Labels") || path.endsWith(".Options") || path.endsWith("Sysctls");
     }
 
+    /// Returns the list at a spec path without default values, sorted if the order is insignificant; null if
+    /// nothing remains.
     private static @Nullable Object stripListDefaults(String path, List<?> elements) {
         List<Object> retained = new ArrayList<>(elements.size());
         for (Object element : elements) {

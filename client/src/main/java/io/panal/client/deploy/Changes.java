@@ -53,6 +53,7 @@ record Changes(
         return changes;
     }
 
+    /// Returns whether the deployment has nothing to create, update or remove.
     boolean isEmpty() {
         return parts.isEmpty() && serviceRemovals.isEmpty() && services.isEmpty() && unused.isEmpty();
     }
@@ -66,6 +67,7 @@ record Changes(
         return all;
     }
 
+    /// Schedules the removal of an obsolete object if `prune` is set; otherwise records the object as kept.
     private void pruneOrKeep(DeploymentStep removal, boolean prune, List<DeploymentStep> removals) {
         if (prune) {
             removals.add(removal);
@@ -94,6 +96,7 @@ record Changes(
         }
     }
 
+    /// Adds a step that updates an existing secret's or config's labels, if different from the desired labels.
     private void relabel(ObjectKind kind, JsonObject object, Map<String, String> desired) {
         Map<String, String> actual = object.strings("Spec.Labels");
         Map<String, String> labels = new HashMap<>(desired);
@@ -108,6 +111,9 @@ record Changes(
         }
     }
 
+    /// Adds a step that creates or updates a service, or records the service as unchanged.
+    ///
+    /// @param networks the network names by ID
     private void addService(CurrentStack present, JsonObject spec, Map<String, String> networks) {
         String name = spec.text("Name");
         JsonObject service = present.services().get(name);
@@ -126,8 +132,8 @@ record Changes(
         }
     }
 
-    /// Adds steps that remove previous versions and copies of files, unless a service needs the file for a
-    /// rollback. Other unused objects are removed only with `prune`.
+    /// Adds steps that remove superseded secrets and configs, including copies of local files, unless needed for a
+    /// service's rollback. Other unused objects are removed only with `prune`.
     private void addUnused(
             CurrentStack present, TargetStack target, FileVersions versions, List<JsonObject> specs, boolean prune) {
         Set<String> used = new HashSet<>();
@@ -168,6 +174,7 @@ record Changes(
         });
     }
 
+    /// Returns the `Name` fields of these request bodies.
     private static Set<String> names(List<JsonObject> bodies) {
         Set<String> names = new HashSet<>();
         bodies.forEach(body -> names.add(body.text("Name")));

@@ -10,15 +10,18 @@ import org.jspecify.annotations.Nullable;
 final class ComposeKeyWriter {
     private ComposeKeyWriter() {}
 
-    /// Returns a new object with the selected fields under compose keys.
+    /// Builds a section of a compose file from selected fields of an Engine API object.
     ///
-    /// @param keys the whitespace-separated mappings, such as `Dir=working_dir`
+    /// @param keys the whitespace-separated mappings from field to compose key, such as `Dir=working_dir`
     static JsonObject of(JsonObject from, String keys) {
         JsonObject written = JsonObject.empty();
         copy(from, written, keys);
         return written;
     }
 
+    /// Copies Engine API fields to compose keys, converting durations and sizes.
+    ///
+    /// @param keys the whitespace-separated mappings, such as `Dir=working_dir`
     static void copy(JsonObject from, JsonObject to, String keys) {
         for (String pair : keys.split("\\s+", -1)) {
             String member = pair.substring(0, pair.indexOf('='));
@@ -26,6 +29,7 @@ final class ComposeKeyWriter {
         }
     }
 
+    /// Returns the Engine API field `member` in compose notation, such as `10s` for nanoseconds; null if absent.
     private static @Nullable Object toComposeValue(String member, JsonObject from) {
         if (from.at(member) instanceof Double share) {
             return BigDecimal.valueOf(share).stripTrailingZeros();

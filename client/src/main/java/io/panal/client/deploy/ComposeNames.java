@@ -58,6 +58,7 @@ final class ComposeNames {
             """;
 
     private static final long MIB = 1L << 20;
+    /// The number of hexadecimal digits of an image digest shown in a diff.
     private static final int DIGEST_DIGITS = 12;
 
     private ComposeNames() {}
@@ -87,6 +88,7 @@ final class ComposeNames {
         };
     }
 
+    /// Returns whether the service spec field at this path holds a duration in nanoseconds.
     private static boolean isDuration(String path) {
         String member = path.substring(path.lastIndexOf('.') + 1);
         return switch (member) {
@@ -102,6 +104,7 @@ final class ComposeNames {
         };
     }
 
+    /// Formats `count / unit` with at most three decimal places.
     private static String decimal(long count, long unit) {
         return BigDecimal.valueOf(count)
                 .divide(BigDecimal.valueOf(unit), 3, RoundingMode.HALF_UP)
@@ -116,6 +119,7 @@ final class ComposeNames {
         return at < 0 || end >= reference.length() ? reference : reference.substring(0, end) + "...";
     }
 
+    /// Formats a nested spec object for a diff: briefly for a port, network, secret or config, otherwise as JSON.
     private static String formatObject(String path, JsonObject members) {
         if (path.endsWith("EndpointSpec.Ports")) {
             String published = members.number("PublishedPort") == 0 ? "" : members.number("PublishedPort") + ":";
@@ -129,6 +133,8 @@ final class ComposeNames {
         return source.isEmpty() ? Json.plain(members.map()) : source;
     }
 
+    /// Formats a secret or config reference as `name as target`, and a network by name; an empty string for other
+    /// spec paths.
     private static String formatReference(String path, JsonObject members) {
         for (ObjectKind kind : ObjectKind.FILES) {
             if (path.endsWith(kind.referencesField())) {

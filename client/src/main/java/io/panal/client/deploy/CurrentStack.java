@@ -24,8 +24,11 @@ record CurrentStack(
         Map<ObjectKind, Map<String, JsonObject>> parts,
         Map<String, JsonObject> services,
         Map<ObjectKind, Map<String, JsonObject>> outside) {
+    /// The key of the label that names the stack to which an object belongs.
     static final String LABEL = "com.docker.stack.namespace";
 
+    /// Fetches a stack's existing services, networks, secrets and configs, and the external objects that the
+    /// target uses.
     static CurrentStack read(ParallelRequests requests, TargetStack target) throws IOException {
         List<ParallelRequests.EngineCall<List<JsonObject>>> works = new ArrayList<>();
         works.add(engine ->
@@ -65,10 +68,12 @@ record CurrentStack(
         return new CurrentStack(parts, services, outside);
     }
 
+    /// Returns the stack's existing networks, secrets or configs, by name.
     Map<String, JsonObject> of(ObjectKind kind) {
         return parts.getOrDefault(kind, Map.of());
     }
 
+    /// Returns the existing external networks, secrets or configs that the stack uses, by name.
     Map<String, JsonObject> outside(ObjectKind kind) {
         return outside.getOrDefault(kind, Map.of());
     }

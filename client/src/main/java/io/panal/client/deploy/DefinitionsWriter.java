@@ -15,10 +15,13 @@ import java.util.TreeMap;
 /// Writes the top-level networks, volumes, secrets and configs for a [ProjectWriter]. Each defining method returns
 /// the definition's key.
 final class DefinitionsWriter {
+    /// The name of the stack being exported.
     private final String stack;
+    /// The compose document to which the top-level definitions are added.
     private final JsonObject root;
 
-    /// The compose keys assigned so far, by section and by name in the swarm.
+    /// The names already given to networks, volumes, secrets and configs in the generated compose file. Keyed by
+    /// top-level section, and then by the object's name in the swarm.
     private final Map<String, Map<String, String>> keys = new HashMap<>();
 
     DefinitionsWriter(String stack, JsonObject root) {
@@ -26,10 +29,13 @@ final class DefinitionsWriter {
         this.root = root;
     }
 
+    /// Declares an object as `external` in a top-level compose section, and returns the object's key.
     String defineExternal(String section, String name) {
         return define(section, name, JsonObject.empty().put("external", true));
     }
 
+    /// Adds a network to the compose file, and returns the key. Any network but the stack's own overlays is
+    /// declared `external`.
     String defineNetwork(JsonObject network) {
         // A stack can only create overlays.
         if (!isOfStack(network.strings("Labels"))
@@ -64,6 +70,7 @@ final class DefinitionsWriter {
         return written;
     }
 
+    /// Converts an IP address to a number, ignoring a CIDR prefix length.
     private static BigInteger address(String text) {
         return new BigInteger(1, InetAddress.ofLiteral(text.split("/", 2)[0]).getAddress());
     }
@@ -78,6 +85,7 @@ final class DefinitionsWriter {
         return define("volumes", mount.text("Source"), written);
     }
 
+    /// Returns whether the labels assign an object to the stack being exported.
     boolean isOfStack(Map<String, String> labels) {
         return stack.equals(labels.get(CurrentStack.LABEL));
     }
@@ -89,11 +97,13 @@ final class DefinitionsWriter {
         return rest;
     }
 
+    /// Converts an object's name to a compose key, removing the stack prefix and replacing invalid characters.
     String shortName(String name) {
         return (name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name)
                 .replaceAll("[^A-Za-z0-9_.-]+", "-");
     }
 
+    /// Adds a definition to a top-level compose section once, and returns the unique key assigned to the object.
     private String define(String section, String name, JsonObject definition) {
         Map<String, String> known = keys.computeIfAbsent(section, _ -> new HashMap<>());
         String key = known.get(name);

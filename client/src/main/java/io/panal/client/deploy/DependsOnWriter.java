@@ -14,6 +14,7 @@ import java.util.TreeMap;
 
 /// Converts the label with a service's dependencies to the compose key `depends_on`.
 final class DependsOnWriter {
+    /// The options that the short list form of `depends_on` implies.
     private static final Dependency DEFAULT_DEPENDENCY =
             new Dependency(Condition.SERVICE_STARTED, Optional.of(true), false);
 
@@ -48,6 +49,8 @@ final class DependsOnWriter {
                         : written);
     }
 
+    /// Returns whether `depends_on` can reproduce a dependency exactly, which requires a service of the same
+    /// stack.
     private static boolean isExpressible(String name, Dependency dependency, RunningStack stack) {
         // The key would turn a service whose completion is awaited into a job.
         boolean needsJob = dependency.condition() == Condition.SERVICE_COMPLETED_SUCCESSFULLY;
@@ -58,6 +61,7 @@ final class DependsOnWriter {
                         .anyMatch(service -> !needsJob || !service.has("Spec.Mode.Replicated"));
     }
 
+    /// Returns a dependency in the long form of `depends_on`.
     private static JsonObject options(Dependency dependency) {
         JsonObject options =
                 JsonObject.empty().put("condition", dependency.condition().word());

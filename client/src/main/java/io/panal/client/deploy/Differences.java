@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Formats diffs of service specs and configs as lines: `-` for a previous value, `+` for a new value.
 final class Differences {
+    /// The maximum number of diff lines shown for one config.
     private static final int DIFF_LINES_MAX = 40;
 
     /// The compose keys whose values are never redacted, because the values are names of swarm objects.
     private static final List<String> NEVER_HIDDEN = List.of("image", "ports", "networks", "secrets", "configs");
 
+    /// The diff output so far, each line starting with `-` or `+`.
     private final List<String> lines = new ArrayList<>();
+    /// Controls whether strings that may contain secrets are redacted in the diff.
     private final boolean hidesValues;
 
     private Differences(boolean hidesValues) {
@@ -47,6 +50,7 @@ final class Differences {
         }
     }
 
+    /// Compares two values at a spec path recursively, and adds diff lines. Null means an absent field.
     private void diffValues(String path, @Nullable Object previous, @Nullable Object desired) {
         boolean isSaidElsewhere = path.endsWith("SecretID") || path.endsWith("ConfigID");
         if (isSaidElsewhere || (previous == null ? desired == null : previous.equals(desired))) {
@@ -67,6 +71,7 @@ final class Differences {
         }
     }
 
+    /// Returns the value if a list, otherwise an empty list.
     static List<?> asList(@Nullable Object value) {
         return value instanceof List<?> elements ? elements : List.of();
     }
@@ -92,12 +97,14 @@ final class Differences {
         }
     }
 
+    /// Adds a diff line with the sign `-` or `+`, the compose key and the value. Skips a null value.
     private void add(String sign, String path, @Nullable Object value) {
         if (value != null) {
             lines.add(sign + " " + ComposeNames.key(path) + ": " + formatOrRedact(path, value));
         }
     }
 
+    /// Formats a spec value for a diff, or returns `(hidden)` for a possibly secret value when redaction is on.
     private String formatOrRedact(String path, Object value) {
         String key = ComposeNames.key(path);
         String text = ComposeNames.value(path, value);
@@ -117,6 +124,7 @@ final class Differences {
         return (old + fresh).indexOf(0) < 0 ? truncate(ofTexts(old, fresh)) : List.of("~ binary content");
     }
 
+    /// Returns the files of a directory that is packed into a config, by path; empty for other content.
     private static Map<String, PackedFiles.Entry> entries(byte[] content) {
         Map<String, PackedFiles.Entry> entries = new TreeMap<>();
         for (PackedFiles.Entry entry :
@@ -126,6 +134,7 @@ final class Differences {
         return entries;
     }
 
+    /// Lists the paths that were added (`+`), removed (`-`) or changed (`~`) between two versions of a directory.
     private static List<String> ofFiles(
             Map<String, PackedFiles.Entry> previous, Map<String, PackedFiles.Entry> desired) {
         Map<String, String> signs = new TreeMap<>();
@@ -159,6 +168,7 @@ final class Differences {
         return lines;
     }
 
+    /// Cuts a diff after 40 lines, and appends the number of omitted lines.
     private static List<String> truncate(List<String> lines) {
         if (lines.size() <= DIFF_LINES_MAX) {
             return lines;

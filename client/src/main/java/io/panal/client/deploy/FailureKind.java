@@ -12,8 +12,10 @@ enum FailureKind {
     /// A permanent rejection: a retry would fail too.
     REFUSED;
 
+    /// The HTTP status `409 Conflict`.
     private static final int CONFLICT = 409;
 
+    /// Classifies a failed Engine API request as transient, conflicting or permanent.
     static FailureKind of(IOException failure) {
         if (!(failure instanceof RefusedException refused)) {
             return NOBODY_THERE;

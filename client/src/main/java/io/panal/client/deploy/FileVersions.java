@@ -22,7 +22,9 @@ import java.util.TreeMap;
 /// @param versions the versions by kind and by the name in the compose file
 record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
 
+    /// The maximum length of a secret's or config's name, including the hash suffix.
     private static final int NAME_LENGTH_MAX = 64;
+    /// The length of the content hash appended to the name of a changed secret or config.
     private static final int HASH_DIGITS = 8;
 
     /// The existing or future secret or config that holds a file's current content.
@@ -39,6 +41,8 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         record ToCreate(String name, JsonObject body, JsonObject previous) implements FileVersion {}
     }
 
+    /// Determines for each secret and config of a stack whether an existing version has the desired content, or a
+    /// new version is needed.
     static FileVersions read(ParallelRequests requests, TargetStack target, CurrentStack present) throws IOException {
         List<ParallelRequests.EngineCall<FileVersion>> works = new ArrayList<>();
         for (ObjectKind kind : ObjectKind.FILES) {
@@ -60,6 +64,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         return new FileVersions(held);
     }
 
+    /// Returns the chosen version of each secret or each config, by unversioned name.
     Map<String, FileVersion> of(ObjectKind kind) {
         return versions.getOrDefault(kind, Map.of());
     }
@@ -70,6 +75,8 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         return file.isEmpty() ? object.text("Spec.Name") : file;
     }
 
+    /// Finds the existing secret or config with the file's content, or plans a new object, with a hash suffix if
+    /// the name is taken.
     private static FileVersion resolveVersion(
             EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> existing)
             throws IOException {
@@ -96,6 +103,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         return new FileVersion.ToCreate(version, body, previous);
     }
 
+    /// Returns whether the existing secret or config `object` has the data and drivers of the desired `file`.
     private static boolean hasSameContent(EngineClient engine, ObjectKind kind, JsonObject object, JsonObject file)
             throws IOException {
         boolean sameDrivers = object.text("Spec.Templating.Name").equals(file.text("Templating.Name"))

@@ -9,11 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Finds service updates that would separate a service from the right node or daemon socket, as a compose file
-/// from before a migration does.
+/// Detects service updates that would accidentally change a constraint that ties a service to one node, or mount
+/// Docker's API socket instead of Panal's. A typical cause is a compose file from before the migration from
+/// Docker.
 record HostBindingChecks(List<String> warnings, List<String> refusals) {
+    /// A regular expression for a placement constraint on `node.id`.
     private static final String NODE_ID_CONSTRAINT = "node\\.id[=!]=[a-z0-9]{25}";
 
+    /// Checks a deployment's service updates for unknown node IDs, dropped hostname constraints and a switch to
+    /// Docker's socket.
     static HostBindingChecks of(ParallelRequests requests, Changes changes) throws IOException {
         var ties = new HostBindingChecks(new ArrayList<>(), new ArrayList<>());
         for (DeploymentStep step : changes.services()) {
@@ -43,6 +47,7 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
                 .formatted(update.subject(), constraint, String.join(", ", previous))));
     }
 
+    /// Warns if an update removes a hostname constraint from a service that bind-mounts data of that host.
     private void warnOfDroppedHostConstraint(DeploymentStep.Update update) {
         List<String> previous = constraints(update.previous(), ".*");
         List<String> desired = constraints(update.desired(), ".*");
@@ -55,6 +60,7 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
         }
     }
 
+    /// Warns if an update replaces a mount of Panal's API socket with Docker's socket.
     private void warnOfDockerSocket(DeploymentStep.Update update) {
         for (String previous : bindSources(update.previous(), "/run/panal/docker.sock"::equals)) {
             for (String desired : bindSources(update.desired(), path -> path.matches("(/var)?/run/docker\\.sock"))) {
@@ -64,6 +70,7 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
         }
     }
 
+    /// Returns the spec's placement constraints that match a regular expression, with spaces removed.
     private static List<String> constraints(JsonObject spec, String expression) {
         return spec.texts("TaskTemplate.Placement.Constraints").stream()
                 .map(constraint -> constraint.replace(" ", ""))
@@ -71,6 +78,7 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
                 .toList();
     }
 
+    /// Returns the host paths of the spec's bind mounts that pass the filter.
     private static List<String> bindSources(JsonObject spec, Predicate<String> filter) {
         return spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
                 .map(mount -> mount.text("Source"))

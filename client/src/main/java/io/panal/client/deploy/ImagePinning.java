@@ -30,7 +30,8 @@ public record ImagePinning(
         this(resolution, configuration, sendsLogins, Map.of());
     }
 
-    /// Returns pinning settings that neither read nor send registry credentials.
+    /// Returns settings for pinning images to digests anonymously, without reading or sending registry
+    /// credentials.
     public static ImagePinning withoutLogins(Resolution resolution) {
         // Nothing reads the directory.
         return new ImagePinning(resolution, Path.of("/nonexistent"), false);
@@ -43,8 +44,11 @@ public record ImagePinning(
 
     /// The policy of `--resolve-image`: query the registry for a digest always, only for changed images, or never.
     public enum Resolution {
+        /// Queries the registry for each image's digest on every deployment.
         ALWAYS,
+        /// Queries the registry only for images that differ from the running service's image.
         CHANGED,
+        /// Never queries the registry for an image digest.
         NEVER
     }
 
@@ -96,6 +100,7 @@ public record ImagePinning(
         return new Pinned(specs, warnings);
     }
 
+    /// Returns whether `--resolve-image` requires a registry lookup of this service's image digest.
     private boolean needsResolution(JsonObject spec, Map<String, JsonObject> currentServices) {
         return switch (resolution) {
             case ALWAYS -> true;
@@ -104,15 +109,18 @@ public record ImagePinning(
         };
     }
 
+    /// Returns a service spec's image reference, normalized for a registry lookup.
     private static String image(JsonObject spec) {
         return RegistryImage.normalizeReference(spec.text("TaskTemplate.ContainerSpec.Image"));
     }
 
+    /// Returns the spec's mutable `ContainerSpec`, created if missing.
     private static JsonObject container(JsonObject spec) {
         return spec.make("TaskTemplate.ContainerSpec");
     }
 
-    /// Returns whether the service already uses this image, with any digest, or as the copy migrated from Docker.
+    /// Returns whether the deployed service already uses this image, ignoring the digest. A copy of the image that
+    /// was migrated from Docker also counts.
     private static boolean isRunning(String image, JsonObject spec, Map<String, JsonObject> currentServices) {
         JsonObject service = currentServices.getOrDefault(spec.text("Name"), JsonObject.empty());
         String deployed = service.text("Spec.TaskTemplate.ContainerSpec.Image");
@@ -127,8 +135,8 @@ public record ImagePinning(
                         || ImageNames.withoutDigest(deployed).equals(image));
     }
 
-    /// Returns whether the service already runs this exact digest without a platform list. The registry's result
-    /// could then only add platforms, which would replace the tasks.
+    /// Returns whether the service already runs this exact digest without a platform list. Such a spec is left
+    /// unchanged, because adding the registry's platforms would replace the tasks.
     private static boolean runsWithoutPlatforms(
             String image, JsonObject spec, Map<String, JsonObject> currentServices) {
         return ImageNames.hasDigest(image)
@@ -139,6 +147,7 @@ public record ImagePinning(
                         .isEmpty();
     }
 
+    /// Writes the registry's digest and platforms into a service spec, keeping explicitly requested platforms.
     private static void pin(JsonObject spec, String image, RegistryImage registry) {
         Object desired = spec.at("TaskTemplate.Placement.Platforms");
         registry.pin(spec.make("TaskTemplate"), image);
@@ -147,6 +156,8 @@ public record ImagePinning(
         }
     }
 
+    /// Copies the running service's image reference, with any digest, into the new spec. Also copies the platforms
+    /// if the spec has none.
     private static void keepRunningImage(JsonObject spec, JsonObject service) {
         container(spec).put("Image", service.text("Spec.TaskTemplate.ContainerSpec.Image"));
         Object platforms = service.at("Spec.TaskTemplate.Placement.Platforms");

@@ -47,6 +47,7 @@ final class LabelledSecrets {
                 .toList();
     }
 
+    /// Returns the service and volume labels of a spec whose values name a secret.
     private static List<Reference> references(JsonObject spec) {
         Stream<Reference> repositories = spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
                 .map(mount -> new Reference(mount.tree("VolumeOptions.Labels"), Label.BACKUP_TO.key()));

@@ -12,7 +12,9 @@ public enum ObjectKind {
     /// The kinds that hold immutable file content: secrets and configs.
     static final List<ObjectKind> FILES = List.of(SECRET, CONFIG);
 
+    /// The kind's name in messages and commands, such as `secret`.
     private final String word;
+    /// The exclusive size limit for the content of a secret or config; zero for networks.
     private final int limitBytes;
 
     ObjectKind(String word, int limitBytes) {
@@ -40,6 +42,7 @@ public enum ObjectKind {
         return this == SECRET ? "SecretName" : "ConfigName";
     }
 
+    /// Returns the field of a service's reference that holds the ID: `SecretID` or `ConfigID`.
     String idField() {
         return this == SECRET ? "SecretID" : "ConfigID";
     }
@@ -49,6 +52,7 @@ public enum ObjectKind {
         return this == NETWORK ? object.text("Name") : object.text("Spec.Name");
     }
 
+    /// Returns the ID of a network, secret or config from the Engine API's JSON.
     String idOf(JsonObject object) {
         return this == NETWORK ? object.text("Id") : object.text("ID");
     }

@@ -24,12 +24,13 @@ import java.util.TreeSet;
 
 /// Finds the parts of a deployment that the swarm would reject, before anything is changed.
 final class PreflightChecks {
+    /// The overlay driver option with the allocated VXLAN IDs, which is ignored when networks are compared.
     private static final String VXLAN_IDS_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
     private PreflightChecks() {}
 
-    /// Checks file sizes, immutable network settings, service modes and node pins, and returns one message per
-    /// problem.
+    /// Returns one message per reason why a deployment must fail: an invalid secret or config size, a changed
+    /// network or service mode, or a move away from bind-mounted data.
     static List<String> check(CurrentStack present, TargetStack target) {
         List<String> refusals = new ArrayList<>();
         for (ObjectKind kind : ObjectKind.FILES) {
@@ -139,8 +140,8 @@ final class PreflightChecks {
                 .toList();
     }
 
-    /// Validates a service spec on the daemon, omitting objects that do not exist yet. Returns the message of a
-    /// 403, or else an empty string.
+    /// Checks in advance whether the user may deploy a service spec, and returns the daemon's HTTP 403 message, or
+    /// else an empty string. References to objects that do not exist yet are left out of the check.
     private static String fetchDenial(EngineClient engine, DeploymentStep step, List<String> pendingObjects)
             throws IOException {
         JsonObject spec = step.spec().copy();
@@ -238,6 +239,8 @@ final class PreflightChecks {
                 .toList();
     }
 
+    /// Returns the error for a missing external network, secret or config, with the command that creates the
+    /// object.
     private static String describeMissing(TargetStack.External other) {
         String create = switch (other.kind()) {
             case NETWORK -> "network create --driver overlay " + other.name();
@@ -248,6 +251,7 @@ final class PreflightChecks {
                 .formatted(other.kind().word(), other.name(), create);
     }
 
+    /// Adds an error to `refusals` if a secret or config is too large or empty.
     private static void checkSize(ObjectKind kind, JsonObject file, List<String> refusals) {
         int bytes = Base64.getDecoder().decode(file.text("Data")).length;
         boolean hasDriver = file.has("Driver.Name");
@@ -298,16 +302,19 @@ final class PreflightChecks {
         return options;
     }
 
+    /// Returns a network's driver; `overlay` if unset.
     static String driver(JsonObject network) {
         return network.text("Driver").isEmpty() ? "overlay" : network.text("Driver");
     }
 
+    /// Records a message under the network field `member` if the desired and actual values differ.
     private static void compare(String member, String desired, String actual, Map<String, String> differences) {
         if (!desired.equals(actual)) {
             differences.put(member, actual + ", and the file says " + desired);
         }
     }
 
+    /// Adds an error to `refusals` if the spec would change a service's mode, such as from replicated to global.
     private static void checkMode(JsonObject spec, JsonObject service, List<String> refusals) {
         String desired = modeOf(spec);
         String currentMode = modeOf(service.tree("Spec"));
@@ -317,6 +324,7 @@ final class PreflightChecks {
         }
     }
 
+    /// Returns a service spec's mode: `Replicated`, `Global`, `ReplicatedJob` or `GlobalJob`.
     private static String modeOf(JsonObject spec) {
         JsonObject mode = spec.tree("Mode");
         for (String name : List.of("Global", "GlobalJob", "ReplicatedJob")) {

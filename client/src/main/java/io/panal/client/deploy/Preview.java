@@ -12,9 +12,12 @@ import java.util.Set;
 
 /// Formats the changes that a deployment would make, for `stack diff` and `--dry-run`.
 final class Preview {
+    /// The JSON path of a service spec's placement constraints.
     private static final String CONSTRAINTS = "TaskTemplate.Placement.Constraints";
 
+    /// The text of the deployment diff written so far.
     private final StringBuilder out = new StringBuilder();
+    /// Controls whether values that may contain secrets are left out of the diff.
     private final boolean hidesValues;
 
     private Preview(boolean hidesValues) {
@@ -36,6 +39,7 @@ final class Preview {
         out.append(text).append('\n');
     }
 
+    /// Appends indented diff lines below the line of a deployment step.
     private void appendDetails(List<String> lines) {
         lines.forEach(line -> appendLine("    " + line));
     }
@@ -72,6 +76,7 @@ final class Preview {
         }
     }
 
+    /// Returns the local path from which a secret or config was copied, if recorded in a label.
     private static Optional<String> copiedPath(JsonObject file) {
         return Optional.ofNullable(file.strings("Labels").get(Label.COPY_OF.key()));
     }
@@ -80,6 +85,7 @@ final class Preview {
         return Base64.getDecoder().decode(data);
     }
 
+    /// Returns a phrase that says whether a service update replaces the running tasks.
     private static String describeTaskImpact(DeploymentStep.Update update) {
         if (update.service().has("JobStatus")) {
             return extensions(update.desired()).schedule().isPresent() ? "from its next run on" : "it runs again";
@@ -92,6 +98,7 @@ final class Preview {
                 : "its tasks are replaced on nodes that no longer fit";
     }
 
+    /// Parses the Panal-specific settings in a service spec's labels.
     private static ServiceExtensions extensions(JsonObject spec) {
         return Settings.ofService(spec.strings("Labels")).extensions();
     }
@@ -113,6 +120,7 @@ final class Preview {
         return template;
     }
 
+    /// Returns a normalized spec's ports with this publish mode. An empty mode selects ingress ports.
     private static List<JsonObject> ports(JsonObject spec, String mode) {
         return spec.trees("EndpointSpec.Ports").stream()
                 .filter(port -> port.text("PublishMode").equals(mode))

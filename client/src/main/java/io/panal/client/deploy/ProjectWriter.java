@@ -20,8 +20,11 @@ import java.util.stream.Stream;
 
 /// Converts the specs of running services back to a compose project, in which secrets and configs are external.
 final class ProjectWriter {
+    /// The JSON path prefix of the container's fields in a service spec.
     private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
+    /// The JSON path of the volume labels in a mount.
     private static final String VOLUME_LABELS = "VolumeOptions.Labels";
+    /// The JSON path of extra tmpfs options, such as `exec`, in a mount.
     private static final String TMPFS_OPTIONS = "TmpfsOptions.Options";
 
     /// Maps the spec fields that need no restructuring to compose keys. `*` abbreviates the path of the container
@@ -50,13 +53,19 @@ final class ProjectWriter {
             TaskTemplate.RestartPolicy.MaxAttempts=deploy.restart_policy.max_attempts
             TaskTemplate.RestartPolicy.Window=deploy.restart_policy.window""";
 
+    /// Maps the fields of an update or rollback config to compose keys, as `Field=key` pairs.
     private static final String UPDATE_KEYS = "Parallelism=parallelism Delay=delay FailureAction=failure_action"
             + " Monitor=monitor MaxFailureRatio=max_failure_ratio Order=order";
 
+    /// The compose document being built.
     private final JsonObject root = JsonObject.empty();
+    /// The running stack to export as a compose file.
     private final RunningStack stack;
+    /// The networks that the services use, by ID and by name.
     private final Map<String, JsonObject> networks;
+    /// Controls whether the exported image references keep the digests.
     private final boolean hasDigests;
+    /// Writes the compose file's top-level networks, volumes, secrets and configs.
     private final DefinitionsWriter definitions;
 
     private ProjectWriter(RunningStack stack, Map<String, JsonObject> networks, boolean hasDigests) {
@@ -75,6 +84,8 @@ final class ProjectWriter {
         return project.root;
     }
 
+    /// Converts a service spec to an entry of the compose file's `services`, and declares the objects that the
+    /// service uses.
     private void addService(JsonObject serviceSpec) {
         JsonObject spec = CanonicalSpec.of(serviceSpec, RunningStack.names(networks));
         String name = definitions.shortName(spec.text("Name"));
@@ -112,6 +123,9 @@ final class ProjectWriter {
         addDeploy(spec, service);
     }
 
+    /// Writes a compose service's `image`.
+    ///
+    /// @param labelledImage the spelling in the original compose file, preferred when digests are omitted
     private void addImage(JsonObject spec, String labelledImage, JsonObject service) {
         String image = spec.text(CONTAINER + "Image");
         if (!hasDigests) {
@@ -130,6 +144,7 @@ final class ProjectWriter {
         }
     }
 
+    /// Writes a container spec's hosts, ulimits and security options to a compose service.
     private static void addContainer(JsonObject container, JsonObject service) {
         putConverted(
                 container.texts("Hosts"), service, "extra_hosts", host -> host.replaceFirst("^(\\S+) (\\S+)", "$2=$1"));
@@ -143,6 +158,8 @@ final class ProjectWriter {
                 SELinuxContext.Disable=true=label=disable"""));
     }
 
+    /// Writes a spec's mode, labels, update settings and other `deploy` keys to a compose service, and also
+    /// `depends_on` and the swap limit.
     private void addDeploy(JsonObject spec, JsonObject service) {
         Map.of("Global", "global", "GlobalJob", "global-job", "ReplicatedJob", "replicated-job")
                 .forEach((member, mode) -> put(service, "deploy.mode", spec.has("Mode." + member) ? mode : null));
@@ -237,6 +254,7 @@ final class ProjectWriter {
         return mount.text("Target") + ":" + String.join(",", options);
     }
 
+    /// Converts a service's secret or config reference to compose syntax, and declares the object as external.
     private Object toComposeReference(ObjectKind kind, JsonObject reference) {
         JsonObject written = JsonObject.empty()
                 .put("source", definitions.defineExternal(kind.word() + "s", reference.text(kind.nameField())));
@@ -249,6 +267,9 @@ final class ProjectWriter {
         return written.map();
     }
 
+    /// Writes a spec's network attachments to a compose service.
+    ///
+    /// @param name the service's compose key, which is an implicit alias
     private void addNetworks(JsonObject spec, String name, JsonObject service) {
         JsonObject attached = JsonObject.empty();
         for (JsonObject attachment : spec.trees("TaskTemplate.Networks")) {
@@ -271,7 +292,7 @@ final class ProjectWriter {
         }
     }
 
-    /// Returns the keyword of each table row whose field has the row's value.
+    /// Translates Engine API fields to compose keywords: returns each keyword whose field has the listed value.
     ///
     /// @param table the `field=value=keyword` triples, such as `ReadOnly=true=ro`
     private static List<String> matchingKeywords(JsonObject from, String table) {
@@ -282,6 +303,7 @@ final class ProjectWriter {
                 .toList();
     }
 
+    /// Converts each element, and stores the list under a dotted compose key, unless empty.
     private static <T> void putConverted(List<T> elements, JsonObject to, String key, Function<T, Object> converter) {
         put(to, key, elements.stream().map(converter).toList());
     }

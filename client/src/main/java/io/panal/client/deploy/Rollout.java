@@ -25,24 +25,35 @@ import java.util.stream.Collectors;
 
 /// Waits until all tasks of a stack run, and watches each changed service for the service's monitoring period.
 public final class Rollout {
+    /// The time for which a changed service's tasks must keep running, if the update config sets no period.
     private static final Duration DEFAULT_MONITOR_PERIOD = Duration.ofSeconds(5);
+    /// The time for which polling tolerates an unreachable manager or a missing leader.
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
+    /// The maximum number of services that get a separate progress line.
     private static final int PROGRESS_LINES_MAX = 20;
+    /// The length at which a task's error is truncated in a terminal's progress line.
     private static final int ERROR_LENGTH_MAX = 75;
+    /// The number of failed tasks of one replica after which an unattended deployment gives up.
     private static final int CRASH_LOOP_FAILURES = 3;
     private static final int INTERRUPTED_EXIT_CODE = 130;
 
     private final ClientSession session;
     private final EngineClient engine;
+    /// The name of the stack being deployed.
     private final String stack;
+    /// The names of the created or updated services, which must stay healthy for the monitoring period.
     private final Set<String> changed;
+    /// The monotonic clock reading at which waiting for the tasks times out.
     private final Duration deadline;
     private final ProgressDisplay display;
+    /// The progress text last shown, by service or stack name, to avoid repeats.
     private final Map<String, String> displayedLines = new HashMap<>();
+    /// Tracks since when each service has had all tasks running. Maps the service name to a monotonic time.
     private final Map<String, Duration> convergedSince = new HashMap<>();
     /// The normalized spec of each changed service at the first poll, to detect changes by other clients.
     private final Map<String, JsonObject> deployed = new TreeMap<>();
 
+    /// The monotonic clock reading at the last successful poll.
     private Duration lastResponseAt;
 
     /// The number of failed tasks in one slot at which a service counts as failed.
@@ -71,8 +82,8 @@ public final class Rollout {
         ProgressPoller.pollUntil(session, rollout::poll, INTERRUPTED_EXIT_CODE, rollout::onInterrupt);
     }
 
-    /// Waits like [#await], for use inside a server. Polls only once a second, and gives up on a crash loop,
-    /// because no user can press Ctrl-C.
+    /// Blocks until all services of a stack are stable, for use inside a server. Unlike [#await], polls only once
+    /// a second and gives up on a crash loop, because no user can press Ctrl-C.
     public static void follow(ClientSession session, String stack, Set<String> changed, Duration timeout)
             throws CommandFailure, IOException, InterruptedException {
         var rollout = new Rollout(session, stack, changed, timeout, new ProgressDisplay(session.out(), false, false));
@@ -82,6 +93,7 @@ public final class Rollout {
         }
     }
 
+    /// Prints, after Ctrl-C, that the deployment continues in the background.
     private void onInterrupt() {
         display.printMessage(
                 "",
@@ -211,8 +223,9 @@ public final class Rollout {
         return new StackProgress(services, standings);
     }
 
-    /// Returns whether the daemon lists a problem for the service. Zero desired tasks alone is no error: a global
-    /// service also has none before the first task exists, and after all have completed.
+    /// Returns whether the swarm's problem list names the service. Used to confirm that a global service without
+    /// tasks really has no eligible node. Such a service also has no tasks before the first is created, and after
+    /// all have completed.
     private boolean hasProblem(JsonObject service) throws IOException {
         return ProblemList.read(engine, false).stream()
                 .flatMap(list -> list.problems().stream())
@@ -220,8 +233,8 @@ public final class Rollout {
                         && problem.text("Object.ID").equals(service.text("ID")));
     }
 
-    /// Computes a service's progress, treating a crash loop or a rollback as a failure. A rolled-back service
-    /// runs, but not with the file's spec.
+    /// Computes a service's deployment progress. A crash loop counts as a failure. So does a rollback, because the
+    /// service then does not run the compose file's spec.
     private ProgressState progressOf(JsonObject service, List<JsonObject> tasks, Set<String> active) {
         ProgressState state = ProgressState.of(service, tasks, active);
         if (state.failure().isEmpty()
@@ -242,6 +255,7 @@ public final class Rollout {
                 : state;
     }
 
+    /// Returns whether one replica's task history has enough failures to count as a crash loop.
     private boolean keepsFailing(List<JsonObject> slotTasks) {
         return slotTasks.stream()
                         .filter(task -> List.of("failed", "rejected").contains(task.text("Status.State")))
@@ -267,6 +281,7 @@ public final class Rollout {
         return !isUpdating(service) && session.monotonicTime().minus(since).compareTo(period) >= 0;
     }
 
+    /// Updates the progress line of each service, and a total line for a large stack.
     private void show(StackProgress snapshot) {
         snapshot.progress()
                 .forEach(
@@ -276,6 +291,7 @@ public final class Rollout {
         }
     }
 
+    /// Updates one service's progress line with the running tasks and any error or wait reason.
     private void show(String name, ProgressState state, JsonObject service) {
         String error = state.lacking().stream()
                 // A failed task is replaced at once, so its error is seldom that of the newest task.
@@ -306,12 +322,14 @@ public final class Rollout {
         return session.isTerminal() ? Text.truncate(error, ERROR_LENGTH_MAX) : error;
     }
 
+    /// Updates the progress line titled `name` if `isVisible` is set and the text has changed.
     private void showIfChanged(String name, String text, boolean isVisible) {
         if (isVisible && !text.equals(displayedLines.put(name, text))) {
             display.updateLine(name, text);
         }
     }
 
+    /// Builds the error message that explains, service by service, why the stack does not run completely.
     private String describeFailure(StackProgress snapshot) throws IOException {
         var reasons = new MissingTaskReasons(engine, session.now());
         List<String> lines = new ArrayList<>();
@@ -332,6 +350,7 @@ public final class Rollout {
         return String.join("\n", lines);
     }
 
+    /// Fetches the daemon's problem reports for the stack's services, the nodes and the swarm, as printable lines.
     private List<String> problems(StackProgress snapshot) throws IOException {
         return ProblemList.describeForServices(
                 snapshot.services().values().stream()

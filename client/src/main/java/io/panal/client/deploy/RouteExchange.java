@@ -16,14 +16,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Lets the services of one deployment swap route names.
+/// Lets the services of one deployment swap HTTPS host names.
 ///
-/// A route name never has two owners, so each of these services first moves to an unused temporary name.
+/// Two services can never have the same host name at once, so each service first moves to an unused temporary
+/// name.
 final class RouteExchange {
     private RouteExchange() {}
 
-    /// Returns the updates of services that must release a route name that another step claims. Returns none if
-    /// two steps claim the same name.
+    /// Finds the service updates that give up an HTTPS host name needed by another service of the deployment.
+    /// Returns none if two services request the same name.
     static List<DeploymentStep.Update> findHolders(List<DeploymentStep> steps) {
         Set<String> desired = new HashSet<>();
         if (!steps.stream().flatMap(step -> routeKeys(step.spec()).stream()).allMatch(desired::add)) {
@@ -39,6 +40,8 @@ final class RouteExchange {
                 .toList();
     }
 
+    /// Returns the host and path combinations that a service spec's labels request as HTTPS routes. Each
+    /// combination can belong to only one service.
     private static List<String> routeKeys(JsonObject spec) {
         return routes(spec).stream()
                 .flatMap(route -> route.keys().stream())
@@ -46,12 +49,14 @@ final class RouteExchange {
                 .toList();
     }
 
+    /// Parses the HTTPS proxy routes that a service spec's labels request.
     private static List<Route> routes(JsonObject spec) {
         return Settings.ofService(spec.strings("Labels")).routeClaim().routes();
     }
 
-    /// Gives each service the new routes, and changes nothing else. The real update follows separately, so that a
-    /// rollback returns to the previous tasks under the new names.
+    /// Swaps HTTPS host names between services through temporary names, and changes nothing else.
+    ///
+    /// The real update follows separately, so that a rollback returns to the previous tasks under the new names.
     ///
     /// @return the same steps, based on the services' new versions
     static List<DeploymentStep.Update> exchange(
@@ -80,12 +85,15 @@ final class RouteExchange {
         return renamed;
     }
 
-    /// Returns whether a label must change together with the route names: a name needs the matching guards, and
-    /// scaling may need a route.
+    /// Returns whether a service label must be updated in the same step as the service's HTTPS host names, when
+    /// services swap names. True for HTTPS labels, because access restrictions belong to a host name, and for
+    /// autoscaling labels, because autoscaling may need a route.
     private static boolean movesWithRoutes(String label) {
         return label.startsWith(Label.HTTPS.key()) || label.startsWith(ScalePolicy.PREFIX);
     }
 
+    /// Replaces only a service's labels in the swarm, and returns the update step based on the service's new
+    /// version.
     private static DeploymentStep.Update relabel(
             DeploymentStep.Update update, Map<String, String> labels, EngineClient engine, String deployment)
             throws IOException {

@@ -106,6 +106,7 @@ public record RunningStack(
         return lines;
     }
 
+    /// Returns the name of the stack's implicit network, `STACK_default`.
     String defaultNetwork() {
         return name + "_default";
     }
@@ -130,6 +131,7 @@ public record RunningStack(
         return networks;
     }
 
+    /// Returns each network's name under the same key as in `networks`.
     static Map<String, String> names(Map<String, JsonObject> networks) {
         Map<String, String> names = new HashMap<>();
         networks.forEach((id, network) -> names.put(id, network.text("Name")));

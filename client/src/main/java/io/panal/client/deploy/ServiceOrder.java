@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Tracks the services that remain to be created or updated, and releases each after the service's dependencies.
+/// Orders the service creations and updates of a deployment, so that each service follows its dependencies.
 ///
-/// The leader checks `depends_on` against the stored specs. If the application were updated before the migration
-/// job, the previous migration would count as completed.
+/// The order matters because the leader checks `depends_on` against the stored specs. If an application were
+/// updated before its migration job, the previous migration would count as completed.
 final class ServiceOrder {
+    /// The create and update steps that have not succeeded yet, by service name.
     private final Map<String, PendingStep> pending = new LinkedHashMap<>();
 
     /// A service step that has not succeeded yet, with the names in the service's `depends_on`.
@@ -31,6 +32,7 @@ final class ServiceOrder {
         }
     }
 
+    /// Returns whether all services have been created or updated.
     boolean isEmpty() {
         return pending.isEmpty();
     }
@@ -45,16 +47,20 @@ final class ServiceOrder {
         return ready.isEmpty() ? steps() : ready;
     }
 
+    /// Returns all service creations and updates that have not succeeded yet.
     List<DeploymentStep> steps() {
         return pending.values().stream().map(PendingStep::step).toList();
     }
 
+    /// Replaces a service's pending create or update with `step`. The service still waits for the same
+    /// dependencies.
     void replace(DeploymentStep step) {
         pending.computeIfPresent(
                 step.spec().text("Name"), (_, previous) -> new PendingStep(step, previous.dependencies()));
     }
 
-    /// Returns the pending steps of the services that still hold a port for which another step was rejected.
+    /// Returns the pending updates of the services whose published ports made the steps in `outcomes` fail with a
+    /// port conflict.
     List<DeploymentStep> portHolders(List<StepOutcome> outcomes) {
         List<String> holders = outcomes.stream()
                 .flatMap(outcome -> outcome.failure().stream())
@@ -67,7 +73,8 @@ final class ServiceOrder {
                 .toList();
     }
 
-    /// Removes the steps that succeeded, and returns whether any step was removed.
+    /// Marks the successfully created or updated services as no longer pending. Returns whether the deployment has
+    /// thereby made progress.
     boolean advance(List<StepOutcome> outcomes) {
         int before = pending.size();
         for (StepOutcome outcome : outcomes) {

@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// @param path the service's name followed by the field path; for an environment variable, the path ends with the
 ///     variable's name
 public record SpecValue(String path, String text) {
-    /// Returns all values of some specifications, with images in one spelling and without digests.
+    /// Flattens service specs into a set of leaf values, so that specs can be compared. Image names are normalized
+    /// and have no digests.
     public static Set<SpecValue> allOf(List<JsonObject> specs) {
         Set<SpecValue> values = new HashSet<>();
         specs.forEach(spec -> collect(spec.text("Name"), spec.map(), values));
         return values;
     }
 
+    /// Adds each leaf value below a spec field to `values`, recursively. A command line counts as one value.
     private static void collect(String path, @Nullable Object member, Set<SpecValue> values) {
         switch (member) {
             case null -> {}

@@ -15,6 +15,7 @@ import java.util.Set;
 /// @param volumes the sentences that state where the volumes of changed services are
 record StackChanges(
         CurrentStack present, Changes changes, List<String> refusals, List<String> warnings, Set<String> volumes) {
+    /// The empty change set, used when the preflight checks fail.
     private static final Changes NONE = new Changes(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
     /// Reads the current stack, computes the changes and runs all preflight checks, without modifying the swarm.

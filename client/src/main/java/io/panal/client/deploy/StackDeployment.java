@@ -22,18 +22,28 @@ import java.util.stream.Stream;
 /// Each pass reads the current state and applies the remaining changes. The next pass therefore completes an
 /// interrupted pass, for example after a leader change or a conflict with another client.
 public final class StackDeployment {
+    /// Limits the retries of reading the stack's state after transient errors.
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration RETRY_DELAY = Duration.ofMillis(300);
+    /// The maximum number of attempts to read the stack's state and apply the remaining changes.
     private static final int PASSES_MAX = 20;
 
     private final ClientSession session;
+    /// Sends Engine API requests over several connections at once.
     private final ParallelRequests requests;
+    /// The desired state of the stack, from the compose file.
     private final TargetStack target;
+    /// Resolves image tags to digests, and supplies registry credentials.
     private final ImagePinning pinning;
+    /// Controls whether objects that are no longer in the compose file are removed.
     private final boolean prune;
+    /// The IDs of the networks, secrets and configs created so far, by kind and name, such as `secret shop_key`.
     private final Map<String, String> createdIds = new HashMap<>();
+    /// The names of the services that this deployment has created or updated.
     private final Set<String> changedServices = new HashSet<>();
+    /// The random ID by which the manager groups this deployment's requests.
     private final String id = UUID.randomUUID().toString();
+    /// The latest error message, kept to suppress repeated warnings and to explain a final failure.
     private String lastError = "";
 
     /// Prepares the deployment of a target stack, without sending any change.
@@ -104,8 +114,8 @@ public final class StackDeployment {
         throw CommandFailure.because("stack %s could not be finished: %s".formatted(target.stack(), lastError));
     }
 
-    /// Returns no-op updates for rolled-back services that already match the file. A rolled-back service is listed
-    /// as a problem until the next write.
+    /// Returns no-op updates for rolled-back services that already match the compose file. Such an update clears
+    /// the rollback from the swarm's problem list.
     private static List<DeploymentStep> rollbackAcknowledgements(StackChanges found) {
         return found.present().services().values().stream()
                 .filter(service -> Rollout.isRolledBack(service) && !service.has("PreviousSpec"))
@@ -164,11 +174,13 @@ public final class StackDeployment {
         }
     }
 
+    /// Flushes stdout, then prints each warning to stderr.
     private void warn(List<String> warnings) {
         session.out().flush();
         warnings.forEach(session.err()::println);
     }
 
+    /// Sleeps for the delay between retries. An interrupt fails the command.
     private void pause() throws CommandFailure {
         try {
             session.pause(RETRY_DELAY);
@@ -178,7 +190,8 @@ public final class StackDeployment {
         }
     }
 
-    /// Runs one pass over the changes, and returns false if another pass is needed.
+    /// Makes one attempt to apply the stack's planned changes to the swarm. Returns false if another attempt is
+    /// needed.
     private boolean apply(Changes changes) throws CommandFailure, IOException {
         for (List<DeploymentStep> steps : List.of(changes.parts(), changes.serviceRemovals())) {
             List<StepOutcome> outcomes = executeInParallel(steps);
@@ -210,7 +223,7 @@ public final class StackDeployment {
         return true;
     }
 
-    /// Resolves a deadlock of services that each claim another's route name, by swapping the routes first.
+    /// Resolves a deadlock in which services need each other's HTTPS host names, by swapping the names first.
     ///
     /// @param holderOutcomes the rejections of the services that hold the contested names
     /// @return whether the routes were swapped
@@ -257,6 +270,7 @@ public final class StackDeployment {
         return outcomes;
     }
 
+    /// Records the created object's ID or the changed service, and prints the step with the daemon's warnings.
     private void onStepSucceeded(StepOutcome outcome) {
         DeploymentStep step = outcome.step();
         String verb = switch (step) {
@@ -279,6 +293,8 @@ public final class StackDeployment {
         warn(outcome.warnings());
     }
 
+    /// Returns whether a step failed with a transient error or a conflict, so that the deployment must reread the
+    /// state and retry.
     private static boolean needsAnotherPass(List<StepOutcome> outcomes) {
         return outcomes.stream()
                 .flatMap(outcome -> outcome.failureKind().stream())
@@ -307,10 +323,10 @@ public final class StackDeployment {
         }
     }
 
-    /// Removes unused objects. An object that is still in use, such as a network with stopping tasks, remains
-    /// until the next deployment.
+    /// Removes the networks, secrets and configs that the stack no longer needs. An object that is still in use,
+    /// such as a network with stopping tasks, remains until the next deployment.
     ///
-    /// @return false if another pass is needed
+    /// @return false if the deployment needs another attempt
     private boolean removeUnused(List<DeploymentStep> unused) throws IOException {
         List<StepOutcome> outcomes = executeInParallel(unused);
         for (DeploymentStep step : rejectedSteps(outcomes)) {
@@ -322,8 +338,9 @@ public final class StackDeployment {
                         .isPresent());
     }
 
-    /// Fails if a service that still needs an update has changed since the first pass. Concurrent deployments of
-    /// the same stack complete each other's work, but never undo a different change.
+    /// Aborts the deployment rather than overwrite a concurrent change to a service. Fails if a service that still
+    /// needs an update has changed since the deployment's first pass. Concurrent deployments of the same stack can
+    /// thus complete each other's work, but never undo a different change.
     private void refuseToOverwrite(CurrentStack first, StackChanges now) throws CommandFailure {
         for (DeploymentStep step : now.changes().services()) {
             if (step instanceof DeploymentStep.Update update) {

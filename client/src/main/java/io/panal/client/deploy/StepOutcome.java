@@ -45,8 +45,8 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
         }
     }
 
-    /// Returns the daemon's warnings about route guards, fences, deployers and port addresses. [VolumeNotes] has
-    /// already reported the other warnings.
+    /// Returns the daemon's warnings about route access checks, split-brain fencing, non-admin users and port
+    /// addresses. [VolumeNotes] has already reported the other warnings.
     List<String> warnings() {
         List<String> addresses = step.spec().trees("EndpointSpec.Ports").stream()
                 .map(port -> PortConfig.addressIn(port.text("Name")))
@@ -60,6 +60,7 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
                 .toList();
     }
 
+    /// Returns whether a daemon's warning is of a kind that already names the service, and so needs no prefix.
     private static boolean includesServiceName(String warning) {
         return warning.contains(Label.FENCE.key()) || warning.contains(Label.TRUST_DEPLOYERS.key());
     }
@@ -68,6 +69,9 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
         return failure.map(FailureKind::of);
     }
 
+    /// Sends the Engine API request of one deployment step.
+    ///
+    /// @param ids the IDs of newly created secrets and configs, by kind and name
     private static JsonObject send(
             DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext context)
             throws IOException {
@@ -106,6 +110,7 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
         return JsonObject.empty();
     }
 
+    /// Returns the path that updates an object, with the object's version for optimistic locking.
     private static RequestPath updateRequest(Operation operation, JsonObject object) {
         return RequestPath.of(operation, object.text("ID")).with("version", object.number("Version.Index"));
     }

@@ -22,6 +22,7 @@ import java.util.Optional;
 /// @param variables the variables in the format of `.env`
 public record StoredComposeFile(long number, String text, String variables, String createdAt) {
 
+    /// The longest stack name used unchanged in the config's name. A longer name is truncated and gets a hash.
     private static final int STACK_NAME_LENGTH_MAX = 40;
 
     /// Fetches the newest stored compose file of a stack; empty if there is none.
@@ -37,9 +38,9 @@ public record StoredComposeFile(long number, String text, String variables, Stri
                 numberOf(config), content.text("File"), content.text("Variables"), config.text("CreatedAt")));
     }
 
-    /// Stores this compose file as a config, and deletes the stack's previous files.
+    /// Stores this compose file as a swarm config, and deletes the stack's previous files.
     ///
-    /// @return false if another client has already stored this or a higher number
+    /// @return false if another client has already stored a file with the same or a higher version number
     public boolean store(EngineClient engine, String stack) throws IOException {
         String start =
                 stack.length() <= STACK_NAME_LENGTH_MAX ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
@@ -68,16 +69,19 @@ public record StoredComposeFile(long number, String text, String variables, Stri
         return true;
     }
 
+    /// Returns whether a swarm config holds a compose file that the dashboard stored.
     static boolean isComposeFile(JsonObject config) {
         return numberOf(config) > 0;
     }
 
+    /// Fetches the swarm configs that hold a stack's stored compose files.
     private static List<JsonObject> listConfigs(EngineClient engine, String stack) throws IOException {
         return engine.list(CurrentStack.listRequest(Operation.CONFIG_LIST, stack)).stream()
                 .filter(StoredComposeFile::isComposeFile)
                 .toList();
     }
 
+    /// Returns the sequence number of the compose file stored in a config; zero for other configs.
     private static long numberOf(JsonObject config) {
         String number = config.strings("Spec.Labels").getOrDefault(Label.STACK_FILE.key(), "");
         return number.matches("[0-9]{1,9}") ? Long.parseLong(number) : 0;

@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Lists and describes the swarm's pinned volumes, for the stack commands.
+/// Lists and describes the swarm's pinned (node-bound) volumes, for the stack commands.
 public final class SwarmVolumes {
     private SwarmVolumes() {}
 
-    /// Fetches the pinned volumes that are assigned to a node.
+    /// Fetches the volumes that the swarm has pinned to a node.
     ///
-    /// @return empty if the daemon does not pin volumes, like Docker
+    /// @return empty if the daemon does not track volume locations, like Docker
     public static Optional<List<JsonObject>> list(EngineClient engine) throws IOException {
         try {
             return Optional.of(engine.list(Operation.VOLUME_LIST).stream()

@@ -65,6 +65,7 @@ public record TargetStack(
                 plan.services().stream().collect(Collectors.toMap(ServiceSpec::name, StackPlan::volumes)));
     }
 
+    /// Converts spec records to JSON request bodies of the Engine API.
     private static List<JsonObject> bodies(List<? extends Record> specs) throws IOException {
         List<JsonObject> bodies = new ArrayList<>();
         for (Record spec : specs) {
@@ -73,14 +74,15 @@ public record TargetStack(
         return bodies;
     }
 
+    /// Returns the create requests of the stack's networks, secrets or configs.
     List<JsonObject> of(ObjectKind kind) {
         return parts.getOrDefault(kind, List.of());
     }
 
     /// Returns the stack's other services that mount a volume of this service, sorted.
     ///
-    /// @param bothWrite whether to select the services that write to a volume together with this service, or the
-    ///     remaining services
+    /// @param bothWrite true to return only the services that write to a volume to which this service also writes;
+    ///     false to return only the rest
     List<String> servicesSharingVolume(String service, boolean bothWrite) {
         return volumes.keySet().stream()
                 .filter(other -> !other.equals(service)
@@ -90,6 +92,7 @@ public record TargetStack(
                 .toList();
     }
 
+    /// Returns whether two services mount the same volume, counting only mounts that pass the filter.
     private boolean shareVolume(String one, String other, Predicate<VolumeUse> filter) {
         return volumeUses(one).stream()
                 .filter(filter)
@@ -99,6 +102,7 @@ public record TargetStack(
                         .anyMatch(use.name()::equals));
     }
 
+    /// Returns the named local volumes that a service mounts.
     List<VolumeUse> volumeUses(String service) {
         return volumes.getOrDefault(service, List.of());
     }

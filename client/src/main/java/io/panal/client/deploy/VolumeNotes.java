@@ -17,21 +17,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The effects of a deployment's changes on pinned volumes, as messages for the user.
+/// The effects of a deployment on pinned (node-bound) volumes, as messages for the user.
 ///
 /// @param facts the locations of the volumes of changed services
 /// @param warnings the warnings about services that will wait for a volume or leave data behind
 /// @param refusals the changes that the manager would reject
 record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals) {
+    /// Returns an empty, mutable collector for the messages that tell the user how a deployment affects volumes.
     static VolumeNotes none() {
         return new VolumeNotes(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     }
 
-    /// The pinned volumes and the nodes that the volume checks need.
+    /// The swarm's nodes and pinned (node-bound) volumes, fetched for a deployment's volume checks.
     ///
     /// @param volumes the volumes, by name
     private record Swarm(Map<String, JsonObject> volumes, List<Node> nodes) {}
 
+    /// Checks how a deployment affects node-bound volumes, and returns the volumes' locations, warnings and
+    /// errors.
     static VolumeNotes of(ParallelRequests requests, TargetStack target, Changes changes) throws IOException {
         List<DeploymentStep> steps = new ArrayList<>(changes.serviceRemovals());
         steps.addAll(changes.services());
@@ -69,6 +72,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         return notes;
     }
 
+    /// Fetches the swarm's node-bound volumes and the nodes; empty for a daemon without such volumes, like Docker.
     private static Optional<Swarm> read(EngineClient engine) throws IOException {
         Optional<List<JsonObject>> listed = SwarmVolumes.list(engine);
         if (listed.isEmpty()) {
@@ -87,6 +91,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         return options;
     }
 
+    /// Returns the names of a spec's volumes, by mount point in the container.
     private static Map<String, String> volumesByTarget(JsonObject spec) {
         Map<String, String> places = new TreeMap<>();
         spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
@@ -95,6 +100,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         return places;
     }
 
+    /// Returns the current spec of the service that a step updates or removes; an empty object for other steps.
     private static JsonObject previousSpec(DeploymentStep step) {
         return switch (step) {
             case DeploymentStep.Update update -> update.service().tree("Spec");
@@ -106,8 +112,9 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         };
     }
 
-    /// Rejects a service whose tasks would use a pinned volume from several nodes. The check runs early, so that
-    /// `--prune` does not remove a service whose successor is then rejected.
+    /// Rejects a service whose tasks would use a node-bound volume from several nodes. The check runs before the
+    /// deployment changes anything. Otherwise `--prune` could remove an old service before the service that
+    /// replaces it is rejected.
     private void checkMultipleWriters(DeploymentStep step, TargetStack target, Swarm swarm) {
         String service = step.spec().text("Name");
         boolean isNewAndAlone = step instanceof DeploymentStep.Create
@@ -149,6 +156,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         }
     }
 
+    /// Returns why a service could not start on the node that stores the volume, if there is a reason.
     private static Optional<String> findWaitReason(JsonObject spec, JsonObject volume, Swarm swarm) {
         if (!volume.text("Problem").isEmpty()) {
             return Optional.of(volume.text("Problem"));
@@ -161,6 +169,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                         .formatted(volume.text("Name"), volume.text("Hostname"), lack));
     }
 
+    /// Returns the unmet constraint or the availability that keeps a service off a volume's node, if any.
     private static Optional<String> findPlacementConflict(JsonObject spec, Node owner) {
         for (String constraint : spec.texts("TaskTemplate.Placement.Constraints")) {
             try {
@@ -176,8 +185,8 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                 .map(availability -> "has the availability " + availability.word());
     }
 
-    /// Warns if a service's pinned volumes are on different nodes. Every task mounts all volumes without a slot in
-    /// the name, so these volumes must share a node.
+    /// Warns if a service's node-bound volumes are on different nodes, so that no task can mount all. Per-replica
+    /// volumes, with a slot in the name, are exempt.
     private void checkColocation(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
         List<JsonObject> volumes = uses.stream()
                 .filter(use -> use.isPinned() && !use.isOfSlot())
@@ -198,6 +207,8 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         }
     }
 
+    /// Warns that a deployment step leaves data behind, for each node-bound volume that the service will no longer
+    /// mount.
     private void checkAbandonedVolumes(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
         JsonObject previous = previousSpec(step);
         List<String> kept = uses.stream()
@@ -217,6 +228,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         });
     }
 
+    /// Records a warning, prefixed with the name of the step's service.
     private void warn(DeploymentStep step, String message) {
         warnings.add("Warning: " + step.subject() + " " + message);
     }

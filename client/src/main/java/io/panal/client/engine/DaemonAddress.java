@@ -82,11 +82,15 @@ public record DaemonAddress(String name, Transport place, Optional<Tls> tls) {
         return new Transport.Program(command);
     }
 
+    /// Returns docker's error for a malformed daemon address.
     private static UnreachableException invalid(String text) {
         return new UnreachableException(
                 "Failed to initialize: unable to resolve docker endpoint: invalid bind address format: " + text);
     }
 
+    /// Parses the host and port in `rest`, defaulting to port 2375, or 2376 with TLS.
+    ///
+    /// @param text the whole address, for the error
     private static Transport parseTcp(String text, String rest, Optional<Tls> tls) throws UnreachableException {
         int slash = rest.indexOf('/');
         String address = slash < 0 ? rest : rest.substring(0, slash);

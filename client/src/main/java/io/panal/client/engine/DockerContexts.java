@@ -20,6 +20,7 @@ import java.util.zip.ZipOutputStream;
 ///
 /// @param configuration the client's configuration directory, by default `~/.docker`
 public record DockerContexts(Path configuration) {
+    /// The name of the built-in Docker context, which uses `DOCKER_HOST` or the local socket.
     public static final String DEFAULT = "default";
 
     /// Returns the context selected by `docker context use`, or `default`.
@@ -32,6 +33,7 @@ public record DockerContexts(Path configuration) {
         return name.isEmpty() ? DEFAULT : name;
     }
 
+    /// Parses a JSON file of the docker client's configuration.
     private static JsonObject read(Path file) throws IOException {
         try {
             return JsonObject.of(Json.read(Files.readAllBytes(file)));

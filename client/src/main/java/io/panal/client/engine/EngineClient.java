@@ -16,12 +16,18 @@ public final class EngineClient implements AutoCloseable {
     /// The newest supported API version. With an older daemon, the client uses the daemon's version.
     public static final String NEWEST = "1.50";
 
+    /// The body of a request without content.
     private static final byte[] EMPTY = new byte[0];
 
+    /// Creates additional connections to the daemon, for streams and parallel requests.
     private final Supplier<EngineTransport> dial;
+    /// The keep-alive connection for all requests except streams.
     private final EngineTransport connection;
+    /// The API version that the caller fixed; empty to negotiate with the daemon.
     private final String requestedVersion;
+    /// The API version in use; empty until the first request.
     private String version = "";
+    /// Records whether the last response came from Panal's daemon rather than Docker's.
     private boolean isPanal;
 
     /// Creates a client without sending a request.
@@ -59,6 +65,7 @@ public final class EngineClient implements AutoCloseable {
         return offered.isEmpty() || versionOrdinal(offered) > versionOrdinal(NEWEST) ? NEWEST : offered;
     }
 
+    /// Converts an API version such as `1.41` to a comparable number; zero if malformed.
     private static int versionOrdinal(String version) {
         int dot = version.indexOf('.');
         try {
@@ -166,6 +173,7 @@ public final class EngineClient implements AutoCloseable {
         return bodyOf(dialed, dialed.send(path.operation().method(), "/v" + version() + path, headers, body, length));
     }
 
+    /// Returns a successful response's body as a stream. Closing the stream closes the connection `dialed`.
     private static InputStream bodyOf(EngineTransport dialed, Response response) throws IOException {
         return new FilterInputStream(requireSuccess(response).body()) {
             @Override
@@ -175,11 +183,13 @@ public final class EngineClient implements AutoCloseable {
         };
     }
 
+    /// Reads and parses the response body; null for an empty body.
     private static @Nullable Object json(Response response) throws IOException {
         byte[] bytes = response.bytes();
         return bytes.length == 0 ? null : Json.read(bytes);
     }
 
+    /// Sends a request with the API version prefix, and throws [RefusedException] for an error status.
     private Response send(String method, RequestPath path, String headers, byte[] body) throws IOException {
         Response response = connection.send(method, "/v" + version() + path, headers, body);
         isPanal = response.header("server").startsWith("Panal/");

@@ -27,6 +27,8 @@ import javax.net.ssl.SSLException;
 record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
+    /// Connects to a daemon over a Unix socket, TCP, TLS or ssh, translating connection errors to docker's
+    /// messages.
     static EngineStreams open(DaemonAddress endpoint) throws IOException {
         try {
             if (endpoint.place() instanceof DaemonAddress.Transport.Program program) {
@@ -52,6 +54,7 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
         }
     }
 
+    /// Returns the user's message for a TLS failure, with advice if the server's CA is unknown.
     private static String reason(SSLException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertPathBuilderException

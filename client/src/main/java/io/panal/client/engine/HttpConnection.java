@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends HTTP/1.1 requests to a daemon over one keep-alive connection.
 public final class HttpConnection implements EngineTransport {
+    /// The buffer size for streaming a request body.
     private static final int BUFFER_BYTES = 65_536;
 
     private final DaemonAddress endpoint;
+    /// The open connection to the daemon; null before the first request and after a close.
     private @Nullable EngineStreams wire;
 
     /// Creates a transport that connects to the daemon on the first request.
@@ -83,6 +85,8 @@ public final class HttpConnection implements EngineTransport {
         }
     }
 
+    /// Reads the response of a daemon that stopped reading the request body. Rethrows the write failure if there
+    /// is no response.
     private static Response readEarlyResponse(EngineStreams wire, UnsentException stopped) throws IOException {
         try {
             return readResponse(wire.in(), false);
@@ -92,6 +96,7 @@ public final class HttpConnection implements EngineTransport {
         }
     }
 
+    /// Streams a request body to the daemon, optionally with chunked transfer encoding.
     private static void copy(InputStream body, OutputStream out, boolean inChunks) throws IOException {
         byte[] part = new byte[BUFFER_BYTES];
         for (int count = body.read(part); count >= 0; count = body.read(part)) {
@@ -120,6 +125,7 @@ public final class HttpConnection implements EngineTransport {
         }
     }
 
+    /// Encodes HTTP protocol text as ISO 8859-1.
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
@@ -129,6 +135,7 @@ public final class HttpConnection implements EngineTransport {
                 + headers + "\r\n";
     }
 
+    /// Writes one HTTP request to an open connection, and reads the response's status and headers.
     private static Response exchange(EngineStreams wire, String method, String path, String headers, byte[] body)
             throws IOException {
         String length = body.length > 0 || method.equals("POST") ? "Content-Length: " + body.length + "\r\n" : "";
@@ -159,6 +166,7 @@ public final class HttpConnection implements EngineTransport {
         return new Response(status, headers, body(in, status, headers, headOnly));
     }
 
+    /// Returns the response's body stream, delimited by chunks, `Content-Length` or the end of the connection.
     private static InputStream body(InputStream in, int status, Map<String, String> headers, boolean headOnly) {
         if (headOnly || status == 204 || status == 304) {
             return InputStream.nullInputStream();

@@ -15,8 +15,11 @@ public final class ParallelRequests implements AutoCloseable {
     /// The number of parallel connections that a client opens to a real daemon.
     public static final int CONNECTIONS = 4;
 
+    /// The caller's client, used for sequential calls and as the source of new connections.
     private final EngineClient primary;
+    /// The maximum number of parallel connections to the daemon.
     private final int connections;
+    /// The pooled clients that no call is using.
     private final ConcurrentLinkedDeque<EngineClient> idle = new ConcurrentLinkedDeque<>();
 
     /// Creates a connection pool for a daemon.

@@ -10,7 +10,9 @@ import java.util.stream.Stream;
 public final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
+    /// The HTTP status of the daemon's response, 400 to 599.
     private final int status;
+    /// The daemon's error message, without the `Error response from daemon` prefix.
     private final String reason;
 
     RefusedException(int status, String reason) {
@@ -42,8 +44,10 @@ public final class RefusedException extends IOException {
         CONTENT_CHANGED("only updates to Labels are allowed"),
         /// The daemon cannot choose an IP address to advertise.
         NO_ADDRESS("could not choose an IP address to advertise", "could not find the system's IP address"),
+        /// A daemon error whose message matches no other category.
         OTHER;
 
+        /// Matches the daemon's error messages of this category.
         private final Pattern messagePattern;
 
         Kind(String... words) {

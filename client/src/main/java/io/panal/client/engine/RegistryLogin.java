@@ -12,6 +12,7 @@ import java.util.Base64;
 /// Builds registry authentication headers from the credentials that `docker login` stores in the client's
 /// configuration.
 public final class RegistryLogin {
+    /// The key under which `docker login` stores Docker Hub's credentials in `config.json`.
     private static final String DOCKER_HUB_KEY = "https://index.docker.io/v1/";
 
     private RegistryLogin() {}
@@ -36,6 +37,7 @@ public final class RegistryLogin {
         return "X-Registry-Config: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
     }
 
+    /// Returns the `auths` object of the docker client's `config.json`; empty if the file is missing.
     private static JsonObject readAuths(Path configuration) throws IOException {
         Path file = configuration.resolve("config.json");
         return Files.exists(file)

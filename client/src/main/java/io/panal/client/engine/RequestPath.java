@@ -10,8 +10,11 @@ import java.util.TreeMap;
 
 /// A mutable builder for the path and query of an Engine API request. Parameters are sorted by name.
 public final class RequestPath {
+    /// The Engine API endpoint, which supplies the path pattern.
     private final Operation operation;
+    /// The unescaped name or ID to insert into the path; empty if the endpoint needs none.
     private final String object;
+    /// The unencoded query parameters, sorted by name.
     private final TreeMap<String, String> parameters = new TreeMap<>();
 
     private RequestPath(Operation operation, String object) {

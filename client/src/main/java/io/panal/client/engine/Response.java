@@ -10,10 +10,12 @@ import java.util.Map;
 /// @param body the body, which must be read completely before the next request, or be closed by
 ///     [HttpConnection#close]
 public record Response(int status, Map<String, String> headers, InputStream body) {
+    /// Reads the whole response body.
     byte[] bytes() throws IOException {
         return body.readAllBytes();
     }
 
+    /// Returns the value of a header by lowercase name; an empty string if absent.
     String header(String name) {
         return headers.getOrDefault(name, "");
     }

@@ -7,14 +7,20 @@ import java.io.InputStream;
 
 /// Reads the body of an HTTP response: with a known length, chunked, or until the connection closes.
 final class ResponseBody extends BlockInput {
+    /// The placeholder length of a body with chunked transfer encoding.
     static final long CHUNKED = -1;
+    /// The placeholder length of a body that ends when the connection closes.
     static final long UNTIL_CLOSE = -2;
 
+    /// The connection's input stream, positioned after the response headers.
     private final InputStream in;
     /// The content length in bytes, or [#CHUNKED], or [#UNTIL_CLOSE].
     private final long framing;
+    /// The unread bytes of the current chunk, or of a body with a known length.
     private long remainingBytes;
+    /// Records whether a chunk has been read, so that a line break precedes the next chunk's header.
     private boolean started;
+    /// Records whether the end of the body has been reached.
     private boolean ended;
 
     ResponseBody(InputStream in, long framing) {
@@ -51,6 +57,7 @@ final class ResponseBody extends BlockInput {
         return count;
     }
 
+    /// Reads the size of the next HTTP chunk. After the last chunk, skips the trailers and ends the body.
     private void nextChunk() throws IOException {
         if (started) {
             HttpConnection.readLine(in);

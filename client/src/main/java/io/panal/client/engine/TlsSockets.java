@@ -26,6 +26,7 @@ final class TlsSockets {
                 : ColdStartHandshake.connectWithoutHostCheck(context, plain, address.host());
     }
 
+    /// Builds the TLS context from the client's PEM files. Without verification, any server is trusted.
     private static SSLContext context(DaemonAddress.Tls tls) throws UnreachableException {
         try {
             boolean hasKey = Files.exists(tls.certificate()) && Files.exists(tls.key());

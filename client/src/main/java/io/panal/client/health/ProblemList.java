@@ -18,6 +18,7 @@ import java.util.Set;
 /// @param node the ID of the daemon's node; empty outside a swarm
 /// @param entries the problems and notes as JSON of `core/health/Problem`, worst first
 public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entries) {
+    /// The number of problems that service and stack commands print before referring to `panal doctor`.
     private static final int PRINTED_MAX = 5;
 
     /// Fetches the daemon's list of problems.

@@ -39,6 +39,7 @@ public final class Json {
 
     /// A reader for consecutive JSON values in a stream.
     public static final class Sequence implements AutoCloseable {
+        /// The streaming parser from which consecutive JSON values are read.
         private final JsonParser parser;
 
         private Sequence(JsonParser parser) {

@@ -41,6 +41,7 @@ public record JsonObject(Map<String, @Nullable Object> map) {
         return of(copy(map));
     }
 
+    /// Returns a deep copy of a JSON map or list, or a scalar unchanged.
     private static @Nullable Object copy(@Nullable Object value) {
         return switch (value) {
             case Map<?, ?> members -> {

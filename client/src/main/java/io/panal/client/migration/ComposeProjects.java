@@ -24,6 +24,7 @@ import java.util.TreeSet;
 /// @param containers the current state of all containers outside swarm services
 /// @param records the migration records by project name
 record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> records) {
+    /// The name prefix of the empty Docker volume whose label saves a compose project's state during a migration.
     private static final String RECORD_PREFIX = "panal-migration.";
 
     /// Reads the standalone containers and the compose projects' migration records from Docker.
@@ -72,8 +73,8 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
                 .toList();
     }
 
-    /// Returns a copy of the container's description with the state, network settings and restart policy from the
-    /// migration record, if any.
+    /// Returns the container's description as it was saved for the project's migration to Panal. Only the state,
+    /// network settings and restart policy come from the saved record, if there is a record.
     private PlainContainer withRecordedState(PlainContainer container) {
         JsonObject json = container.json().copy();
         for (JsonObject entry : recordOf(container.project()).trees("Containers")) {
@@ -99,7 +100,8 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
         return volumes;
     }
 
-    /// Returns the names of the containers that ran before the move, and that Docker no longer has.
+    /// Returns the names of the containers that cannot move back to Docker. These containers ran before the
+    /// migration to Panal, and have since been removed from Docker.
     List<String> findRemoved(Set<String> projects) {
         return projects.stream()
                 .flatMap(project -> recordOf(project).trees("Containers").stream())

@@ -16,6 +16,7 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     /// Docker container.
     static final String ORIGIN_LABEL = "panal.migration.origin";
 
+    /// The length of a swarm object's ID, which distinguishes an overlay network from a local network.
     private static final int SWARM_ID_LENGTH = 25;
 
     /// Builds the request that recreates a Docker container in Panal, and adds differences and obstacles to
@@ -38,6 +39,7 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
         return plan;
     }
 
+    /// Returns the mutable `HostConfig` of the container's create request.
     private JsonObject hostConfig() {
         return request.tree("HostConfig");
     }

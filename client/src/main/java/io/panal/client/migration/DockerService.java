@@ -29,14 +29,18 @@ import java.util.stream.Stream;
 ///
 /// @param object the service's JSON, as listed by the API
 record DockerService(JsonObject object, List<JsonObject> tasks) {
+    /// The key of the label that saves a Docker service's ports, update config and task locations during a
+    /// migration.
     static final String LABEL = ExportedStack.MOVE_LABEL;
 
     /// The unsatisfiable constraint that stops a service. Unlike scaling to 0, the constraint keeps the containers
     /// and the anonymous volumes.
     private static final String STOP_CONSTRAINT = "node.id==moved-to-panal";
 
+    /// Limits the attempts to update a service in Docker after version conflicts.
     private static final int UPDATE_ATTEMPTS = 5;
 
+    /// Returns each service of Docker's swarm, with the service's tasks.
     static List<DockerService> all(Inventory docker) {
         return docker.services().values().stream()
                 .map(service -> new DockerService(service, docker.tasks().getOrDefault(service.text("ID"), List.of())))
@@ -56,6 +60,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return "service " + name();
     }
 
+    /// Returns the name of the service's stack, or the service's own name for a standalone service.
     String stack() {
         return stackOf(object);
     }
@@ -84,6 +89,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return !isGlobal() && replicas() <= 1;
     }
 
+    /// Returns whether any task of the service has a process in Docker.
     boolean isRunning() {
         return tasks.stream().anyMatch(TaskWaits::hasProcess);
     }
@@ -124,7 +130,8 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
                 .anyMatch(volume::matches);
     }
 
-    /// Returns whether the service has the migration label, from the stop until a move back has completed.
+    /// Returns whether this Docker service is labelled as migrated to Panal. The label is set when the migration
+    /// stops the service, and stays until a move back to Docker has completed.
     boolean isMarked() {
         return object.strings("Spec.Labels").containsKey(LABEL);
     }
@@ -134,10 +141,11 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return isMarked() && Placements.constraints(object.tree("Spec")).contains(STOP_CONSTRAINT);
     }
 
-    /// Returns the newest task with a container in each slot. A global service's tasks must still be desired.
+    /// Returns the newest task that has a container, for each slot of the service. For a global service, only
+    /// tasks that should still run count.
     ///
-    /// Abandoned slots are skipped: Docker deletes the newest task of such a slot and keeps older tasks, which
-    /// have stale files.
+    /// Slots that the service no longer uses are skipped. Docker deletes the newest task of such a slot and keeps
+    /// older tasks, which have stale files.
     List<JsonObject> latestTasks() {
         Map<String, JsonObject> latest = new TreeMap<>();
         Set<Long> slots = desiredSlots();
@@ -150,6 +158,8 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return List.copyOf(latest.values());
     }
 
+    /// Parses the ports, update config and task locations saved when a migration stopped this service; empty
+    /// without the label.
     JsonObject readMoveLabel() throws IOException {
         String text = object.strings("Spec.Labels").getOrDefault(LABEL, "{}");
         return JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
@@ -176,8 +186,8 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return spec;
     }
 
-    /// Saves the task locations, ports and update config in a spec's migration label, and makes the update replace
-    /// all tasks at once, without rollback.
+    /// Prepares a Docker service's spec for the migration. Saves the task locations, ports and update config in a
+    /// label, and makes the update replace all tasks at once, without rollback.
     static JsonObject addMoveLabel(JsonObject spec, TaskLocations locations, String order) {
         JsonObject mark = locations
                 .toJson()

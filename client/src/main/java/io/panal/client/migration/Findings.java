@@ -17,10 +17,14 @@ record Findings(Set<String> obstacles, Set<String> notes) {
         this(new LinkedHashSet<>(), new LinkedHashSet<>());
     }
 
+    /// Records an error that blocks the migration.
+    ///
+    /// @param subject the affected object, such as `service shop_web`
     void addObstacle(String subject, String reason) {
         obstacles.add(subject + ": " + reason);
     }
 
+    /// Records a non-blocking difference that the user should expect after the migration.
     void note(String subject, String text) {
         notes.add(subject + ": " + text);
     }
@@ -36,8 +40,8 @@ record Findings(Set<String> obstacles, Set<String> notes) {
         }
     }
 
-    /// Formats these findings as the lines below a move command in the migration plan: "needs --force for" for
-    /// each obstacle, and "affects" for each note.
+    /// Formats the findings for the printed migration plan. Each blocking error starts with "needs --force for",
+    /// and each note with "affects".
     List<String> describeAsLosses() {
         return Stream.concat(
                         obstacles.stream().map("    needs --force for "::concat),
@@ -45,12 +49,14 @@ record Findings(Set<String> obstacles, Set<String> notes) {
                 .toList();
     }
 
+    /// Aborts the migration with the list of all blocking errors, if there are any.
     void requireNoObstacle() throws CommandFailure {
         if (!obstacles.isEmpty()) {
             throw CommandFailure.because(formatSection("Nothing was stopped, because:", obstacles));
         }
     }
 
+    /// Formats a title followed by indented lines.
     static String formatSection(String title, Collection<String> lines) {
         return lines.stream().map(line -> "\n  " + line).collect(Collectors.joining("", title, ""));
     }

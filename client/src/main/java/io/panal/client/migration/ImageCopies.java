@@ -16,17 +16,23 @@ import java.util.stream.Stream;
 /// Pulls or copies the images of Docker's services to this Panal manager, which then serves the images to the
 /// other nodes.
 record ImageCopies(MigrationSwarms swarms) {
+    /// The complete HTTP header line for uploading a tar archive.
     static final String TAR_CONTENT_TYPE = "Content-Type: application/x-tar\r\n";
 
     /// The place from which Panal can get an image: already in Panal, the registry, this server's Docker, or
     /// nowhere.
     enum Source {
+        /// The image is already in Panal's store.
         PANAL,
+        /// Panal can pull the image from the registry.
         REGISTRY,
+        /// The image must be copied from this server's Docker.
         DOCKER,
+        /// The image is available nowhere, which blocks the migration.
         NONE
     }
 
+    /// Inspects an image in a daemon's local store; empty if the image is missing.
     static Optional<JsonObject> find(EngineClient engine, String image) throws IOException {
         try {
             return Optional.of(
@@ -39,15 +45,16 @@ record ImageCopies(MigrationSwarms swarms) {
         }
     }
 
-    /// Returns the name for an image's copy: a digest becomes a `moved-` tag, because Docker's classic store does
-    /// not keep the manifests that the digest covers.
+    /// Returns the name for an image copied from Docker to Panal. A digest is replaced by a `moved-` tag, because
+    /// Docker's classic store does not keep the original manifest.
     private static String alias(String image) {
         return ImageNames.hasDigest(image)
                 ? ImageNames.repository(image) + ":moved-" + image.replaceFirst(".*:(.{12}).*", "$1")
                 : image;
     }
 
-    /// Returns the reference under which Panal runs an image: the original, or the alias and digest of the copy.
+    /// Returns the image reference to use in Panal after a migration from Docker. This is the original reference,
+    /// unless the image was copied under another name. The result is then that name with the digest.
     String nameInPanal(String image) throws IOException {
         if (find(swarms.panal(), image).isPresent()) {
             return image;
@@ -57,12 +64,13 @@ record ImageCopies(MigrationSwarms swarms) {
                 .orElse(image);
     }
 
+    /// Inspects an image in this server's Docker, under the original name or the `moved-` alias.
     private Optional<JsonObject> findInDocker(String image) throws IOException {
         Optional<JsonObject> found = find(swarms.docker(), image);
         return found.isPresent() ? found : find(swarms.docker(), alias(image));
     }
 
-    /// Records an obstacle if a tag names different images in Docker and Panal, as after a rebuild since the
+    /// Blocks the migration if a tag names different images in Docker and Panal, as after a rebuild since the
     /// import. A tag in a registry is accepted, because the registry is authoritative for both swarms.
     void requireSame(String image, Findings findings) throws IOException {
         if (ImageNames.hasDigest(image)) {
@@ -92,6 +100,8 @@ record ImageCopies(MigrationSwarms swarms) {
                 .toList();
     }
 
+    /// Decides where Panal gets an image: the local store, the registry or Docker. Adds a blocking error to
+    /// `findings` if none has the image.
     Source chooseSource(String image, Findings findings) throws IOException {
         requireSame(image, findings);
         if (find(swarms.panal(), image).isPresent()
@@ -117,16 +127,19 @@ record ImageCopies(MigrationSwarms swarms) {
         }
     }
 
+    /// Returns the prefix for messages about an image, with a shortened digest.
     static String subject(String image) {
         return "image " + image.replaceFirst("(@sha256:.{12}).*", "$1");
     }
 
+    /// Pulls an image from the registry into Panal's store, and waits for completion.
     void pull(String image) throws IOException {
         RequestPath path = RequestPath.of(Operation.IMAGE_CREATE)
                 .with("fromImage", ImageNames.hasDigest(image) ? image : ImageNames.withDefaultTag(image));
         await(swarms.panal().stream(path, swarms.registryAuthHeader(image), InputStream.nullInputStream(), 0));
     }
 
+    /// Streams an image from this server's Docker into Panal's store.
     void copy(String image) throws IOException {
         String id = findInDocker(image)
                 .orElseThrow(() -> new IOException("Docker no longer has it"))
@@ -136,8 +149,8 @@ record ImageCopies(MigrationSwarms swarms) {
 
     /// Chooses the name under which a Docker image is copied to Panal.
     ///
-    /// Keeps `reference` if that is a tag that still points to the image in Docker, and to no different image in
-    /// Panal. Otherwise returns an alias derived from the image id.
+    /// A tag is kept on two conditions: the tag still names this image in Docker, and names no other image in
+    /// Panal. Otherwise returns an alias derived from the image ID.
     String chooseName(String reference, JsonObject image) throws IOException {
         boolean isTag = !ImageNames.hasDigest(reference) && !reference.matches("(sha256:)?[0-9a-f]{12,}");
         boolean isCurrent = find(swarms.docker(), reference)

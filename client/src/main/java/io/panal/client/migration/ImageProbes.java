@@ -19,16 +19,21 @@ import java.util.stream.Collectors;
 /// Each combination of image and placement gets a global job with a nonexistent command, so no code of the image
 /// runs.
 final class ImageProbes {
-    /// The time after which a probe job without a scheduled task is assumed to have no eligible node.
+    /// The longest wait for an image pre-pull job to get a task. After this time, the job is assumed to have no
+    /// eligible node.
     private static final Duration SCHEDULING_DELAY = Duration.ofSeconds(3);
 
-    /// The number of attempts to pull the images. A busy node may offer a local image too late, and a real task
+    /// The number of attempts to pre-pull the images. A pull from a busy node may fail at first, and a real task
     /// would be retried too.
     private static final int ATTEMPTS = 3;
 
+    /// The API clients for Docker and Panal on this server.
     private final MigrationSwarms swarms;
+    /// The snapshot of Panal's swarm, for looking up nodes.
     private final Inventory panal;
+    /// Collects the errors of this pre-pull attempt, which block the migration.
     private final Findings findings = new Findings();
+    /// Records whether a node failed to get an image, which causes another attempt.
     private boolean lacksImage;
 
     private ImageProbes(MigrationSwarms swarms, Inventory panal) {
@@ -51,6 +56,8 @@ final class ImageProbes {
         }
     }
 
+    /// Pre-pulls the services' images once: creates temporary global jobs, waits for the results, and removes the
+    /// jobs.
     private void attempt(List<ServicePlan> plans, Duration timeout) throws CommandFailure, IOException {
         Inventory.removeTemporary(swarms.panal());
         Map<String, ServicePlan> probes = new TreeMap<>();
@@ -71,6 +78,8 @@ final class ImageProbes {
         }
     }
 
+    /// Returns a global job that pulls a service's image on each eligible node, with a nonexistent command so that
+    /// nothing runs.
     private JsonObject probeJobSpec(ServicePlan plan) {
         JsonObject job = JsonObject.empty()
                 .put("Labels", Map.of(Inventory.TEMPORARY_LABEL, "true"))
@@ -86,6 +95,9 @@ final class ImageProbes {
         return job;
     }
 
+    /// Polls the image pre-pull jobs until all have finished, and records an error for each timeout.
+    ///
+    /// @param probes the services' plans by job ID; finished jobs are removed
     private void await(Map<String, ServicePlan> probes, Duration timeout) throws CommandFailure, IOException {
         Duration began = swarms.session().monotonicTime();
         while (!probes.isEmpty() && !swarms.hasPassed(began, timeout)) {
@@ -102,7 +114,8 @@ final class ImageProbes {
                         plan.service().subject(), "its nodes have not fetched its image in time: raise --timeout"));
     }
 
-    /// Records an obstacle if a probe job has no node or no image, and returns whether the probe has finished.
+    /// Returns whether an image pre-pull job has finished. Blocks the migration if the job has no node or cannot
+    /// get the image.
     private boolean evaluateProbe(ServicePlan plan, List<JsonObject> tasks, Duration began) {
         String subject = plan.service().subject();
         if (tasks.isEmpty() && swarms.hasPassed(began, SCHEDULING_DELAY)) {

@@ -30,6 +30,8 @@ record Inventory(
     /// The label of the short-lived helper services and containers that migration commands create.
     static final String TEMPORARY_LABEL = "panal.migration.temporary";
 
+    /// Fetches a swarm's nodes, services, tasks, networks, secrets and configs, omitting the migration's temporary
+    /// services.
     static Inventory read(EngineClient engine) throws IOException {
         Map<String, JsonObject> services = byName(engine.list(Operation.SERVICE_LIST), "Spec.Name");
         services.values().removeIf(service -> service.strings("Spec.Labels").containsKey(TEMPORARY_LABEL));
@@ -70,6 +72,7 @@ record Inventory(
         }
     }
 
+    /// Indexes objects by the name at a JSON path.
     private static Map<String, JsonObject> byName(List<JsonObject> objects, String path) {
         Map<String, JsonObject> named = new TreeMap<>();
         objects.forEach(object -> named.put(object.text(path), object));
@@ -90,6 +93,7 @@ record Inventory(
                 .collect(Collectors.toSet());
     }
 
+    /// Returns the name of the network that a service's attachment refers to; an empty string if unknown.
     String networkName(JsonObject attachment) {
         return networkNames.getOrDefault(attachment.text("Target"), "");
     }

@@ -8,16 +8,26 @@ import java.util.stream.Stream;
 ///
 /// A program is recognised by image name, because access to the engine's socket may pass through a proxy.
 enum KnownController {
+    /// The scheduler swarm-cronjob, which starts labelled services periodically.
     SWARM_CRONJOB("swarm-cronjob", "swarm\\.cronjob\\..*"),
+    /// The job schedulers Ofelia and Chadburn, which run commands in labelled containers.
     OFELIA("ofelia|chadburn", "(ofelia|chadburn)\\..*"),
+    /// The reverse proxy Traefik, which discovers backends by label.
     TRAEFIK("traefik", "traefik\\..*"),
+    /// The reverse proxy caddy-docker-proxy, which discovers backends by label.
     CADDY("caddy-docker-proxy", "caddy([._].*)?"),
+    /// The tool autoheal, which restarts unhealthy containers.
     AUTOHEAL("autoheal", "autoheal"),
+    /// The tool docker-volume-backup, which stops labelled containers during a backup.
     VOLUME_BACKUP("docker-volume-backup", "docker-volume-backup\\..*"),
+    /// The tools Shepherd and Gantry, which update the images of swarm services.
     SHEPHERD("shepherd|gantry", "(shepherd|gantry)\\..*"),
+    /// The tool Watchtower, which updates the images of standalone containers.
     WATCHTOWER("watchtower", "com\\.centurylinklabs\\.watchtower\\..*");
 
+    /// A regular expression for the last path segment of this program's image name.
     private final String imagePattern;
+    /// A regular expression for the label keys that mark a service or container as managed by this program.
     private final String labelPattern;
 
     KnownController(String imagePattern, String labelPattern) {
@@ -25,7 +35,8 @@ enum KnownController {
         this.labelPattern = labelPattern;
     }
 
-    /// Identifies the controller program that a workload runs, by image name; empty for an unknown image.
+    /// Identifies by image name whether a service or container runs a known tool such as Traefik or Watchtower;
+    /// empty otherwise.
     static Optional<KnownController> recognize(Workload workload) {
         String program = ImageNames.repository(workload.image()).replaceFirst(".*/", "");
         return Stream.of(values())
@@ -33,7 +44,8 @@ enum KnownController {
                 .findFirst();
     }
 
-    /// Returns whether the target has a label that configures this program, such as `traefik.*`.
+    /// Returns whether a workload has a label addressed to this controller program, such as `traefik.*` for
+    /// Traefik.
     boolean hasLabelOn(Workload target) {
         return target.labels().stream().anyMatch(key -> key.matches(labelPattern));
     }

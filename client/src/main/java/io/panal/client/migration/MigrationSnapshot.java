@@ -16,15 +16,18 @@ import java.util.stream.Stream;
 
 /// A snapshot of Docker's swarm, Panal's swarm and Docker's volumes, from which a migration is planned.
 record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
+    /// Fetches the state of Docker's swarm and Panal's swarm, and Docker's volumes on all nodes.
     static MigrationSnapshot read(MigrationSwarms swarms) throws IOException {
         return new MigrationSnapshot(
                 Inventory.read(swarms.docker()), Inventory.read(swarms.panal()), DockerVolumes.list(swarms.panal()));
     }
 
+    /// Returns all services of Docker's swarm, with tasks.
     List<DockerService> services() {
         return DockerService.all(docker);
     }
 
+    /// Returns the services of these stacks in Docker's swarm. Throws for an unknown stack.
     List<DockerService> servicesOf(Collection<String> stacks) throws CommandFailure {
         Set<String> known =
                 services().stream().map(DockerService::stack).collect(Collectors.toCollection(TreeSet::new));
@@ -39,7 +42,7 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
                 .toList();
     }
 
-    /// Finds the nodes and local volumes of a Docker service, discarding notes and obstacles.
+    /// Finds the nodes and local volumes of a Docker service, without reporting migration warnings or errors.
     TaskLocations locationsOf(DockerService service) throws IOException {
         return TaskLocations.of(service, docker, volumes, new Findings());
     }
@@ -74,7 +77,7 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
                 .map("volume "::concat);
     }
 
-    /// Records an obstacle if migrating `stacks` would separate stacks that share a network or a volume.
+    /// Records a blocking error if migrating `stacks` would separate stacks that share a network or a volume.
     ///
     /// @param isInSourceSwarm whether a service is in the swarm that the stacks leave
     void requireWholeGroups(Set<String> stacks, Predicate<DockerService> isInSourceSwarm, Findings findings) {
@@ -88,15 +91,15 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
         }
     }
 
-    /// Checks every ready Docker node with [#requireNode].
+    /// Checks that every ready Docker node is also a usable Panal node; see [#requireNode].
     void requireAllNodes(Findings findings) {
         docker.nodes().stream()
                 .filter(Inventory::isReady)
                 .forEach(node -> requireNode(Inventory.hostnameOf(node), findings));
     }
 
-    /// Records an obstacle unless the host is a ready node in both swarms, and Panal can list Docker's volumes
-    /// there.
+    /// Blocks the migration unless the host is a ready node in both Docker and Panal, and Panal can list Docker's
+    /// volumes there.
     void requireNode(String hostname, Findings findings) {
         String subject = "node " + hostname;
         if (docker.readyNode(hostname).isEmpty()) {

@@ -23,6 +23,7 @@ import java.util.List;
 public record MigrationSwarms(
         ClientSession session, EngineClient panal, EngineClient docker, DaemonAddress dockerAddress, Path configuration)
         implements AutoCloseable {
+    /// The delay between polls while a migration waits for tasks or containers.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /// Connects to Docker's daemon at `address` and to the session's Panal daemon.
@@ -67,6 +68,7 @@ public record MigrationSwarms(
         return engine.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
     }
 
+    /// Prints a progress line to stdout, and flushes immediately.
     void printLine(String line) {
         session.out().println(line);
         session.out().flush();

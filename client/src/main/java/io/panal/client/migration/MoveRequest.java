@@ -15,6 +15,7 @@ public record MoveRequest(Set<String> stacks, Set<String> omitted, boolean isFor
         omitted = Set.copyOf(omitted);
     }
 
+    /// Returns the stack names separated by spaces, for messages and suggested commands.
     String stackNames() {
         return String.join(" ", stacks);
     }

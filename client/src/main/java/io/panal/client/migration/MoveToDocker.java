@@ -22,8 +22,11 @@ import java.util.stream.Stream;
 /// Reverts a migration (`stack move --back`): removes the services from Panal, hands the volumes back, and
 /// restarts Docker's services.
 public final class MoveToDocker {
+    /// The API clients for Docker and Panal on this server.
     private final MigrationSwarms swarms;
+    /// The stacks and options of `stack move --back`.
     private final MoveRequest request;
+    /// Collects the blocking errors and notes about the move back to Docker.
     private final Findings findings = new Findings();
 
     /// A Docker service to restart, with the current locations of the tasks and volumes.
@@ -35,6 +38,7 @@ public final class MoveToDocker {
         this.request = request;
     }
 
+    /// Returns the services in Panal that belong to the requested stacks.
     static Stream<JsonObject> servicesInPanal(MigrationSnapshot survey, MoveRequest request) {
         return survey.panal().services().values().stream()
                 .filter(service -> request.stacks().contains(DockerService.stackOf(service)));
@@ -93,8 +97,8 @@ public final class MoveToDocker {
         swarms.printLine("Moved back to Docker: %s.".formatted(request.stackNames()));
     }
 
-    /// Records an obstacle if a service was created or updated in Panal after the move. Docker would run the older
-    /// program, which may be unable to read the newer files.
+    /// Blocks reverting a migration from Docker if the service has since been created or updated in Panal. Docker
+    /// would run the service's older version, which may be unable to read the newer files.
     private void requireUnchanged(JsonObject service, MigrationSnapshot survey) {
         String name = service.text("Spec.Name");
         if (service.has("PreviousSpec") || !survey.docker().services().containsKey(name)) {
@@ -105,8 +109,8 @@ public final class MoveToDocker {
         }
     }
 
-    /// Records an obstacle if a service has a task on a node that is down in Panal. Tasks outlive the daemon, so
-    /// Docker's task would become a second writer.
+    /// Blocks the move back if a service has a task on a node that is down in Panal. That task may outlive the
+    /// daemon, so Docker's task would become a second writer.
     private void requireStoppable(JsonObject service, Inventory panal) {
         panal.tasks().getOrDefault(service.text("ID"), List.of()).stream()
                 .filter(TaskWaits::hasProcess)
@@ -119,8 +123,10 @@ public final class MoveToDocker {
                                 .formatted(hostname)));
     }
 
-    /// Returns a service's saved locations, updated from Panal's pinned volumes, and records conflicts. Panal may
-    /// have moved a volume, or created a volume that Docker never had.
+    /// Returns the nodes on which a migrated service's volumes are now, and records conflicts with Docker's
+    /// volumes. Since the migration, Panal may have moved a volume or created a new volume.
+    ///
+    /// @param pins Panal's node-bound volumes
     private TaskLocations locateVolumes(DockerService service, List<JsonObject> pins, MigrationSnapshot survey)
             throws IOException {
         TaskLocations previous = TaskLocations.fromJson(service.readMoveLabel());
@@ -152,12 +158,13 @@ public final class MoveToDocker {
         return located;
     }
 
+    /// Returns whether Docker's volume listing contains this volume in the given state.
     private static boolean hasState(TaskLocations.NodeVolume held, Listing listing, DockerVolumes.State state) {
         return held.findIn(listing).filter(found -> found.state() == state).isPresent();
     }
 
-    /// Writes the current volume locations into each stopped service's migration label. Panal forgets the node of
-    /// a returned volume, so a repeated command depends on the label.
+    /// Saves the current volume locations in a label of each stopped Docker service. A retry of the command needs
+    /// the label, because Panal drops a volume's location once the volume is back in Docker.
     private List<ReturningService> saveLocations(List<ReturningService> services) throws IOException {
         List<ReturningService> recorded = new ArrayList<>();
         for (ReturningService next : services) {
@@ -170,8 +177,8 @@ public final class MoveToDocker {
         return recorded;
     }
 
-    /// Removes the stacks' services from Panal, and waits for the tasks to end. Also waits for tasks that an
-    /// interrupted command has stopped, in either swarm.
+    /// Removes the migrating stacks' services from Panal, and waits for the tasks to end. An earlier, interrupted
+    /// command may have left stopping tasks in Panal or Docker, so the method waits for those tasks too.
     private void stop(MigrationSnapshot survey, List<ReturningService> services) throws CommandFailure, IOException {
         Inventory.removeTemporary(swarms.panal());
         for (JsonObject service : servicesInPanal(survey, request).toList()) {
@@ -194,8 +201,10 @@ public final class MoveToDocker {
         }
     }
 
-    /// Returns whether a task of a removed service may still run in Panal. Unless forced, a node that is ready in
-    /// Docker counts too, because the server is on and tasks outlive Panal's daemon.
+    /// Returns whether a task of a removed service may still run in Panal.
+    ///
+    /// Without `--force`, this includes nodes that are down in Panal but ready in Docker: such a server is on, and
+    /// tasks outlive Panal's daemon.
     private boolean hasEndingTasks(MigrationSnapshot survey) throws IOException {
         List<JsonObject> tasks = swarms.panal().list(Operation.TASK_LIST);
         Set<String> services = swarms.panal().list(Operation.SERVICE_LIST).stream()
@@ -213,6 +222,8 @@ public final class MoveToDocker {
                 .anyMatch(task -> !services.contains(task.text("ServiceID")) && TaskWaits.isLive(task, active));
     }
 
+    /// Hands the stopped services' volumes from Panal back to Docker, naming anonymous volumes on the way. Throws
+    /// if any volume fails.
     private void carryVolumesBack(Listing listing, List<ReturningService> services) throws IOException {
         List<TaskLocations.NodeVolume> volumes = services.stream()
                 .filter(next -> next.service().isStopped())
@@ -238,6 +249,8 @@ public final class MoveToDocker {
         }
     }
 
+    /// Restarts the services in Docker on the nodes with the data, waits for the tasks, and then removes the
+    /// migration label.
     private void startInDocker(Inventory docker, List<ReturningService> services) throws CommandFailure, IOException {
         List<DockerService> started = new ArrayList<>();
         for (ReturningService next : services) {

@@ -23,8 +23,11 @@ import java.util.stream.Collectors;
 /// Migrates stacks (`stack move`): stops the services in Docker, hands the volumes over, and starts the services
 /// in Panal. All slow work precedes the stop.
 public final class MoveToPanal {
+    /// The API clients for Docker and Panal on this server.
     private final MigrationSwarms swarms;
+    /// The stacks and options of `stack move`.
     private final MoveRequest request;
+    /// The random ID by which Panal groups this migration's service creations as one deployment.
     private final String deployment = UUID.randomUUID().toString();
 
     /// The services that a migration affects.
@@ -105,11 +108,13 @@ public final class MoveToPanal {
                 .findLosses();
     }
 
+    /// Returns the advice on how to resume or revert an unfinished migration.
     private String incompleteMessage() {
         return "The move is not complete. Run this command again, or go back with `panal stack move --back %s`."
                 .formatted(request.stackNames());
     }
 
+    /// Returns the Docker services of the requested stacks, except jobs, which are not migrated.
     private List<DockerService> nonJobServices(MigrationSnapshot survey) throws CommandFailure {
         return survey.servicesOf(request.stacks()).stream()
                 .filter(service -> !service.isJob())
@@ -148,6 +153,8 @@ public final class MoveToPanal {
         return last;
     }
 
+    /// Reads both swarms and plans the services to stop in Docker and start in Panal. Adds blocking errors and
+    /// notes to `findings`.
     private Plan plan(Findings findings) throws CommandFailure, IOException {
         MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         List<DockerService> services = new ArrayList<>(survey.servicesOf(request.stacks()));
@@ -198,10 +205,10 @@ public final class MoveToPanal {
         return awaited;
     }
 
-    /// Starts each stack in Panal once the stack has stopped in Docker, together with stacks that share volumes,
-    /// so that a slow stack delays no other.
+    /// Starts each stack in Panal as soon as the stack has stopped in Docker, so that a slow stack delays no
+    /// other. Stacks that share volumes start together.
     ///
-    /// All stacks wait for the omitted services, whose ports Panal's proxy may need.
+    /// All stacks wait for the services in `--without` to stop, because Panal's proxy may need the ports.
     ///
     /// @return the messages about volumes and services that Panal has rejected
     private List<String> startWhenStopped(Plan plan) throws CommandFailure, IOException {
@@ -240,6 +247,8 @@ public final class MoveToPanal {
                 .toList();
     }
 
+    /// Hands the services' volumes over from Docker to Panal, then creates the services in Panal. Returns the
+    /// error messages; empty on success.
     private List<String> carryVolumesAndCreateServices(MigrationSnapshot survey, List<ServicePlan> plans)
             throws CommandFailure, IOException {
         List<String> failures = swarms.carry(plans.stream()
@@ -283,6 +292,9 @@ public final class MoveToPanal {
         }
     }
 
+    /// Waits until the migrated services run in Panal, and prints the result.
+    ///
+    /// @param awaited the required number of running tasks, by service name
     private void awaitTasksAndReport(Plan plan, Map<String, Long> awaited) throws CommandFailure, IOException {
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.panal(), awaited, request.timeout());
         if (!reasons.isEmpty()) {

@@ -21,14 +21,23 @@ import java.util.stream.Stream;
 /// Plans and copies the node labels, networks, configs, secrets and images of Docker's swarm to Panal. Never
 /// overwrites an object in Panal.
 final class ObjectCopier {
+    /// The overlay driver option with the allocated VXLAN IDs, which is neither copied nor compared.
     private static final String VXLAN_IDS_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
+    /// The error for an object that already exists in Panal with other settings. The placeholder names the
+    /// difference.
     private static final String CONFLICT_MESSAGE = "Panal has one of this name that differs in its %s: remove that one";
 
+    /// The API clients for Docker and Panal on this server.
     private final MigrationSwarms swarms;
+    /// The snapshot of the objects that Panal's swarm already has.
     private final Inventory panal;
+    /// Collects the migration's blocking errors and notes.
     private final Findings findings;
+    /// The planned copies from Docker to Panal, in execution order.
     private final List<Step> steps = new ArrayList<>();
+    /// Docker's secrets whose contents will be read, for copying or for comparison with Panal's secrets.
     private final List<JsonObject> readableSecrets = new ArrayList<>();
+    /// The Base64 contents of Docker's secrets, by name; filled by [#run].
     private final Map<String, String> secretContents = new TreeMap<>();
 
     /// The planned copy of one object.
@@ -70,6 +79,8 @@ final class ObjectCopier {
         return copies;
     }
 
+    /// Returns the objects that pass the filter, keyed by the prefix `kind` plus the name, such as
+    /// `network proxy`.
     private static Map<String, JsonObject> selectBySubject(
             String kind, Map<String, JsonObject> all, Predicate<String> isNeeded) {
         Map<String, JsonObject> needed = new TreeMap<>();
@@ -78,10 +89,13 @@ final class ObjectCopier {
         return needed;
     }
 
+    /// Returns the planned copies from Docker to Panal, in execution order.
     List<Step> steps() {
         return List.copyOf(steps);
     }
 
+    /// Plans copying a Docker node's labels and availability to the Panal node on the same server, and notes
+    /// remaining differences.
     private void planNode(JsonObject desired, JsonObject panalNode) {
         String subject = "node " + Inventory.hostnameOf(panalNode);
         JsonObject spec = panalNode.tree("Spec").copy();
@@ -118,6 +132,7 @@ final class ObjectCopier {
         }
     }
 
+    /// Plans the copy of a Docker overlay network, or compares the network with Panal's network of the same name.
     private void planNetwork(String subject, JsonObject network) {
         JsonObject panalNetwork = panal.networks().get(network.text("Name"));
         if (network.isTrue("Ingress")) {
@@ -133,6 +148,8 @@ final class ObjectCopier {
         }
     }
 
+    /// Blocks the migration if an overlay has other settings in Panal than in Docker. Different subnets cause only
+    /// a note.
     private void compareNetworks(String subject, JsonObject network, JsonObject panalNetwork) {
         JsonObject desired = comparableSettings(network);
         desired.map()
@@ -148,6 +165,8 @@ final class ObjectCopier {
         }
     }
 
+    /// Plans creating a Docker overlay in Panal with the same subnets. An overlapping subnet blocks the migration
+    /// instead.
     private void planNetworkCreation(String subject, JsonObject network) {
         for (JsonObject other : panal.networks().values()) {
             if (subnets(other).stream()
@@ -176,12 +195,15 @@ final class ObjectCopier {
         return traits;
     }
 
+    /// Returns the IPv4 subnets in a network's IPAM configuration.
     static List<Subnet> subnets(JsonObject network) {
         return network.trees("IPAM.Config").stream()
                 .flatMap(range -> Subnet.parse(range.text("Subnet")).stream())
                 .toList();
     }
 
+    /// Plans the copy of a Docker config that Panal lacks. An existing config with other content blocks the
+    /// migration.
     private void planConfig(String subject, JsonObject config) {
         JsonObject panalConfig = panal.configs().get(config.text("Spec.Name"));
         if (panalConfig == null) {
@@ -192,6 +214,9 @@ final class ObjectCopier {
         }
     }
 
+    /// Plans reading a Docker secret, and copying the secret if missing in Panal.
+    ///
+    /// @param canRead whether this manager can run the task that reads secrets
     private void planSecret(String subject, JsonObject secret, boolean canRead) {
         String name = secret.text("Spec.Name");
         boolean isThere = panal.secrets().containsKey(name);
@@ -211,6 +236,7 @@ final class ObjectCopier {
         }
     }
 
+    /// Returns why a Docker secret's content cannot be read, with a remedy; empty if readable.
     private static Optional<String> obstacleToReading(JsonObject secret, boolean canRead) {
         String name = secret.text("Spec.Name");
         if (!secret.text("Spec.Templating.Name").isEmpty()) {
@@ -227,6 +253,7 @@ final class ObjectCopier {
                         "only a task on this manager can read it: run `docker node update --availability active` for this node until it is copied");
     }
 
+    /// Plans a registry pull or a copy from Docker for each service image that Panal lacks.
     void planImages(List<DockerService> services) throws IOException {
         var images = new ImageCopies(swarms);
         for (String image :
@@ -240,8 +267,8 @@ final class ObjectCopier {
         }
     }
 
-    /// Runs the planned copies, and compares the secrets that both swarms have. A failure is recorded as an
-    /// obstacle, and the other steps continue.
+    /// Runs the planned copies from Docker to Panal, and compares the secrets that both swarms have. A failure is
+    /// recorded as a blocking error, and the other steps continue.
     void run() throws CommandFailure, IOException {
         secretContents.putAll(SecretReader.read(swarms, readableSecrets));
         for (Map.Entry<String, String> content : secretContents.entrySet()) {

@@ -14,6 +14,7 @@ final class Placements {
         return spec.texts("TaskTemplate.Placement.Constraints");
     }
 
+    /// Replaces all placement constraints of a service spec, dropping duplicates.
     static void replace(JsonObject spec, Stream<String> constraints) {
         spec.make("TaskTemplate.Placement")
                 .put("Constraints", constraints.distinct().toList());
@@ -23,10 +24,12 @@ final class Placements {
         replace(spec, Stream.concat(constraints(spec).stream(), Stream.of(constraint)));
     }
 
+    /// Removes the matching placement constraints from a service spec, in place.
     static void remove(JsonObject spec, Predicate<String> isRemoved) {
         replace(spec, constraints(spec).stream().filter(isRemoved.negate()));
     }
 
+    /// Returns whether a constraint selects a single node, with `node.id==` or `node.hostname==`.
     static boolean namesNode(String constraint) {
         return constraint.matches("(?i)\\s*node\\.(id|hostname)\\s*==.*");
     }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 ///
 /// @param json the response of `inspect`
 record PlainContainer(JsonObject json) {
+    /// The key of the label with a container's compose project.
     static final String PROJECT_LABEL = "com.docker.compose.project";
 
     /// The `HostConfig` fields that can join another container's namespace with `container:ID`.
@@ -76,6 +77,7 @@ record PlainContainer(JsonObject json) {
         return json.trees("Mounts");
     }
 
+    /// Returns the names of the volumes that the container mounts.
     List<String> volumes() {
         return mounts().stream()
                 .filter(mount -> mount.text("Type").equals("volume"))

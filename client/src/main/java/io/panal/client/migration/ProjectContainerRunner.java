@@ -33,6 +33,7 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
         return groups;
     }
 
+    /// Returns `Panal` or `Docker`, for messages.
     private String engineName() {
         return engine.isPanal() ? "Panal" : "Docker";
     }
@@ -128,6 +129,7 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
                 && container.json().text("State.Health.Status").equals("starting");
     }
 
+    /// Fetches the current state of the container with the same name from this runner's daemon.
     private PlainContainer inspect(PlainContainer container) throws IOException {
         return new PlainContainer(engine.get(Operation.CONTAINER_INSPECT, container.name()));
     }

@@ -63,8 +63,8 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
                 .forEach(volume -> findings.addObstacle("volume " + volume.name(), volume.obstacle()));
     }
 
-    /// Finds the losses of a move back to Docker: connections to other workloads, containers removed from Docker
-    /// or recreated in Panal, new volumes, and files outside volumes.
+    /// Finds what the user would lose by moving compose projects back to Docker. Checks connections to other
+    /// workloads, containers removed from Docker or recreated in Panal, new volumes, and files outside volumes.
     private Findings findLosses(ProjectSurvey survey, Set<String> projects) throws IOException {
         Findings losses = survey.findLosses(swarms.panal(), projects);
         Set<String> volumes = survey.docker().volumes(projects);

@@ -16,9 +16,13 @@ import java.util.stream.Collectors;
 
 /// Moves compose projects from this server's Docker to Panal, container by container.
 public final class ProjectMoveToPanal {
+    /// The API clients for Docker and Panal on this server.
     private final MigrationSwarms swarms;
+    /// The project names and options of `stack move`.
     private final MoveRequest request;
+    /// The names of the compose projects to migrate.
     private final Set<String> projects;
+    /// Copies the containers' files outside volumes from Docker to Panal.
     private final WritableLayers layers;
 
     /// Prepares the move of the projects that the request names.

@@ -21,15 +21,25 @@ import java.util.stream.Collectors;
 /// Plans the move of compose projects to Panal, and copies the images, networks and volume definitions, which
 /// needs no downtime.
 final class ProjectPlan {
+    /// Finds hard-coded IPv4 addresses in a container's settings, which break when the subnet changes.
     private static final Pattern IPV4_ADDRESS = Pattern.compile("\\b\\d{1,3}(\\.\\d{1,3}){3}\\b");
+    /// The label in which compose records a container's image ID. Compose recreates the container if the ID
+    /// differs.
     private static final String IMAGE_LABEL = "com.docker.compose.image";
 
+    /// The API clients for Docker and Panal on this server.
     private final MigrationSwarms swarms;
+    /// The snapshot of this server's containers and volumes in Docker and Panal.
     private final ProjectSurvey survey;
+    /// Collects the migration's blocking errors and notes.
     private final Findings findings;
+    /// The projects' Docker containers, in the state from before the migration.
     private final List<PlainContainer> originals;
+    /// The plans for recreating the containers in Panal, dependencies first.
     private final List<ContainerPlan> containers = new ArrayList<>();
+    /// The names of the bridge networks that get another subnet in Panal.
     private final Set<String> renumberedNetworks = new TreeSet<>();
+    /// The deferred requests that create bridge networks and device-backed volumes in Panal.
     private final List<ObjectCopier.Step> networksAndVolumes = new ArrayList<>();
 
     /// The images to copy to Panal: maps each image's name in Panal to the image's id in Docker.
@@ -123,8 +133,8 @@ final class ProjectPlan {
         }
     }
 
-    /// Reports a loss for each IP address of the network that is hard-coded in the container's settings, because
-    /// the network gets another subnet in Panal.
+    /// Reports each IP address of the network that is hard-coded in the container's settings. Such an address
+    /// breaks, because the network gets another subnet in Panal.
     private void checkAddresses(PlainContainer container, JsonObject network) {
         String name = network.text("Name");
         JsonObject fixed = container.endpoint(name).tree("IPAMConfig");

@@ -49,6 +49,7 @@ record ProjectSurvey(
                 isManager ? SwarmVolumes.list(swarms.panal()).orElse(List.of()) : List.of());
     }
 
+    /// Returns the containers in Panal that belong to these compose projects.
     List<PlainContainer> containersInPanal(Set<String> projects) {
         return panal.stream()
                 .filter(container -> projects.contains(container.project()))
@@ -136,8 +137,8 @@ record ProjectSurvey(
         return new WorkloadSplit(moving, staying, engine.isPanal(), projectByContainer);
     }
 
-    /// Reports an obstacle for each Panal service whose stack has a project's name or that uses a project's
-    /// volume, and for each project volume that is pinned to another node.
+    /// Blocks the migration of compose projects that conflict with Panal's swarm. A conflict is a stack with a
+    /// project's name, a service that uses a project's volume, or a project's volume stored on another node.
     void requireNoService(EngineClient engine, Set<String> projects, Findings findings) throws IOException {
         Set<String> names = docker.volumes(projects);
         for (JsonObject service :

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 final class SecretReader {
     /// The name of the temporary Docker service, and of the service's image.
     private static final String NAME = "panal-secret-reader";
+    /// Limits the wait for the temporary secret-reading task to start, and later to disappear.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     /// The shell command that writes the image's files to stdout as a tar archive: `cat`, `sleep` and the shared
     /// libraries of both.
@@ -33,9 +34,11 @@ final class SecretReader {
             tar -ch --hard-dereference /bin/cat /bin/sleep \
             $({ ldd /bin/cat; ldd /bin/sleep; } | grep -o '/[^ ]*' | sort -u)""";
 
+    /// The migration's session, which provides progress output, the clock and Docker's address.
     private final MigrationSwarms swarms;
+    /// The client for the Docker manager whose secrets are read.
     private final EngineClient docker;
-    /// Records that the cleanup has begun, after which the service must not be created.
+    /// Records that the cleanup has begun, after which the temporary secret-reading service must not be created.
     private boolean isRemoved;
 
     private SecretReader(MigrationSwarms swarms) {
@@ -43,14 +46,15 @@ final class SecretReader {
         this.docker = swarms.docker();
     }
 
-    /// Returns whether the reader service can run on this Docker manager, which requires the availability
-    /// `active`.
+    /// Returns whether the temporary secret-reading service can run on this Docker manager, which requires the
+    /// availability `active`.
     static boolean canRun(EngineClient docker) throws IOException {
         return docker.get(Operation.NODE_INSPECT, nodeId(docker))
                 .text("Spec.Availability")
                 .equals("active");
     }
 
+    /// Returns the swarm node ID of the Docker daemon.
     private static String nodeId(EngineClient docker) throws IOException {
         return docker.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
     }
@@ -95,7 +99,8 @@ final class SecretReader {
         return docker.get(Operation.IMAGE_INSPECT, NAME).text("Id");
     }
 
-    /// Creates the reader service on this manager with the secrets mounted, and returns the service id.
+    /// Creates a temporary Docker service that mounts the secrets on this manager, so that the secrets' contents
+    /// can be read. Returns the service id.
     ///
     /// The task exits after ten minutes, in case this command is killed before the cleanup.
     private synchronized String createService(List<JsonObject> secrets) throws IOException {
@@ -121,7 +126,7 @@ final class SecretReader {
         return docker.post(Operation.SERVICE_CREATE, spec.map()).text("ID");
     }
 
-    /// Waits until the reader's task runs, and returns the container id.
+    /// Waits until the temporary task that mounts the secrets is running, and returns the container id.
     private String awaitContainer(String service) throws CommandFailure, IOException {
         Duration began = swarms.session().monotonicTime();
         String reason = "";

@@ -45,9 +45,10 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         survey.panal().services().values().forEach(other -> checkPortConflicts(plan, other));
     }
 
-    /// Records an obstacle if the service's update or rollback is incomplete and old tasks still run.
+    /// Blocks the migration if the service's update or rollback is incomplete and old tasks still run.
     ///
-    /// After a failed update only the old tasks work, and neither swarm could start the old tasks again.
+    /// After a failed update only the old tasks work, and neither Docker nor Panal could start the old tasks
+    /// again.
     void requireUpdateComplete(DockerService service) {
         JsonObject desired = service.object().tree("Spec.TaskTemplate.ContainerSpec");
         if (!service.isMarked()
@@ -62,7 +63,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
-    /// Records an obstacle if no Panal node has the log or volume driver `name`.
+    /// Blocks the migration if no Panal node has the log or volume driver `name`.
     private void checkPlugin(DockerService service, String type, String name) {
         boolean isKnown = name.matches("|none|local")
                 || survey.panal().nodes().stream()
@@ -77,7 +78,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
-    /// Records the obstacles and notes for one mount, such as an unknown volume driver or a cluster volume.
+    /// Records the migration errors and notes for one mount, such as an unknown volume driver or a cluster volume.
     private void checkMount(ServicePlan plan, JsonObject mount) {
         String subject = plan.service().subject();
         String source = mount.text("Source");
@@ -101,8 +102,8 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
-    /// Records an obstacle if a templated mount source would expand to other names in Panal. Nodes and services
-    /// have other ids in Panal, and slots are renumbered from 1.
+    /// Blocks the migration if a templated mount source would expand to other names in Panal. Nodes and services
+    /// have other IDs in Panal, and slots are renumbered from 1.
     private void requireSameSource(DockerService service, String source) {
         boolean hasSlot = source.contains(".Task.Slot");
         long last = service.desiredSlots().stream().reduce(0L, Math::max);
@@ -119,8 +120,8 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
-    /// Records an obstacle for each Docker volume whose name is taken by a different pinned volume in Panal. The
-    /// migrated service would otherwise start with the files of Panal's volume.
+    /// Blocks the migration of each Docker volume whose name is taken by a different node-bound volume in Panal.
+    /// The migrated service would otherwise start with the files of Panal's volume.
     void checkPinnedVolumeConflicts(List<ServicePlan> plans, List<JsonObject> pins) {
         for (JsonObject pin : pins) {
             plans.stream()
@@ -134,8 +135,8 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
-    /// Records an obstacle if Docker's task history limit is 0 or 1, so that Docker would delete an anonymous
-    /// volume together with the stopped task.
+    /// Blocks the migration of an anonymous volume if Docker's task history limit is 0 or 1. Docker would then
+    /// delete the volume together with the stopped task.
     void requireTaskHistory(TaskLocations.NodeVolume volume) {
         long history = survey.docker().swarm().number("Spec.Orchestration.TaskHistoryRetentionLimit");
         if (volume.isAnonymous() && (history == 0 || history == 1)) {
@@ -163,7 +164,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
                         volume.subject(), "container %s uses it too: stop that first".formatted(user.container())));
     }
 
-    /// Records an obstacle for each published port of the plan that Panal's service `other` already occupies.
+    /// Blocks the migration if a service needs a published port that Panal's service `other` already occupies.
     private void checkPortConflicts(ServicePlan plan, JsonObject other) {
         for (JsonObject port : plan.spec().trees("EndpointSpec.Ports")) {
             if (other.trees("Endpoint.Ports").stream().anyMatch(taken -> isPortConflict(port, taken))) {

@@ -78,6 +78,7 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
         }
     }
 
+    /// Returns the mutable `ContainerSpec` of the service to create in Panal.
     JsonObject containerSpec() {
         return spec.make("TaskTemplate.ContainerSpec");
     }
@@ -153,12 +154,13 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
                 || mount.text("VolumeOptions.DriverConfig.Options.device").matches("/[^/].*");
     }
 
+    /// Returns whether a node-local volume of this name migrates with the service.
     private boolean hasLocalVolume(String volume) {
         return locations.volumes().stream().anyMatch(held -> held.name().equals(volume));
     }
 
-    /// Returns whether the volume name refers to different files on each node, so that Panal must not pin the
-    /// volume.
+    /// Returns whether the volume name refers to different files on each node, so that Panal must not bind the
+    /// volume to a single node.
     private static boolean isPerNodeVolume(String volume, List<ServicePlan> plans) {
         long nodes = plans.stream()
                 .flatMap(plan -> plan.locations.volumes().stream())

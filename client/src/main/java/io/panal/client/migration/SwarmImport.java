@@ -67,12 +67,14 @@ public final class SwarmImport {
                 isDryRun ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
     }
 
+    /// Prints a titled section of the migration plan, unless there are no lines.
     static void printSection(MigrationSwarms swarms, String title, Collection<String> lines) {
         if (!lines.isEmpty()) {
             swarms.printLine(Findings.formatSection(title, lines) + "\n");
         }
     }
 
+    /// Formats the planned copies as aligned lines, each with the object and the details.
     private static List<String> formatSteps(List<ObjectCopier.Step> steps) {
         int width =
                 steps.stream().mapToInt(step -> step.subject().length()).max().orElse(0) + 3;

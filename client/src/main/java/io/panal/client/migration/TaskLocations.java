@@ -41,7 +41,7 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         /// Finds this volume in the listing of Docker's volumes, by the new name first and then by the
         /// original name.
         ///
-        /// An anonymous volume that was carried to Panal and back has the new name in Docker too.
+        /// An anonymous volume that was migrated to Panal and back has the new name in Docker too.
         Optional<ListedVolume> findIn(Listing listing) {
             return Stream.of(name, dockerName)
                     .flatMap(known -> listing.volumes().stream()
@@ -168,14 +168,17 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         return copies;
     }
 
+    /// Returns the location of a listed Docker volume that keeps the same name in Panal.
     private static NodeVolume toNamedVolume(ListedVolume found) {
         return new NodeVolume(found.hostname(), found.name(), found.name(), "");
     }
 
+    /// Returns whether the service had a running task before the migration stopped the service.
     boolean wasRunning() {
         return running > 0;
     }
 
+    /// Returns the hostnames of the nodes that store the service's local volumes.
     List<String> volumeNodes() {
         return volumes.stream().map(NodeVolume::node).distinct().toList();
     }

@@ -28,6 +28,7 @@ final class TaskWaits {
 
     private TaskWaits() {}
 
+    /// Returns whether the task's state is `starting` or `running`.
     static boolean hasProcess(JsonObject task) {
         return task.text("Status.State").matches("starting|running");
     }
@@ -111,6 +112,7 @@ final class TaskWaits {
                         .map(error -> "Waiting for service %s: %s".formatted(name, error));
     }
 
+    /// Fetches the named services, each mapped to the state of the service's up-to-date tasks.
     private static Map<JsonObject, ProgressState> fetchProgress(EngineClient engine, List<String> names)
             throws IOException {
         Map<String, List<JsonObject>> tasks = engine

@@ -69,7 +69,8 @@ record Workload(
                 container.texts("Mounts").stream().anyMatch(Workload::exposesDockerSocket));
     }
 
-    /// Creates the workload for an inspected plain container of the local server.
+    /// Describes a standalone container of the local server, so that a migration can detect links to other
+    /// workloads, such as shared networks and volumes.
     ///
     /// @param node the server's hostname
     static Workload ofContainer(PlainContainer container, String node) {
@@ -94,13 +95,15 @@ record Workload(
         return new Workload(name, node, true, describeNetworks(networks), List.of(), "", List.of(), false);
     }
 
-    /// Returns the resource name `network NAME` for each network that is not predefined.
+    /// Returns the networks that may tie a workload to other workloads in a migration, each as the text
+    /// `network NAME`. Omits Docker's predefined networks.
     private static Set<String> describeNetworks(Stream<String> names) {
         return new TreeSet<>(names.filter(name -> !PREDEFINED_NETWORKS.contains(name))
                 .map("network "::concat)
                 .toList());
     }
 
+    /// Identifies a volume as `volume NAME on NODE`, for detecting workloads that share the volume.
     private static String describeVolume(String name, String node) {
         return "volume %s on %s".formatted(name, node);
     }
@@ -122,6 +125,7 @@ record Workload(
         return source.matches("/.*/docker\\.sock|(/var)?/run/?");
     }
 
+    /// Returns whether this workload is a swarm service rather than a standalone container.
     boolean isService() {
         return node.isEmpty();
     }

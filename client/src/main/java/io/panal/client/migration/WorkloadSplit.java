@@ -18,8 +18,8 @@ record WorkloadSplit(
         this(moving, staying, isBack, Map.of());
     }
 
-    /// Finds the shared resources and controller relationships that the migration would break. Reports possibly
-    /// harmless losses as notes, and all others as obstacles.
+    /// Finds the ties that the migration would break: shared networks, volumes and namespaces, and control by
+    /// tools such as Traefik. Possibly harmless cases become notes, and all others blocking errors.
     Findings findLosses() {
         var findings = new Findings();
         for (Workload neighbour : staying) {
@@ -30,7 +30,8 @@ record WorkloadSplit(
         return findings;
     }
 
-    /// Reports each network, volume or namespace that a workload staying behind shares with migrating workloads.
+    /// Reports the networks, volumes and namespaces that a migration would stop `neighbour` from sharing with the
+    /// migrating workloads. The workload `neighbour` does not migrate.
     private void checkResources(Workload neighbour, Findings findings) {
         boolean willRun = neighbour.isActive() || allWorkloads().anyMatch(other -> controls(other, neighbour));
         for (String resource : neighbour.resources()) {
@@ -53,9 +54,10 @@ record WorkloadSplit(
         }
     }
 
-    /// Reports the workloads that `controller` can no longer manage or observe through the engine's socket after
-    /// the migration.
+    /// Reports the services and containers that a program with access to the engine's socket can no longer manage
+    /// or observe, because a migration separates the two.
     ///
+    /// @param controller the service or container that uses the socket
     /// @param isMoving whether the controller migrates or stays behind
     private void checkController(Workload controller, boolean isMoving, Findings findings) {
         List<Workload> otherSide = isMoving ? staying : moving;
@@ -105,6 +107,7 @@ record WorkloadSplit(
                 .anyMatch(workload -> KnownController.recognize(workload).equals(Optional.of(kind)));
     }
 
+    /// Returns all services and containers, whether migrating or staying behind.
     private Stream<Workload> allWorkloads() {
         return Stream.concat(moving.stream(), staying.stream());
     }

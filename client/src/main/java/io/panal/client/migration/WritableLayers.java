@@ -25,13 +25,21 @@ import java.util.stream.Stream;
 /// An engine can open a container's files only while the engine has the container's volumes. So during the volume
 /// handover, the files are kept in a staging container in Panal, which has no volumes and never starts.
 record WritableLayers(MigrationSwarms swarms) {
+    /// The `Kind` of an added path in the response behind `docker diff`.
     private static final int ADDED = 1;
+    /// The `Kind` of a deleted path in the response behind `docker diff`.
     private static final int DELETED = 2;
+    /// The number of paths that a message lists before "and N more".
     private static final int NAMED_PATHS_MAX = 5;
     private static final int TAR_BLOCK_BYTES = 512;
+    /// The byte offset of the type flag in a tar header.
     private static final int TAR_TYPE_OFFSET = 156;
+    /// The byte offset of the `ustar` signature in a tar header.
     private static final int TAR_MAGIC_OFFSET = 257;
+    /// The type flag of a directory in a tar header.
     private static final char TAR_DIRECTORY = '5';
+    /// A regular expression for the container paths that a migration skips: kernel file systems, Python caches and
+    /// `docker-init`.
     private static final String NOT_COPIED = "/(dev|proc|sys)(/.*)?|.*/__pycache__(/.*)?|(/usr)?/sbin/docker-init";
 
     /// The paths at which a container's file system differs from the image.
@@ -113,6 +121,7 @@ record WritableLayers(MigrationSwarms swarms) {
                 + (paths.size() > NAMED_PATHS_MAX ? " and %d more".formatted(paths.size() - NAMED_PATHS_MAX) : "");
     }
 
+    /// Returns the name of the temporary container that holds a container's files during the migration.
     private static String stagingName(ContainerPlan plan) {
         return "panal-staging-%.12s".formatted(plan.original().id());
     }
@@ -128,6 +137,7 @@ record WritableLayers(MigrationSwarms swarms) {
         }
     }
 
+    /// Returns whether Panal has the temporary container that holds this container's files during the migration.
     boolean hasStaging(ContainerPlan plan) throws IOException {
         return Inventory.find(swarms.panal(), Operation.CONTAINER_INSPECT, stagingName(plan))
                 .isPresent();
@@ -195,7 +205,8 @@ record WritableLayers(MigrationSwarms swarms) {
         return new ByteArrayInputStream(head.toByteArray());
     }
 
-    /// Removes the staging containers of the given compose projects, including leftovers of a killed command.
+    /// Removes the temporary containers that held these compose projects' files during the migration, including
+    /// leftovers of a killed command.
     void removeStaging(Set<String> projects) throws IOException {
         RequestPath path =
                 RequestPath.of(Operation.CONTAINER_LIST).with("all", true).filter("label", Inventory.TEMPORARY_LABEL);

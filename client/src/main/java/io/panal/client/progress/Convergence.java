@@ -21,11 +21,17 @@ public final class Convergence {
     private final ClientSession session;
     private final EngineClient engine;
     private final ProgressDisplay display;
+    /// The name or ID of the service to wait for.
     private final String service;
+    /// Displays the tasks according to the service's mode; null before the first poll.
     private @Nullable ServiceProgress progress;
+    /// The monotonic clock reading since which all tasks have run; null while the service has not converged.
     private @Nullable Duration convergedAt;
+    /// Records whether all tasks had the desired state at the last poll.
     private boolean converged;
+    /// Records whether the service's update is being, or has been, rolled back.
     private boolean rollback;
+    /// The time for which the tasks must stay running before the wait ends.
     private Duration monitorPeriod = DEFAULT_MONITOR_PERIOD;
     /// The status message of a completed rollback, which is printed last; empty without a rollback.
     private String rollbackMessage = "";
@@ -49,6 +55,7 @@ public final class Convergence {
         ProgressPoller.pollUntil(session, convergence::poll, convergence::onInterrupt);
     }
 
+    /// Prints, after Ctrl-C, that an unfinished service operation continues in the background.
     private void onInterrupt() {
         if (!converged) {
             display.printMessage("", "Operation continuing in background.");
@@ -110,8 +117,9 @@ public final class Convergence {
         }
     }
 
-    /// Starts or continues the countdown of the monitoring period. Returns true only for a job, which needs no
-    /// monitoring.
+    /// Displays the countdown that verifies that a service's tasks stay stable, once all tasks match the spec.
+    ///
+    /// @return true for a job, which is complete without this verification; otherwise false
     private boolean onConverged(JsonObject serviceJson) {
         if (serviceJson.has("JobStatus")) {
             // A completed job stays completed.
@@ -132,7 +140,8 @@ public final class Convergence {
         return false;
     }
 
-    /// Resets the monitoring period, and returns false so that polling continues.
+    /// Handles a poll in which the tasks do not match the spec. Restarts the period for which the tasks must be
+    /// stable, and returns false so that polling continues.
     private boolean onNotConverged() {
         if (convergedAt != null) {
             display.updateLine("verify", "Detected task failure");

@@ -10,8 +10,11 @@ import java.util.stream.Stream;
 /// Displays the progress of a global job: counts the completed tasks on the nodes that existed when the job began.
 final class GlobalJobProgress implements ServiceProgress {
     private final ProgressDisplay display;
+    /// The `JobIteration` index of the watched run. Tasks of other runs are ignored.
     private final long iteration;
+    /// The IDs of the nodes on which this run of the job must complete.
     private final Set<String> nodes = new TreeSet<>();
+    /// Records whether the job's nodes have been determined and the progress bar has been drawn.
     private boolean started;
 
     GlobalJobProgress(ProgressDisplay display, JsonObject service) {
@@ -49,6 +52,7 @@ final class GlobalJobProgress implements ServiceProgress {
         return task.has("JobIteration") && task.number("JobIteration.Index") == iteration;
     }
 
+    /// Selects one task of the job's current run per node, keyed by node ID.
     private Map<String, JsonObject> tasksByNode(List<JsonObject> tasks) {
         Stream<JsonObject> ours =
                 tasks.stream().filter(task -> isOfCurrentIteration(task) && nodes.contains(task.text("NodeID")));

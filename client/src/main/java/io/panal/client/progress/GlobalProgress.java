@@ -9,7 +9,9 @@ import java.util.Set;
 /// Displays the progress of a global service, with a line for each node that has a task.
 final class GlobalProgress implements ServiceProgress {
     private final ProgressDisplay display;
+    /// Records whether the first tasks have appeared and the overall progress line has been drawn.
     private boolean started;
+    /// Records whether all tasks were seen running, which suspends display updates until a task stops.
     private boolean done;
 
     GlobalProgress(ProgressDisplay display) {

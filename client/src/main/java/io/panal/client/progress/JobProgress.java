@@ -9,9 +9,12 @@ import java.util.stream.Stream;
 /// Displays the progress of a replicated job: the numbers of completed and active tasks, and a line for each task.
 final class JobProgress implements ServiceProgress {
     private final ProgressDisplay display;
+    /// The `JobIteration` index of the watched run. Tasks of other runs are ignored.
     private final long iteration;
     private final long maxConcurrent;
+    /// The number of tasks that must complete for the job to finish.
     private final long totalCompletions;
+    /// Records whether the initial progress lines have been drawn.
     private boolean started;
 
     JobProgress(ProgressDisplay display, JsonObject service) {
@@ -44,6 +47,7 @@ final class JobProgress implements ServiceProgress {
         return completed == totalCompletions;
     }
 
+    /// Selects one task of the job's current run per slot number.
     private Map<Long, JsonObject> tasksBySlot(List<JsonObject> tasks) {
         Stream<JsonObject> ours = tasks.stream()
                 .filter(task -> task.has("JobIteration") && task.number("JobIteration.Index") == iteration);

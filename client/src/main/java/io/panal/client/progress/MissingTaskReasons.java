@@ -19,9 +19,11 @@ import java.util.Optional;
 /// Explains to the user why tasks of a service do not run, from task errors and the scheduler's reasons for each
 /// node.
 public final class MissingTaskReasons {
+    /// Limits the missing tasks that are explained individually for one service.
     private static final int LISTED_TASKS_MAX = 5;
 
     private final EngineClient engine;
+    /// The reference time for ages such as `5 seconds ago` in the messages.
     private final Instant now;
 
     /// Creates an explainer that queries `engine` for details.

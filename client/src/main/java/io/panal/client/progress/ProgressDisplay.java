@@ -10,13 +10,17 @@ import java.util.Map;
 ///
 /// Uses the control sequences of docker's `jsonmessage`.
 public final class ProgressDisplay {
+    /// The width of a progress bar, in terminal columns.
     private static final int BAR_WIDTH = 50;
     /// The terminal width, in columns, up to which progress bars are omitted.
     private static final int NARROW_TERMINAL_WIDTH = 110;
 
     private final PrintStream out;
+    /// Indicates that the output is a terminal, on which lines can be redrawn.
     private final boolean terminal;
+    /// Suppresses all output if true.
     private final boolean quiet;
+    /// The zero-based row of each progress line that can still be redrawn, by the line's name.
     private final Map<String, Integer> rowsByName = new LinkedHashMap<>();
     /// The cached terminal width in columns; 0 until first needed.
     private int width;
@@ -49,6 +53,7 @@ public final class ProgressDisplay {
         renderLine(name, text, current <= 0 && total <= 0 ? "" : formatBar(current, total) + numbers + " ");
     }
 
+    /// Returns a bar such as `[==> ]`; an empty string on a narrow terminal.
     private String formatBar(long current, long total) {
         if (width() <= NARROW_TERMINAL_WIDTH) {
             return "";
@@ -57,6 +62,7 @@ public final class ProgressDisplay {
         return "[" + "=".repeat(filled) + ">" + " ".repeat(BAR_WIDTH - filled) + "]";
     }
 
+    /// Returns the terminal's width in columns; 200 without a terminal.
     private int width() {
         if (width == 0) {
             width = terminal && StandardStreams.isTerminal(0) ? StandardStreams.width() : 200;
@@ -64,6 +70,8 @@ public final class ProgressDisplay {
         return width;
     }
 
+    /// Redraws the named line in place on a terminal. Without a terminal, prints a new line, unless the update has
+    /// a bar.
     private synchronized void renderLine(String name, String text, String bar) {
         if (quiet) {
             return;

@@ -15,12 +15,13 @@ public final class ProgressPoller {
     /// A callback that checks once whether the awaited operation is finished.
     @FunctionalInterface
     public interface CompletionCheck {
-        /// Returns whether the awaited operation is finished, so that polling can stop.
+        /// Returns whether the awaited change in the swarm, such as a service update, is finished, so that
+        /// polling can stop.
         boolean isDone() throws CommandFailure, IOException;
     }
 
     /// Polls until the check reports completion. On Ctrl-C the process exits with 0, as docker does, because the
-    /// operation continues.
+    /// awaited change continues in the swarm.
     ///
     /// @param onInterrupt a callback that prints a message on Ctrl-C
     public static void pollUntil(ClientSession session, CompletionCheck check, Runnable onInterrupt)

@@ -83,8 +83,8 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         return new ProgressState(Math.min(running, desired), desired, lacking, failure);
     }
 
-    /// Returns how many of the tasks counted in [#running] have in fact completed and will not be replaced; 0 for
-    /// a job.
+    /// Counts the replicas that have completed and will not be restarted; 0 for a job. [#running] includes these
+    /// replicas.
     public static long countFinished(JsonObject service, List<JsonObject> tasks) {
         boolean isGlobal = service.has("Spec.Mode.Global");
         return isGlobal || service.has("Spec.Mode.Replicated")
@@ -118,8 +118,8 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         return running >= desired && failure.isEmpty();
     }
 
-    /// Returns whether the task predates the running update. Such a task is from an earlier attempt with the same
-    /// spec, which the update retries.
+    /// Returns whether a task was created before the current rolling update began. Such a task is left from an
+    /// earlier attempt to deploy the same spec, and the current update retries that attempt.
     private static boolean awaitsUpdate(JsonObject service, JsonObject task) {
         return service.text("UpdateStatus.State").equals("updating")
                 && service.has("UpdateStatus.StartedAt")
@@ -180,8 +180,8 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         return places;
     }
 
-    /// Returns whether the service seems meant to run once, as under compose: there is no restart policy, and the
-    /// slot's last two terminated tasks exited with 0.
+    /// Returns whether a run-once command seems to be restarted by mistake: the service sets no restart policy,
+    /// and the slot's last two terminated tasks exited with 0. Compose would run the command once.
     ///
     /// One exit is not enough, because some programs exit once after setup. A service with an explicit restart
     /// condition or delay repeats on purpose.
@@ -195,7 +195,8 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                 && ended.stream().allMatch(task -> TaskStateRanks.actualRank(task) == TaskStateRanks.COMPLETE);
     }
 
-    /// Returns whether any task of a slot or node has a desired state of `running` or earlier.
+    /// Returns whether a slot or node is supposed to run a task: some task there has the desired state `running`
+    /// or earlier.
     private static boolean isDesired(List<JsonObject> slotTasks) {
         return slotTasks.stream().anyMatch(task -> TaskStateRanks.desiredRank(task) <= TaskStateRanks.RUNNING);
     }

@@ -11,8 +11,11 @@ import java.util.stream.Stream;
 /// in the order in which the slots appeared.
 final class ReplicatedProgress implements ServiceProgress {
     private final ProgressDisplay display;
+    /// The number of the progress line that shows each replica slot, counted from 1.
     private final Map<Long, Integer> lineNumbersBySlot = new HashMap<>();
+    /// Indicates that the initial progress lines have been printed.
     private boolean started;
+    /// Indicates that all replicas are shown as running, so that the lines need no redraw.
     private boolean done;
 
     ReplicatedProgress(ProgressDisplay display) {
@@ -50,6 +53,7 @@ final class ReplicatedProgress implements ServiceProgress {
         return running == replicas;
     }
 
+    /// Selects the task to display for each slot. Ignores tasks on nodes that are down.
     private static Map<Long, JsonObject> tasksBySlot(List<JsonObject> tasks, Set<String> activeNodes) {
         Stream<JsonObject> reachable = tasks.stream()
                 .filter(task -> task.text("NodeID").isEmpty() || activeNodes.contains(task.text("NodeID")));

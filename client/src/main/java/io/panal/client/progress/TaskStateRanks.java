@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 
 /// Ranks the Engine API's task states in lifecycle order, to compare tasks and draw progress bars.
 final class TaskStateRanks {
+    /// The position of the state `running` in a task's lifecycle. All higher ranks are terminal states.
     static final int RUNNING = 9;
+    /// The position of the state `complete` in a task's lifecycle.
     static final int COMPLETE = 10;
 
     /// Orders tasks by actual state, the earliest lifecycle state first.
@@ -22,6 +24,7 @@ final class TaskStateRanks {
             Comparator.comparingInt(TaskStateRanks::desiredRank).thenComparing(BY_STATE);
 
     private static final int STATE_COLUMN_WIDTH = 9;
+    /// The number of characters to which a task's error is truncated in a progress line.
     private static final int ERROR_LENGTH_MAX = 75;
 
     private TaskStateRanks() {}
@@ -46,18 +49,22 @@ final class TaskStateRanks {
         };
     }
 
+    /// Returns the lifecycle position of the task's desired state; 0 for an unknown state.
     static int desiredRank(JsonObject task) {
         return rank(task.text("DesiredState"));
     }
 
+    /// Returns the lifecycle position of the task's current state; 0 for an unknown state.
     static int actualRank(JsonObject task) {
         return rank(task.text("Status.State"));
     }
 
+    /// Returns whether this client recognizes both the desired and the current state of the task.
     static boolean hasKnownStates(JsonObject task) {
         return desiredRank(task) != 0 && actualRank(task) != 0;
     }
 
+    /// Returns whether the task runs and is not being stopped.
     static boolean isRunning(JsonObject task) {
         return desiredRank(task) <= RUNNING && actualRank(task) == RUNNING;
     }
@@ -81,6 +88,7 @@ final class TaskStateRanks {
         }
     }
 
+    /// Updates the summary line, such as `overall progress: 2 out of 3 tasks`.
     static void showOverallProgress(ProgressDisplay display, int running, long desired, boolean rollback) {
         String start = rollback ? "rolling back update: " : "";
         display.updateLine("overall progress", start + running + " out of " + desired + " tasks");

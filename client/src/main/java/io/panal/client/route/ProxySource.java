@@ -9,7 +9,8 @@ import java.util.List;
 public final class ProxySource {
     private ProxySource() {}
 
-    /// Returns a note for a user who replaces Traefik, which names the ingress subnets to add as trusted proxies.
+    /// Returns a note that names the ingress subnets. A user who replaces Traefik must add these subnets to the
+    /// application's trusted proxies.
     ///
     /// @param networks the networks of Panal's swarm; empty if unknown
     public static String describe(Collection<JsonObject> networks) {

@@ -67,6 +67,7 @@ public final class SwarmRoutes {
         }
     }
 
+    /// Fetches all HTTPS routes; an empty list from a daemon without that endpoint, such as Docker.
     private static List<JsonObject> listRoutes(EngineClient engine) throws IOException {
         try {
             return engine.list(Operation.ROUTE_LIST);
@@ -94,12 +95,13 @@ public final class SwarmRoutes {
                 .or(() -> failure.isEmpty() ? Optional.empty() : Optional.of(failure));
     }
 
-    /// Returns a message that names a task that does not listen on the route's port; empty if no node reported
+    /// Returns the error message about a task that does not listen on the route's port; empty if no node reported
     /// such a task.
     public static Optional<String> closedPort(JsonObject route) {
         return Optional.of(route.text("ClosedPort")).filter(text -> !text.isEmpty());
     }
 
+    /// Returns the error of the route's TLS certificate, if an operator needs to act.
     private static Optional<String> certificateProblem(JsonObject route, Instant now) {
         Optional<Instant> end = route.has("End") ? Optional.of(Instant.parse(route.text("End"))) : Optional.empty();
         return new RouteStatus(

@@ -13,7 +13,9 @@ import java.time.Instant;
 /// prints results and warnings to the same stream.
 public final class ServerSession implements ClientSession, AutoCloseable {
     private final EngineClient engine;
+    /// Sends requests to the daemon over several connections at once.
     private final ParallelRequests requests;
+    /// Receives both results and warnings.
     private final PrintStream output;
 
     /// Creates a session with `daemon` that prints both results and warnings to `output`.

@@ -12,6 +12,7 @@ import java.util.Optional;
 
 /// Provides terminal functions for stdin, stdout and stderr: TTY detection, terminal width and hidden input.
 public final class StandardStreams {
+    /// The number of columns to assume if the terminal's size is unknown.
     private static final int DEFAULT_WIDTH = 80;
 
     private StandardStreams() {}
@@ -75,6 +76,7 @@ public final class StandardStreams {
         }
     }
 
+    /// Switches the terminal's echo of typed characters on or off, with `stty`.
     private static void setEcho(boolean on) throws IOException {
         try {
             new ProcessBuilder("stty", on ? "echo" : "-echo")

@@ -30,13 +30,19 @@ import java.util.stream.Collectors;
 ///
 /// @param variables the variables in the format of `.env`
 public record EditedComposeFile(String stack, String text, String variables) {
-    /// The fictitious project directory under which the parser finds the two edited texts.
+    /// The fictitious project directory in which the parser finds the compose file and the `.env` text from the
+    /// dashboard's editor.
     private static final String VIRTUAL_DIRECTORY = "/(page)";
+    /// The fictitious path at which the parser finds the edited compose text.
     private static final String COMPOSE_PATH = VIRTUAL_DIRECTORY + "/compose.yaml";
+    /// The fictitious path at which the parser finds the edited variables.
     private static final String DOT_ENV_PATH = VIRTUAL_DIRECTORY + "/.env";
+    /// The variable that holds the compose project's name.
     private static final String PROJECT_NAME = "COMPOSE_PROJECT_NAME";
+    /// The error for a compose file in the dashboard that refers to another file.
     private static final String NO_FILES_MESSAGE = "the page has no other files: write variables under `environment`, a"
             + " config as `content` and a secret as `environment: VARIABLE`, or use `panal stack deploy`";
+    /// The advice appended to a warning that `docker stack deploy` would interpret a key differently.
     private static final String READS_AS_COMPOSE = "; the page reads it as compose does: to get Docker's result,"
             + " edit the key, or use `panal stack deploy --read-as docker`";
 
@@ -102,6 +108,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
         return Projects.read(request.withRules(rules), this::readVirtualFile, EXPANDED_SIZE_MAX);
     }
 
+    /// Parses this file and plans the stack's deployment. The caller holds the class's lock.
     private PlanResult planLocked(RunningStack running) {
         return switch (readProject(Set.of())) {
             case ReadResult.Read read -> plan(read, running);
@@ -109,6 +116,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
         };
     }
 
+    /// Converts the parsed project to a stack plan. Rejects a project that needs an image build.
     private PlanResult plan(ReadResult.Read read, RunningStack running) {
         Mapping project = withExistingSecrets(read, running);
         return switch (Stacks.plan(project, this::readVirtualFile, new NoHost(), read.environment())) {
@@ -141,8 +149,8 @@ public record EditedComposeFile(String stack, String text, String variables) {
                 : new FileSource.Result.Content(bytes);
     }
 
-    /// Returns the project in which each secret with an unset variable refers to the swarm's existing secret, so
-    /// that the user need not retype passwords for each change.
+    /// Returns the project with the swarm's existing secret substituted for each secret whose variable is unset.
+    /// The user thus need not retype passwords for each change.
     private static Mapping withExistingSecrets(ReadResult.Read read, RunningStack running) {
         Mapping all = read.project().mappingAt("secrets");
         Mapping kept = all;
@@ -204,18 +212,22 @@ public record EditedComposeFile(String stack, String text, String variables) {
                         .collect(Collectors.joining());
     }
 
+    /// Quotes and escapes a value for a `.env` file, if the value has special characters.
     private static String quoteIfNeeded(String value) {
         return value.matches("[\\w./:@+-]*") ? value : '"' + value.replaceAll("[\\\\\"$]", "\\\\$0") + '"';
     }
 
+    /// Returns the result for a rejected compose file: errors and warnings, but no plan.
     private static PlanResult failedResult(List<Problem> problems, List<Problem> warnings) {
         return new PlanResult(Optional.empty(), toNotes(problems), toNotes(warnings), "");
     }
 
+    /// Converts the parser's errors or warnings to messages for the dashboard's editor.
     static List<Note> toNotes(List<Problem> problems) {
         return problems.stream().map(EditedComposeFile::toNote).toList();
     }
 
+    /// Converts a parser error or warning to a message with a line number for the dashboard's editor.
     private static Note toNote(Problem problem) {
         boolean isInFile = problem.place().file().equals(COMPOSE_PATH);
         String text = isInFile

@@ -89,8 +89,8 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         return service;
     }
 
-    /// Fails unless the user may deploy the stack. A viewer receives services with redacted values, which the
-    /// export's comparison would not detect.
+    /// Fails unless the user may deploy the stack. A read-only user receives services with redacted values, so the
+    /// exported file would be silently wrong.
     ///
     /// @param stack the stack's name; empty for services outside any stack
     private static void requireDeployRight(EngineClient engine, String stack) throws CommandFailure, IOException {

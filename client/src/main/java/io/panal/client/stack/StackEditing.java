@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 /// Implements `stack diff`, `stack deploy` and `stack rm` for the dashboard's editor. The operations print the
 /// same output to the session as the commands.
 public record StackEditing(ClientSession session) {
+    /// The longest wait for all tasks of a deployed stack to run.
     private static final Duration ROLLOUT_TIMEOUT = Duration.ofMinutes(10);
 
     /// A stack's compose file and variables, as loaded into the dashboard's editor.
@@ -65,6 +66,7 @@ public record StackEditing(ClientSession session) {
         return generateSource(RunningStack.read(session.engine(), stack));
     }
 
+    /// Generates a compose file for the dashboard's editor from the stack's running services.
     private Source generateSource(RunningStack running) throws CommandFailure, IOException {
         JsonObject project = running.project(session.engine(), false);
         return new Source("written", Yaml.serialize(project), "", running.revision());
@@ -137,6 +139,7 @@ public record StackEditing(ClientSession session) {
         StackRemoval.remove(List.of(stack), session);
     }
 
+    /// Prepares a deployment of `plan` with the user's prune and pull options, without running the deployment.
     private StackDeployment deployment(StackPlan plan, Change change) throws CommandFailure, IOException {
         var resolution = change.pull() ? ImagePinning.Resolution.ALWAYS : ImagePinning.Resolution.CHANGED;
         ImagePinning pinning = ImagePinning.withoutLogins(resolution);

@@ -20,7 +20,9 @@ import java.util.TreeSet;
 
 /// Removes stacks. Services are removed first, because services keep the secrets, configs and networks in use.
 public final class StackRemoval {
+    /// The kinds of a stack's objects, in the order in which the daemon is queried.
     private static final List<String> KINDS_IN_LIST_ORDER = List.of("service", "network", "secret", "config");
+    /// The kinds of a stack's objects. Services come first, because services keep the other objects in use.
     private static final List<String> KINDS_IN_REMOVAL_ORDER = List.of("service", "secret", "config", "network");
 
     private StackRemoval() {}
@@ -98,6 +100,7 @@ public final class StackRemoval {
         return lines;
     }
 
+    /// Returns the name of an Engine API object, from `Spec.Name` or else `Name`.
     private static String name(JsonObject object) {
         return object.has("Spec.Name") ? object.text("Spec.Name") : object.text("Name");
     }

@@ -34,7 +34,9 @@ public final class Yaml {
     /// placeholder as a password.
     private static final String HIDDEN_PLACEHOLDER = "${HIDDEN_BY_PANAL?encrypted with sops}";
 
+    /// The YAML text written so far.
     private final StringBuilder out = new StringBuilder();
+    /// Selects the secret values to replace with a placeholder.
     private final Predicate<String> isHidden;
 
     private Yaml(Predicate<String> isHidden) {
@@ -60,6 +62,7 @@ public final class Yaml {
         return serialize(mappingOf(project));
     }
 
+    /// Converts a JSON object to a YAML mapping, recursively.
     private static Mapping mappingOf(JsonObject object) {
         Mapping mapping = Mapping.empty(NOWHERE);
         for (var member : object.map().entrySet()) {
@@ -68,6 +71,7 @@ public final class Yaml {
         return mapping;
     }
 
+    /// Converts a parsed JSON value to a YAML node, recursively.
     private static Tree toTree(@Nullable Object value) {
         return switch (value) {
             case null -> Scalar.ofNull(NOWHERE);
@@ -92,6 +96,7 @@ public final class Yaml {
         }
     }
 
+    /// Appends the YAML text that follows a key's colon or a list item's dash.
     private void appendValue(Tree value, int depth) {
         switch (value) {
             case Mapping mapping when mapping.entries().isEmpty() -> out.append(" {}\n");
@@ -111,6 +116,7 @@ public final class Yaml {
         }
     }
 
+    /// Appends a list in YAML block style, indented by two spaces for each level of `depth`.
     private void appendSequence(Sequence sequence, int depth) {
         for (Tree item : sequence.items()) {
             out.repeat(' ', depth * 2).append('-');
@@ -133,6 +139,7 @@ public final class Yaml {
         };
     }
 
+    /// Quotes a string that has special characters, or that YAML would parse as a number, boolean or null.
     private static String quoteIfNeeded(String text) {
         return UNQUOTED_STRING.matcher(text).matches()
                         && !NON_STRING_SCALAR.matcher(text).matches()

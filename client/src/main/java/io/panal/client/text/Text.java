@@ -60,6 +60,7 @@ public final class Text {
     /// Orders names naturally, comparing runs of digits as numbers, so that `web.2` comes before `web.10`.
     public static final Comparator<String> NATURAL = Text::compareNaturally;
 
+    /// Compares two names, treating each run of digits as a number.
     private static int compareNaturally(String left, String right) {
         int i = 0;
         int j = 0;
@@ -93,6 +94,7 @@ public final class Text {
         return c >= '0' && c <= '9';
     }
 
+    /// Returns the index after the run of digits that starts at `from`.
     private static int endOfDigits(String text, int from) {
         int at = from;
         while (at < text.length() && isDigit(text.charAt(at))) {

@@ -13,6 +13,7 @@ import java.util.Locale;
 /// Lists Docker's volumes on the swarm's servers, and asks Panal's daemons to carry volumes: to hand volumes over
 /// between Docker and Panal.
 public final class DockerVolumes {
+    /// Limits the volumes that are handed over between Docker and Panal at the same time.
     private static final int PARALLEL_CARRIES_MAX = 8;
 
     private DockerVolumes() {}
@@ -50,10 +51,13 @@ public final class DockerVolumes {
 
     /// The state of a Docker volume's data: present, empty, already handed over to Panal, or stored externally.
     public enum State {
+        /// A volume that has data in Docker's directory.
         FILLED,
+        /// A volume without files.
         EMPTY,
+        /// A volume whose data was already handed over from Docker to Panal.
         CARRIED,
-        /// A volume whose files are at a location that a volume driver or driver options determine.
+        /// A volume stored outside Docker's directory, by a volume driver or through driver options.
         ELSEWHERE
     }
 
@@ -133,6 +137,8 @@ public final class DockerVolumes {
         }
     }
 
+    /// Asks the daemon to hand one volume over between Docker and Panal. A rejection is returned as the outcome's
+    /// error.
     private static Outcome send(EngineClient engine, Carry carry) throws IOException {
         RequestPath path = RequestPath.of(Operation.VOLUME_CARRY, carry.name())
                 .with("node", carry.node())

@@ -9,9 +9,13 @@ import java.util.stream.Stream;
 
 /// Validates a merged compose project: reports invalid names, conflicting keys, and services without an image.
 final class ConsistencyChecks {
-    /// A numeric service key, and the path below `deploy` of the key with the same meaning.
+    /// Two compose keys that set the same number, and so may conflict.
+    ///
+    /// @param key the key directly in the service
+    /// @param inDeploy the path of the equivalent key below `deploy`
     private record EquivalentKeys(String key, List<String> inDeploy) {}
 
+    /// The service keys that have a synonym below `deploy`, such as `scale` and `deploy.replicas`.
     private static final List<EquivalentKeys> EQUIVALENT_KEYS = List.of(
             new EquivalentKeys("scale", List.of("replicas")),
             new EquivalentKeys("cpus", List.of("resources", "limits", "cpus")),
@@ -19,7 +23,9 @@ final class ConsistencyChecks {
             new EquivalentKeys("mem_reservation", List.of("resources", "reservations", "memory")),
             new EquivalentKeys("pids_limit", List.of("resources", "limits", "pids")));
 
+    /// The merged compose project to validate.
     private final Mapping project;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
 
     ConsistencyChecks(Mapping project, Diagnostics findings) {
@@ -27,6 +33,8 @@ final class ConsistencyChecks {
         this.findings = findings;
     }
 
+    /// Validates every service, job, network, volume, config, secret and model of the compose project, and reports
+    /// the errors.
     void check() {
         for (String kind : List.of("services", "jobs", "networks", "volumes", "configs", "secrets", "models")) {
             project.mappingAt(kind).entries().forEach((name, entry) -> {
@@ -43,6 +51,7 @@ final class ConsistencyChecks {
         });
     }
 
+    /// Reports an error unless the name consists of ASCII letters, digits, `.`, `_` and `-`.
     private void checkName(String name, Place place, KeyPath trail) {
         boolean isName = !name.isEmpty() && name.chars().allMatch(ConsistencyChecks::isNameCharacter);
         if (!isName) {
@@ -54,6 +63,7 @@ final class ConsistencyChecks {
         return "._-".indexOf(character) >= 0 || (character < 128 && Character.isLetterOrDigit(character));
     }
 
+    /// Reports missing or conflicting keys in one entry of the top-level compose section `kind`.
     private void checkObject(String kind, Mapping object, Place place, KeyPath trail) {
         switch (kind) {
             case "configs", "secrets" ->
@@ -70,6 +80,7 @@ final class ConsistencyChecks {
         }
     }
 
+    /// Reports an error if the object sets several of the mutually exclusive `keys`.
     private void requireAtMostOneKey(Mapping object, List<String> keys, Place place, KeyPath trail) {
         List<String> present =
                 keys.stream().filter(key -> object.at(key).isPresent()).toList();
@@ -79,6 +90,8 @@ final class ConsistencyChecks {
         }
     }
 
+    /// Reports a service without an image or with conflicting keys, and warns of a `container_name` that several
+    /// replicas share.
     private void checkService(Mapping service, Place place, KeyPath trail) {
         if (Stream.of("image", "build", "provider")
                 .noneMatch(key -> service.at(key).isPresent())) {
@@ -97,7 +110,8 @@ final class ConsistencyChecks {
         }
     }
 
-    /// Reports an error if a service sets both equivalent keys, to different numbers.
+    /// Reports an error if a service gives different numbers to two synonymous keys, such as `scale` and
+    /// `deploy.replicas`.
     private void requireEqualValues(Mapping service, EquivalentKeys keys, KeyPath trail) {
         Mapping below = service.mappingAt("deploy");
         for (String step : keys.inDeploy().subList(0, keys.inDeploy().size() - 1)) {

@@ -15,9 +15,14 @@ import java.util.SequencedSet;
 /// dependencies that Docker reads, the dependencies are therefore dropped with a warning. Any other project with a
 /// cycle is rejected.
 final class DependencyCycleCheck {
+    /// The merged compose project to check.
     private final Mapping project;
+    /// The definitions of both services and jobs, by name.
     private final Mapping services;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
+    /// Indicates that a dependency cycle causes only a warning. True if the project has no jobs, and every
+    /// `depends_on` condition is `service_started`.
     private final boolean isPlain;
     private boolean hasCycle;
 
@@ -88,6 +93,7 @@ final class DependencyCycleCheck {
         }
     }
 
+    /// Reports the `depends_on` cycle that runs from `first` to the end of `path`.
     private void reportCycle(SequencedSet<String> path, String first) {
         List<String> cycle = new ArrayList<>(
                 path.stream().dropWhile(service -> !service.equals(first)).toList());
@@ -103,6 +109,7 @@ final class DependencyCycleCheck {
         }
     }
 
+    /// Returns a mutable list of the names in a service's `depends_on`.
     private List<String> dependenciesOf(String name) {
         return new ArrayList<>(
                 services.mappingAt(name).mappingAt("depends_on").entries().keySet());

@@ -6,15 +6,24 @@ import java.util.List;
 ///
 /// Source: `docker stack config` of version 28.2, which `DockerReaderTest` runs on generated files.
 public enum DockerRule {
+    /// `docker stack deploy` does not interpret quotes, `$` or `#` in the values of an `env_file`.
     LITERAL_ENV_FILE("takes an `env_file` literally, with its quotes, `$` and `#`"),
+    /// `docker stack deploy` ignores the project's `.env` file.
     NO_DOT_ENV("does not read `.env`"),
+    /// `docker stack deploy` does not interpolate nested variables, as in `${A:-$B}`.
     FLAT_DEFAULTS("replaces no variable in a default, and reads `$A-b` as `${A-b}`"),
+    /// `docker stack deploy` normalizes unquoted numbers and dates.
     NUMBERS("rewrites unquoted numbers and dates, such as 1.10 to 1.1"),
+    /// `docker stack deploy` takes an empty variable's value from the client's environment.
     EMPTY_VARIABLES("fills an empty variable from your environment"),
+    /// `docker stack deploy` treats `#` in a command string as the start of a comment.
     COMMAND_COMMENTS("drops a command's line from a word that begins with `#`"),
+    /// `docker stack deploy` ignores a service's `network_mode`.
     NO_NETWORK_MODE("ignores `network_mode`"),
+    /// `docker stack deploy` lets a later compose file replace some values that Docker Compose merges.
     MERGING("lets a later file replace more of an earlier one");
 
+    /// The behaviour of `docker stack deploy`, as a phrase for warnings.
     private final String description;
 
     DockerRule(String description) {

@@ -11,16 +11,22 @@ import java.util.regex.Pattern;
 /// Interprets YAML scalars as `docker stack deploy` does: variables, numbers, dates and comments in commands. See
 /// [DockerRule].
 final class DockerScalars {
+    /// The regex for a variable's name with an optional default or error message, such as `NAME:-default`.
     private static final String EXPRESSION = "([_a-zA-Z]\\w*+(?::?[-?][^}]*+)?)";
+    /// Matches `$NAME`, `${NAME}`, the escape `$$`, or a lone `$`.
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\$|" + EXPRESSION + "|\\{" + EXPRESSION + "})?");
+    /// Matches a signed YAML integer in hexadecimal, binary, octal or decimal notation.
     private static final Pattern INTEGER =
             Pattern.compile("([-+]?)(?:0x([0-9a-f]+)|0b([01]+)|0o?([0-7]+)|(0|[1-9]\\d*))");
     /// The radix of each capturing group of [#INTEGER] after the sign.
     private static final List<Integer> RADIXES = List.of(16, 2, 8, 10);
 
+    /// Matches a decimal YAML number with an optional fraction and exponent.
     private static final Pattern FLOAT = Pattern.compile("[-+]?(?:\\.\\d+|\\d+(?:\\.\\d*)?)(?:e[-+]?\\d+)?");
+    /// Matches a YAML date such as `2024-01-31`, with an optional time of day.
     private static final Pattern DATE =
             Pattern.compile("(\\d{4}-(?:0[1-9]|1[0-2])-[0-3]\\d)(?:T([\\d:]{8})Z| ([\\d:]{8}))?");
+    /// The length, in characters, above which a scalar is not parsed as a number.
     private static final int NUMBER_LENGTH_MAX = 400;
 
     private DockerScalars() {}
@@ -82,6 +88,7 @@ final class DockerScalars {
         return isFloat ? formatFloat(Double.parseDouble(digits)) : text;
     }
 
+    /// Parses a hexadecimal, binary, octal or decimal integer; empty for any other string.
     private static Optional<BigInteger> parseInteger(String digits) {
         Matcher integer = INTEGER.matcher(digits);
         for (int i = 0; i < RADIXES.size() && integer.matches(); i++) {
@@ -92,6 +99,8 @@ final class DockerScalars {
         return Optional.empty();
     }
 
+    /// Formats a number as Docker's Go code does, with an exponent for very small or large values, such as
+    /// `1e+06`.
     private static String formatFloat(double number) {
         if (Double.compare(number, -0.0) == 0) {
             return "-0";

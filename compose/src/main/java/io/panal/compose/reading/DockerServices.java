@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.BiFunction;
 
-/// Emulates `docker stack deploy` on individual service keys, by applying the enabled [DockerRule]s.
+/// Interprets a compose file's service settings as `docker stack deploy` would, by applying the enabled
+/// compatibility rules ([DockerRule]).
 final class DockerServices {
     /// The paths of the service keys that map arbitrary names to strings.
     private static final List<String> STRING_MAP_PATHS =
@@ -71,8 +72,9 @@ final class DockerServices {
                         scalar.text().isEmpty() ? surroundings.variable(name).orElse("") : scalar.text());
     }
 
-    /// Deduplicates the merged lists of the services that both files define, as Docker does: one port for each
-    /// published number, and one secret or config for each source.
+    /// Removes the list items that a later compose file replaces under Docker's rules. A service keeps one port
+    /// for each published number, and one secret or config for each source. Applies only to services that both
+    /// files define.
     static Mapping dropReplacedItems(Mapping merged, Mapping earlier, Mapping later) {
         Mapping result = merged;
         for (String name : later.mappingAt("services").entries().keySet()) {

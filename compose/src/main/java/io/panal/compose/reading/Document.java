@@ -25,6 +25,7 @@ record Document(Mapping tree, List<List<String>> resetPaths) {
         return remainder;
     }
 
+    /// Returns a copy of `tree` without the value at the nested keys `path`.
     private static Mapping without(Mapping tree, List<String> path) {
         String first = path.getFirst();
         if (path.size() == 1) {

@@ -14,15 +14,23 @@ final class EnvironmentFile {
     /// Limits the total number of characters in the values of one file, after interpolation.
     private static final int TOTAL_VALUE_LENGTH_MAX = 8 << 20;
 
+    /// The path of the `.env` file, for error messages.
     private final String file;
+    /// The file's content, with CRLF converted to LF.
     private final String text;
+    /// Looks up a variable outside this file. Such a variable takes precedence in interpolation.
     private final Function<String, Optional<String>> environment;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
+    /// The values parsed so far by variable name, including the variables of earlier files.
     private final SequencedMap<String, String> variables = new LinkedHashMap<>();
     /// The callback that receives each parsed value; present only for a decrypted file.
     private Optional<Consumer<String>> decryptedValues = Optional.empty();
+    /// The index of the next character to parse.
     private int position;
+    /// The current line number, from 1, for error messages.
     private int line = 1;
+    /// The number of characters in all values parsed so far, to enforce the size limit.
     private long totalValueLength;
 
     /// Creates a parser for the text of one `.env` file.
@@ -47,6 +55,7 @@ final class EnvironmentFile {
         return this;
     }
 
+    /// Returns whether the text came from a file encrypted with sops.
     boolean isDecrypted() {
         return decryptedValues.isPresent();
     }
@@ -78,6 +87,7 @@ final class EnvironmentFile {
         }
     }
 
+    /// Parses one `NAME=value` assignment, or skips a blank or comment line.
     private void parseStatement() {
         String rest = text.substring(position, lineEnd());
         String start = rest.stripLeading();
@@ -146,6 +156,7 @@ final class EnvironmentFile {
         nextLine();
     }
 
+    /// Returns the replacement for a backslash followed by `character` in a double-quoted value.
     private static String unescapeInDoubleQuotes(char character) {
         return switch (character) {
             case 'n' -> "\n";
@@ -158,10 +169,13 @@ final class EnvironmentFile {
         };
     }
 
+    /// Returns the replacement for a backslash followed by `character` in a single-quoted value. Only the quote
+    /// can be escaped.
     private static String unescapeInSingleQuotes(char character) {
         return character == '\'' ? "'" : "\\" + character;
     }
 
+    /// Replaces the variable references in a value, and warns about unset variables.
     private String interpolate(String value) {
         Variables.Source source = new Variables.Source() {
             @Override
@@ -188,6 +202,7 @@ final class EnvironmentFile {
         };
     }
 
+    /// Stores a parsed variable, and counts the value towards the size limit.
     private void put(String name, String value) {
         totalValueLength += value.length();
         variables.put(name, value);
@@ -208,16 +223,20 @@ final class EnvironmentFile {
         return Character.isLetterOrDigit(character) || "_.-[]".indexOf(character) >= 0;
     }
 
+    /// Returns the index of the next newline, or the text's length on the last line.
     private int lineEnd() {
         int end = text.indexOf('\n', position);
         return end < 0 ? text.length() : end;
     }
 
+    /// Advances the parser to the start of the next line.
     private void nextLine() {
         position = lineEnd() + 1;
         line++;
     }
 
+    /// Reports an error at the current line. Uses a generic message for a decrypted file, so that no password is
+    /// printed.
     private void reportError(String message) {
         findings.addError(
                 new Place(file, line, 1),

@@ -14,17 +14,24 @@ import java.util.function.Function;
 
 /// Resolves `extends` in one compose file, by merging each service with the referenced base service.
 final class ExtendsResolver {
+    /// Limits the number of services in one chain of `extends` references.
     private static final int CHAIN_LENGTH_MAX = 100;
 
     /// The loader and cache of the files that `extends` refers to, so that each file is read only once.
     private record FileCache(
             Function<String, Document> source, Map<String, ExtendsResolver> known, ProjectSizeBudget growth) {}
 
+    /// The path of the compose file whose services this instance resolves.
     private final String path;
+    /// The parsed compose file, with `extends` still unresolved.
     private final Document document;
+    /// Loads and caches the other compose files that `extends` refers to.
     private final FileCache files;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
+    /// The file's `services` section, with `extends` still unresolved.
     private final Mapping services;
+    /// Caches each service after the merge with the base services, by name.
     private final SequencedMap<String, Mapping> resolvedServices = new LinkedHashMap<>();
 
     private ExtendsResolver(String path, Document document, FileCache files, Diagnostics findings) {
@@ -51,6 +58,7 @@ final class ExtendsResolver {
         return file.resolveAll();
     }
 
+    /// Returns the file's tree with each extending service merged over the base service.
     private Mapping resolveAll() {
         SequencedMap<String, Mapping.Entry> extended = new LinkedHashMap<>(services.entries());
         for (String name : services.entries().keySet()) {
@@ -114,6 +122,7 @@ final class ExtendsResolver {
         return TreeOverlay.merge(Specification.SERVICE, earlier, alone) instanceof Mapping service ? service : alone;
     }
 
+    /// Returns the resolver for another compose file, which is loaded on first use.
     private ExtendsResolver resolverFor(String otherPath) {
         ExtendsResolver known = files.known().get(otherPath);
         if (known != null) {

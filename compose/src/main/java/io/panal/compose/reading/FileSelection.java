@@ -10,9 +10,12 @@ import java.util.regex.Pattern;
 ///
 /// @param files the absolute paths, or `-` for stdin; later files override earlier files
 record FileSelection(List<String> files, ReadContext surroundings) {
+    /// The values of `COMPOSE_DISABLE_ENV_FILE` that count as true.
     private static final List<String> TRUE_VALUES = List.of("1", "true");
+    /// The compose file names to search for if the user names no file, in order of preference.
     private static final List<String> DEFAULT_FILE_NAMES =
             List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
+    /// The names of the optional file that is merged over a default compose file, in order of preference.
     private static final List<String> OVERRIDE_FILE_NAMES = List.of(
             "compose.override.yml",
             "compose.override.yaml",

@@ -11,14 +11,17 @@ import java.util.SequencedMap;
 /// Adds the implicit parts of a compose project: the full names of objects, the default network, and dependencies
 /// on services whose volumes or namespaces another service shares.
 final class ImpliedParts {
+    /// The top-level compose sections whose entries get a default `name`.
     private static final List<String> NAMED_OBJECT_KINDS = List.of("networks", "volumes", "configs", "secrets");
     /// The service keys that can share another service's namespace, as `service:NAME`.
     private static final List<String> NAMESPACE_KEYS = List.of("network_mode", "ipc", "pid");
+    /// The prefix that refers to another service in `network_mode`, `ipc` or `pid`.
     private static final String SERVICE_PREFIX = "service:";
 
+    /// The compose project's name, which prefixes the default names of objects.
     private final String projectName;
 
-    /// Creates the step for one project.
+    /// Prepares to add default names, networks and dependencies to one compose project.
     ///
     /// @param name the project's name, which prefixes the default names of objects
     ImpliedParts(String name) {
@@ -75,6 +78,8 @@ final class ImpliedParts {
         return project.with(kind, new Mapping(services.place(), written));
     }
 
+    /// Attaches the service to the network `default`, unless the service has `networks`, `network_mode` or
+    /// `provider`.
     private static Mapping withDefaultNetwork(Mapping service) {
         boolean hasNetwork = service.at("network_mode").isPresent()
                 || service.at("provider").isPresent()
@@ -82,6 +87,8 @@ final class ImpliedParts {
         return hasNetwork ? service : service.with("networks", Mapping.of("default", Mapping.empty(service.place())));
     }
 
+    /// Adds the `depends_on` entries that `links`, `volumes_from` and shared namespaces imply. Drops optional
+    /// dependencies on undefined services.
     private static Mapping withImpliedDependencies(Mapping service, Mapping services) {
         Mapping dependent = service;
         for (String key : NAMESPACE_KEYS) {
@@ -119,6 +126,7 @@ final class ImpliedParts {
                 : service.with("depends_on", dependencies);
     }
 
+    /// Returns the name before the first colon of a `links` or `volumes_from` item, such as `db` in `db:alias`.
     private static String beforeColon(Tree item) {
         return item instanceof Scalar scalar ? scalar.text().split(":", 2)[0] : "";
     }

@@ -21,8 +21,11 @@ import java.util.SequencedMap;
 ///
 /// A key without a value stays null, because merging files needs the key. [Normalization] removes such keys later.
 final class LongFormConverter {
+    /// Provides the base directory for relative paths.
     private final ReadContext surroundings;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
+    /// Adds default values to list items, which must be complete before files are merged.
     private final Normalization normalization;
 
     LongFormConverter(ReadContext surroundings, Diagnostics findings) {
@@ -64,6 +67,7 @@ final class LongFormConverter {
         }
     }
 
+    /// Validates a single value's type and allowed choices, and returns the canonical form. Makes paths absolute.
     private Tree convertScalar(KeyShape.Value value, Tree input, KeyPath trail) {
         if (!(input instanceof Scalar scalar)) {
             return reportInvalid(input, trail, "must be " + value.kind().description());
@@ -115,6 +119,8 @@ final class LongFormConverter {
                 : choice.equals(text);
     }
 
+    /// Converts a mapping with fixed keys, such as a service, to Compose's long syntax. Reports unknown keys other
+    /// than `x-` extensions.
     private Tree convertSection(KeyShape.Section section, Tree input, KeyPath trail) {
         if (!(input instanceof Mapping mapping)) {
             return reportInvalid(
@@ -153,6 +159,7 @@ final class LongFormConverter {
         return isBound ? mapping.with("driver_opts", withAbsolutePath(options, "device")) : mapping;
     }
 
+    /// Returns a copy in which the path at `key` is resolved against the compose file's directory.
     private Mapping withAbsolutePath(Mapping mapping, String key) {
         return mapping.text(key)
                 .map(path -> mapping.with(
@@ -165,6 +172,7 @@ final class LongFormConverter {
                 .orElse(mapping);
     }
 
+    /// Converts a mapping with user-chosen keys, such as `services` or `labels`, to Compose's long syntax.
     private Tree convertMap(KeyShape.Names names, Tree input, KeyPath trail) {
         if (!(input instanceof Mapping mapping)) {
             return reportInvalid(input, trail, "must be names with their values, as in `a: b`");
@@ -192,6 +200,8 @@ final class LongFormConverter {
         return shape instanceof KeyShape.Value ? Scalar.ofString(value.place(), "") : Mapping.empty(value.place());
     }
 
+    /// Converts each list item to Compose's long syntax, adds defaults, and removes duplicates according to the
+    /// list's merge rule.
     private Tree convertList(KeyShape.Items items, Tree input, KeyPath trail) {
         if (!(input instanceof Sequence sequence)) {
             return reportInvalid(input, trail, "must be a list");
@@ -210,6 +220,7 @@ final class LongFormConverter {
         return new Sequence(sequence.place(), TreeOverlay.deduplicate(items.mergeRule(), converted));
     }
 
+    /// Reports an error at the position of `input`, and returns `input` unchanged.
     private Tree reportInvalid(Tree input, KeyPath trail, String message) {
         findings.addError(input.place(), trail, message);
         return input;

@@ -17,8 +17,11 @@ import java.util.SequencedMap;
 ///
 /// Runs after all files are merged, because a later file may add keys that an earlier file lacks.
 final class Normalization {
+    /// Provides the environment variables, and the base directory for relative paths.
     private final ReadContext surroundings;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
+    /// The number of YAML values visited so far, to reject an oversized project.
     private long valueCount;
 
     Normalization(ReadContext surroundings, Diagnostics findings) {
@@ -26,6 +29,7 @@ final class Normalization {
         this.findings = findings;
     }
 
+    /// Returns the compose tree with unset keys removed and defaults added, and reports missing required keys.
     Tree normalize(KeyShape shape, Tree tree, KeyPath trail) {
         if (++valueCount > YamlDocuments.VALUES_MAX) {
             findings.addError(
@@ -44,6 +48,8 @@ final class Normalization {
         };
     }
 
+    /// Adds defaults to each value of a mapping with user-chosen keys. Fills variables without a value from the
+    /// client's environment.
     private Tree normalizeMap(KeyShape value, Mapping mapping, KeyPath trail) {
         if (value.longForm() instanceof KeyShape.Value(ValueKind kind, List<String> _)) {
             valueCount += mapping.entries().size();
@@ -73,6 +79,8 @@ final class Normalization {
         return new Mapping(mapping.place(), known);
     }
 
+    /// Normalizes a compose section with a fixed schema, such as a service. Removes keys without a value, adds
+    /// defaults, and reports missing required keys.
     private Tree normalizeSection(KeyShape.Section section, Mapping mapping, KeyPath trail) {
         SequencedMap<String, Mapping.Entry> complete = new LinkedHashMap<>();
         for (var entry : mapping.entries().entrySet()) {
@@ -95,6 +103,7 @@ final class Normalization {
         return new Mapping(mapping.place(), complete);
     }
 
+    /// Returns whether a compose key counts as absent: the value is null, or an empty string for a text key.
     private static boolean isUnset(SpecificationKey key, Tree value) {
         boolean isText =
                 key.shape() instanceof KeyShape.Value(ValueKind kind, List<String> _) && kind == ValueKind.TEXT;

@@ -14,6 +14,7 @@ import java.util.SequencedMap;
 
 /// Loads and merges the compose files of a project, resolving `extends` and `include`.
 final class ProjectLoader {
+    /// Limits the compose files of one project, counting included files.
     private static final int FILES_MAX = 1_000;
     private static final int INCLUDE_DEPTH_MAX = 50;
 
@@ -21,13 +22,21 @@ final class ProjectLoader {
     /// only once.
     private record IncludeKey(List<String> paths, ReadContext surroundings) {}
 
+    /// Reads the compose files and environment files.
     private final TextFileReader texts;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
+    /// Limits the project's size after aliases, variables and `extends` are expanded.
     private final ProjectSizeBudget growth;
+    /// Inlines the services' `env_file` and `label_file`.
     private final ServiceFiles serviceFiles;
+    /// Caches the parsed YAML documents of each file.
     private final SequencedMap<String, List<Document>> documentsByPath = new LinkedHashMap<>();
+    /// Caches the projects loaded through `include`, so that equal includes are read once.
     private final SequencedMap<IncludeKey, Mapping> includeCache = new LinkedHashMap<>();
+    /// The environment variables of all included projects. The first definition wins.
     private final SequencedMap<String, String> includedVariables = new LinkedHashMap<>();
+    /// The number of compose files loaded so far, to enforce [#FILES_MAX].
     private int fileCount;
 
     ProjectLoader(TextFileReader texts, Diagnostics findings, ProjectSizeBudget growth, ServiceFiles serviceFiles) {
@@ -95,6 +104,7 @@ final class ProjectLoader {
                 : model;
     }
 
+    /// Merges a later compose file over an earlier file, by the rules of the Compose specification.
     private static Mapping merge(Mapping earlier, Mapping later) {
         return TreeOverlay.merge(Specification.PROJECT, earlier, later) instanceof Mapping joined ? joined : later;
     }
@@ -122,6 +132,7 @@ final class ProjectLoader {
         return new Document(all, resetPaths);
     }
 
+    /// Replaces the file's `include` section with the contents of the included projects.
     private Mapping resolveIncludes(Mapping file, ReadContext surroundings, List<String> chain) {
         Mapping whole = file.without("include");
         for (Tree include : file.items("include")) {
@@ -191,6 +202,7 @@ final class ProjectLoader {
         return read;
     }
 
+    /// Returns the strings in a YAML list, skipping nested lists and mappings.
     private static List<String> scalarTexts(List<Tree> items) {
         return items.stream()
                 .filter(Scalar.class::isInstance)

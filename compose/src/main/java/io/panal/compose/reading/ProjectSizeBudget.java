@@ -14,16 +14,23 @@ import java.util.regex.Pattern;
 /// step charges this budget before expanding. The size is counted in characters, plus an overhead for each value
 /// and each word.
 final class ProjectSizeBudget {
+    /// The overhead, in characters, that each YAML value adds to the project's estimated size.
     private static final int COST_PER_VALUE = 16;
+    /// The overhead, in characters, that each word of a string adds to the project's estimated size.
     private static final int COST_PER_WORD = 8;
+    /// The characters that each port of a port range adds to the project's estimated size.
     private static final int COST_PER_PORT = 8 * COST_PER_VALUE;
+    /// Matches a port range such as `8000-8010`, and captures both ends.
     private static final Pattern PORT_RANGE = Pattern.compile("([0-9]{1,5})-0*([0-9]{1,5})");
 
+    /// Receives the error when the project becomes too large.
     private final Diagnostics findings;
+    /// Indicates that a size limit applies. Without a limit, trees are not measured.
     private final boolean isLimited;
+    /// The characters by which the project may still grow; negative once the limit is exceeded.
     private long remaining;
 
-    /// Creates a budget that reports an error to `findings` when exceeded.
+    /// Creates a size limit for one compose project. Exceeding the limit reports an error to `findings`.
     ///
     /// @param maxSize the maximum size in characters; [Long#MAX_VALUE] for no limit
     ProjectSizeBudget(long maxSize, Diagnostics findings) {
@@ -36,8 +43,8 @@ final class ProjectSizeBudget {
         return remaining < 0;
     }
 
-    /// Charges a tree's size to the budget, and returns whether the budget still suffices. Reports an error for
-    /// the first tree that does not fit.
+    /// Counts a YAML tree towards the compose project's size limit, and returns whether the project still fits.
+    /// Reports an error for the first tree that does not fit.
     boolean tryCharge(Tree tree) {
         if (isLimited) {
             charge(tree, false);
@@ -45,6 +52,9 @@ final class ProjectSizeBudget {
         return !isExceeded();
     }
 
+    /// Counts a YAML tree towards the compose project's size limit, recursively.
+    ///
+    /// @param isPort whether the tree is below `ports`, where ranges count as expanded
     private void charge(Tree tree, boolean isPort) {
         if (isExceeded()) {
             return;
@@ -64,8 +74,8 @@ final class ProjectSizeBudget {
         }
     }
 
-    /// Deducts `size` characters from the budget, and reports an error at `place` when the budget is first
-    /// exceeded.
+    /// Counts `size` characters towards the compose project's size limit. Reports an error at `place` when the
+    /// limit is first exceeded.
     void charge(long size, Place place) {
         if (!isExceeded()) {
             remaining -= size;
@@ -79,13 +89,14 @@ final class ProjectSizeBudget {
         }
     }
 
-    /// Returns the cost of a string: the length plus an overhead per word, because a command is split into words
-    /// later.
+    /// Estimates a string's size in characters: the length plus an overhead per word, because a command is split
+    /// into words later.
     private static long costOf(String text) {
         return text.length()
                 + COST_PER_WORD * text.chars().filter(Character::isWhitespace).count();
     }
 
+    /// Returns the largest span of any port range in `text`, such as 10 for `8000-8010`; 0 without a range.
     private static long widestPortRange(String text) {
         long most = 0;
         for (Matcher range = PORT_RANGE.matcher(text); range.find(); ) {

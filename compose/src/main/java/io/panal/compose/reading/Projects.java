@@ -17,12 +17,17 @@ import java.util.TreeSet;
 /// compose parser.
 public final class Projects {
     private static final String PROJECT_NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
+    /// The top-level compose keys, in the order in which a parsed project lists the keys.
     private static final List<String> TOP_LEVEL_KEY_ORDER =
             List.of("name", "services", "jobs", "networks", "volumes", "configs", "secrets", "models");
 
+    /// The user's choice of compose files, profiles, variables and project name.
     private final Request request;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings = new Diagnostics();
+    /// Reads the compose files and environment files.
     private final TextFileReader texts;
+    /// Limits the project's size after aliases, variables and `extends` are expanded.
     private final ProjectSizeBudget sizeBudget;
 
     private Projects(Request request, FileSource files, long maxSize) {
@@ -74,6 +79,7 @@ public final class Projects {
         return paths;
     }
 
+    /// Compares two mappings recursively, and adds the path of each differing value to `paths`.
     private static void addDifferingKeys(Mapping one, Mapping other, KeyPath trail, List<String> paths) {
         var keys = new TreeSet<>(one.entries().keySet());
         keys.addAll(other.entries().keySet());
@@ -88,6 +94,7 @@ public final class Projects {
         }
     }
 
+    /// Selects, loads, merges and validates the compose files. Returns empty if an error prevents loading.
     private Optional<ReadResult> read() {
         FileSelection selection = FileSelection.of(request, texts, findings);
         if (findings.hasProblems()) {
@@ -116,8 +123,8 @@ public final class Projects {
         return Optional.of(new ReadResult.Read(project, environment, findings.warnings()));
     }
 
-    /// Charges the size budget for the configs or secrets that are filled from environment variables. Each object
-    /// gets a separate copy of the variable's value.
+    /// Counts configs or secrets that are filled from environment variables towards the project's size limit. Each
+    /// object gets a separate copy of the variable's value.
     private void chargeVariableContents(Mapping objects, Map<String, String> environment) {
         for (String key : objects.entries().keySet()) {
             Mapping object = objects.mappingAt(key);
@@ -127,6 +134,7 @@ public final class Projects {
         }
     }
 
+    /// Returns the compose profiles from `--profile` and `COMPOSE_PROFILES`.
     private List<String> activeProfiles(ReadContext surroundings) {
         List<String> profiles = new ArrayList<>(request.profiles());
         surroundings
@@ -161,6 +169,7 @@ public final class Projects {
         return text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "").replaceFirst("^[_-]+", "");
     }
 
+    /// Returns the last top-level `name` in the compose files, with variables interpolated.
     private Optional<String> nameInFiles(FileSelection selection, ProjectLoader models) {
         Substitution substitution = new Substitution(selection.surroundings(), new Diagnostics());
         List<Tree> names = new ArrayList<>();

@@ -17,14 +17,17 @@ record ReadContext(String directory, SequencedMap<String, String> environment, S
         environment = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(environment));
     }
 
+    /// Returns the value of an environment variable; empty if unset.
     Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name));
     }
 
+    /// Returns whether the parser follows `docker stack deploy` instead of Compose for this rule.
     boolean isEnabled(DockerRule rule) {
         return rules.contains(rule);
     }
 
+    /// Returns a copy that resolves relative paths against another directory.
     ReadContext withDirectory(String otherDirectory) {
         return new ReadContext(otherDirectory, environment, rules);
     }

@@ -13,8 +13,11 @@ import java.util.SequencedMap;
 /// Reports references from services and jobs to networks, volumes, secrets and other objects that the compose
 /// project does not define.
 final class ReferenceChecks {
+    /// The compose project to validate, without the services of inactive profiles.
     private final Mapping project;
+    /// The compose project including the services of inactive profiles.
     private final Mapping unfilteredProject;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
 
     /// Creates the checks for a project from which the services of inactive profiles are already removed.
@@ -26,6 +29,7 @@ final class ReferenceChecks {
         this.findings = findings;
     }
 
+    /// Reports each reference from a service or job to an object that the compose project does not define.
     void check() {
         project.mappingAt("services").entries().forEach((name, entry) -> {
             if (entry.value() instanceof Mapping service) {
@@ -59,6 +63,8 @@ final class ReferenceChecks {
         });
     }
 
+    /// Extracts a compose job's dependencies on services, for validation. The result has only the key
+    /// `depends_on`, without the entries that name other jobs.
     private Mapping withoutJobDependencies(Mapping job) {
         SequencedMap<String, Mapping.Entry> others =
                 new LinkedHashMap<>(job.mappingAt("depends_on").entries());
@@ -66,6 +72,7 @@ final class ReferenceChecks {
         return Mapping.of("depends_on", new Mapping(job.place(), others));
     }
 
+    /// Reports the undefined networks, models, configs, secrets and volumes that a service uses.
     private void checkObjectReferences(Mapping service, KeyPath trail) {
         checkMapReferences(service, "networks", "networks", trail);
         checkMapReferences(service, "models", "models", trail);
@@ -100,6 +107,7 @@ final class ReferenceChecks {
         }
     }
 
+    /// Reports an error with a hint, unless the top-level section `kind` defines `name`.
     private void requireDefined(String name, String kind, Place place, KeyPath trail) {
         Mapping objects = project.mappingAt(kind);
         if (objects.at(name).isPresent()) {

@@ -44,7 +44,8 @@ public record Request(
         environment = Collections.unmodifiableSequencedMap(new TreeMap<>(environment));
     }
 
-    /// Returns a copy that follows `docker stack deploy` in exactly the specified cases.
+    /// Returns a copy with other rules for interpreting compose files. Each rule selects the behaviour of
+    /// `docker stack deploy` in one case where Compose differs.
     public Request withRules(Set<DockerRule> newRules) {
         return new Request(directory, files, environmentFiles, profiles, name, environment, newRules);
     }

@@ -12,9 +12,13 @@ import java.util.SequencedMap;
 /// Inlines each service's `env_file` and `label_file` into `environment` and `labels`. Values in the compose file
 /// take precedence.
 final class ServiceFiles {
+    /// Reads the files named by `env_file` and `label_file`.
     private final TextFileReader texts;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
+    /// Limits the compose project's size, including the inlined files.
     private final ProjectSizeBudget sizeBudget;
+    /// The active compose profiles. The files of disabled services are not read.
     private final Profiles profiles;
 
     ServiceFiles(TextFileReader texts, Diagnostics findings, ProjectSizeBudget sizeBudget, Profiles profiles) {
@@ -43,6 +47,7 @@ final class ServiceFiles {
         return resolved;
     }
 
+    /// Replaces one service's `env_file` and `label_file` with entries in `environment` and `labels`.
     private Mapping inlineServiceFiles(Mapping service, ReadContext surroundings, KeyPath trail) {
         SequencedMap<String, String> variables = new LinkedHashMap<>();
         for (Tree item : service.items("env_file")) {
@@ -68,6 +73,7 @@ final class ServiceFiles {
                 : resolved;
     }
 
+    /// Reads one `env_file` entry into `variables`, decrypting with sops if needed. Skips a missing optional file.
     private void loadEnvFile(
             Mapping file, SequencedMap<String, String> variables, ReadContext surroundings, KeyPath trail) {
         String path = file.text("path").orElse("");

@@ -9,10 +9,15 @@ import java.util.regex.Pattern;
 ///
 /// Panal detects the format from the content. sops relies on the file name, which may have changed.
 public enum SopsFormat {
+    /// Arbitrary content, encrypted as one value inside a JSON wrapper.
     BINARY,
+    /// Lines of `NAME=value` with encrypted values.
     DOTENV,
+    /// An INI file with encrypted values.
     INI,
+    /// A JSON document with encrypted values.
     JSON,
+    /// A YAML document with encrypted values.
     YAML;
 
     /// The compose extension key that controls decryption. With the value [#KEEP] beside a file's path, the file
@@ -25,6 +30,7 @@ public enum SopsFormat {
     /// The hint at the end of a decryption error, which explains how to deploy the file encrypted.
     public static final String HOW_TO_KEEP = "if the container decrypts it, add `x-sops: keep` beside its path";
 
+    /// The start of each value that sops has encrypted.
     private static final String CIPHERTEXT_PREFIX = "ENC[AES256_GCM,data:";
 
     /// Detects the sops format of a file from the content.
@@ -57,8 +63,8 @@ public enum SopsFormat {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// Returns whether sops parses the values in this format, so that the decrypted values may differ from the
-    /// original text.
+    /// Returns whether decrypted values may differ from the original text, because sops parses the values in this
+    /// file format.
     public boolean isParsed() {
         return this != BINARY && this != DOTENV;
     }

@@ -18,9 +18,13 @@ final class Substitution {
     /// Limits the total number of characters in the interpolated values of one file.
     private static final long TOTAL_LENGTH_MAX = 32 << 20;
 
+    /// Provides the values of the environment variables.
     private final ReadContext surroundings;
+    /// Collects the errors and warnings for the user.
     private final Diagnostics findings;
+    /// The names of the unset variables that have already caused a warning.
     private final Set<String> reportedUnsetVariables = new LinkedHashSet<>();
+    /// The number of characters in all values interpolated so far, to enforce the size limit.
     private long totalLength;
 
     Substitution(ReadContext surroundings, Diagnostics findings) {
@@ -37,6 +41,7 @@ final class Substitution {
         };
     }
 
+    /// Replaces the variables in a mapping's values. Returns the same instance if there are no variables.
     private Tree interpolate(Mapping mapping, KeyPath trail) {
         SequencedMap<String, Mapping.Entry> replaced = new LinkedHashMap<>();
         boolean isSame = true;
@@ -49,6 +54,7 @@ final class Substitution {
         return isSame ? mapping : new Mapping(mapping.place(), replaced);
     }
 
+    /// Replaces the variables in a list's items. Returns the same instance if there are no variables.
     private Tree interpolate(Sequence sequence, KeyPath trail) {
         List<Tree> replaced = new ArrayList<>();
         boolean isSame = true;
@@ -67,6 +73,7 @@ final class Substitution {
         return old == replaced;
     }
 
+    /// Replaces the variables in one value. Reports an invalid expression, and then returns the value unchanged.
     private Scalar interpolate(Scalar scalar, KeyPath trail) {
         if (totalLength > TOTAL_LENGTH_MAX) {
             return scalar;

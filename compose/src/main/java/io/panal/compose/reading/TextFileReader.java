@@ -13,7 +13,9 @@ import java.util.SequencedMap;
 final class TextFileReader {
     private static final int BYTES_IN_MEGABYTE = 1 << 20;
 
+    /// Provides the raw bytes of files, and decrypts sops files.
     private final FileSource files;
+    /// Collects the read errors for the user.
     private final Diagnostics findings;
 
     TextFileReader(FileSource files, Diagnostics findings) {
@@ -31,6 +33,7 @@ final class TextFileReader {
         return !(files.read(path, 0) instanceof FileSource.Result.Missing);
     }
 
+    /// Returns whether the file is readable and encrypted with sops.
     boolean isEncrypted(String path) {
         return files.read(path, FileSource.FILE_BYTES_MAX) instanceof FileSource.Result.Content(byte[] bytes)
                 && SopsFormat.of(bytes).isPresent();
@@ -103,6 +106,7 @@ final class TextFileReader {
         return textOrReportError(path, files.read(path, FileSource.FILE_BYTES_MAX), referrer, trail);
     }
 
+    /// Returns a read file's content as UTF-8 text. Reports an error and returns empty if the read failed.
     private Optional<String> textOrReportError(String path, FileSource.Result result, Place referrer, KeyPath trail) {
         return switch (result) {
             case FileSource.Result.Content(byte[] bytes) -> decodeUtf8(path, bytes, referrer, trail);
@@ -121,6 +125,7 @@ final class TextFileReader {
         };
     }
 
+    /// Decodes a file's bytes and drops a byte order mark. Reports an error and returns empty for invalid UTF-8.
     private Optional<String> decodeUtf8(String path, byte[] bytes, Place referrer, KeyPath trail) {
         try {
             String text = StandardCharsets.UTF_8
@@ -133,6 +138,7 @@ final class TextFileReader {
         }
     }
 
+    /// Reports an error at the position that refers to the file, and always returns empty.
     private Optional<String> reportError(Place referrer, KeyPath trail, String message) {
         findings.addError(referrer, trail, message);
         return Optional.empty();

@@ -15,10 +15,12 @@ import java.util.SequencedMap;
 /// Merges two compose trees in the long syntax, by the specification's merge rules. The later tree overrides the
 /// earlier tree.
 final class TreeOverlay {
+    /// The schema for merging values that the specification does not describe, such as `x-` extensions.
     private static final KeyShape ANYTHING = new KeyShape.Anything();
 
     private TreeOverlay() {}
 
+    /// Merges a later compose file's value over an earlier file's value, by the rule in the schema `shape`.
     static Tree merge(KeyShape shape, Tree earlier, Tree later) {
         boolean isNothing = later instanceof Scalar scalar && scalar.isNull();
         return switch (shape.longForm()) {
@@ -52,6 +54,7 @@ final class TreeOverlay {
         return new ArrayList<>(unique.values());
     }
 
+    /// Appends the later file's list items to the earlier items, without duplicates.
     private static Tree mergeLists(KeyShape.MergeRule joining, Tree earlier, Tree later) {
         if (!(earlier instanceof Sequence first && later instanceof Sequence second)) {
             return later;
@@ -82,12 +85,14 @@ final class TreeOverlay {
         };
     }
 
+    /// Returns whether both mappings have `key` with equal values, ignoring source positions and quoting.
     private static boolean hasSameContentAt(String key, Mapping one, Mapping other) {
         return one.at(key)
                 .flatMap(value -> other.at(key).map(same -> hasSameContent(value, same)))
                 .orElse(false);
     }
 
+    /// Returns whether two lists of the same length have equal items, ignoring source positions and quoting.
     private static boolean hasSameItems(List<Tree> items, List<Tree> others) {
         for (int i = 0; i < items.size(); i++) {
             if (!hasSameContent(items.get(i), others.get(i))) {
@@ -97,12 +102,17 @@ final class TreeOverlay {
         return true;
     }
 
+    /// Merges values without a schema: mappings key by key, and lists by appending. Otherwise the later value
+    /// wins.
     private static Tree mergeUntyped(Tree earlier, Tree later) {
         return later instanceof Mapping
                 ? mergeMaps(ANYTHING, earlier, later)
                 : mergeLists(new KeyShape.MergeRule.Appended(), earlier, later);
     }
 
+    /// Merges two mappings with user-chosen keys, key by key.
+    ///
+    /// @param value the schema of every value
     private static Tree mergeMaps(KeyShape value, Tree earlier, Tree later) {
         if (!(earlier instanceof Mapping first && later instanceof Mapping second)) {
             return later;
@@ -113,6 +123,8 @@ final class TreeOverlay {
         return new Mapping(first.place(), joined);
     }
 
+    /// Merges two mappings with fixed keys, key by key. The later mapping wins entirely if the discriminator key,
+    /// such as a logging `driver`, differs.
     private static Tree mergeSections(KeyShape.Section section, Tree earlier, Tree later) {
         if (!(earlier instanceof Mapping first && later instanceof Mapping second)) {
             return later;
@@ -133,6 +145,7 @@ final class TreeOverlay {
         return new Mapping(first.place(), joined);
     }
 
+    /// Merges the values that two compose files give to the same key.
     private static Mapping.Entry mergeEntries(KeyShape shape, Mapping.Entry earlier, Mapping.Entry later) {
         return new Mapping.Entry(later.place(), merge(shape, earlier.value(), later.value()));
     }

@@ -13,6 +13,7 @@ final class Variables {
     /// Limits the number of characters in one interpolated string. Only a malicious file needs more.
     static final int RESULT_LENGTH_MAX = 1 << 20;
 
+    /// Limits how deeply expressions such as `${A:-${B}}` may nest.
     private static final int NESTING_DEPTH_MAX = 40;
 
     /// Supplies the values of variables during interpolation.
@@ -42,12 +43,14 @@ final class Variables {
         }
     }
 
+    /// Looks up the values of variables.
     private final Source source;
 
     private Variables(Source source) {
         this.source = source;
     }
 
+    /// Replaces `$NAME` and `${NAME...}` in a string, and returns the new string or an error.
     static Outcome interpolate(String text, Source source) {
         if (text.indexOf('$') < 0) {
             return new Outcome.Text(text);
@@ -59,6 +62,7 @@ final class Variables {
         }
     }
 
+    /// Replaces the variables in `text`, which is nested in `depth` enclosing expressions.
     private String interpolate(String text, int depth) throws Failure {
         if (depth > NESTING_DEPTH_MAX) {
             throw new Failure("variables are nested deeper than %d levels".formatted(NESTING_DEPTH_MAX));
@@ -92,6 +96,7 @@ final class Variables {
         return result.append(text, at, text.length()).toString();
     }
 
+    /// Evaluates the text between `${` and `}`, such as `NAME:-default`.
     private String evaluateBraceExpression(String expression, int depth) throws Failure {
         int end = nameEnd(expression, 0);
         String name = expression.substring(0, end);
@@ -123,6 +128,7 @@ final class Variables {
         };
     }
 
+    /// Returns a variable's value. Reports an unset variable, and then returns an empty string.
     private String valueOrEmpty(String name) {
         Optional<String> value = source.value(name);
         if (value.isEmpty()) {
@@ -144,6 +150,7 @@ final class Variables {
         throw new Failure("no `}` closes `${%s`".formatted(text.substring(from, Math.min(text.length(), from + 20))));
     }
 
+    /// Returns the index after the variable name that starts at `from`.
     private static int nameEnd(String text, int from) {
         int end = from;
         while (end < text.length() && isNameCharacter(text.charAt(end), end == from)) {
@@ -158,6 +165,7 @@ final class Variables {
         return isLetter || (!isFirst && character >= '0' && character <= '9');
     }
 
+    /// Creates the error for a malformed `${...}` expression.
     private static Failure notAVariable(String inside) {
         return new Failure("`${%s}` is not a variable; write `$$` for a dollar sign".formatted(inside));
     }

@@ -34,6 +34,7 @@ final class YamlDocuments {
 
     private static final int NESTING_DEPTH_MAX = 60;
 
+    /// The smallest read buffer for the YAML parser, in characters.
     private static final int BUFFER_SIZE_MIN = 1024;
 
     /// The context string that distinguishes this class's exceptions from the YAML library's syntax errors.
@@ -46,10 +47,15 @@ final class YamlDocuments {
     /// @param mergeTag the tag `!reset` or `!override`; empty if there is none
     private record ParsedNode(Tree tree, long valueCount, List<List<String>> resetPaths, String mergeTag) {}
 
+    /// The path of the YAML file, for source positions.
     private final String file;
+    /// Collects the YAML errors for the user.
     private final Diagnostics findings;
+    /// The YAML parser's remaining events, such as a scalar or the start of a mapping.
     private final Iterator<Event> events;
+    /// The current document's nodes that have an `&anchor`, by anchor name.
     private final Map<String, ParsedNode> anchors = new LinkedHashMap<>();
+    /// The nesting depth of the node being parsed.
     private int depth;
 
     private YamlDocuments(String file, String text, Diagnostics findings) {
@@ -83,6 +89,7 @@ final class YamlDocuments {
         return List.of();
     }
 
+    /// Parses all documents of the file. Skips an empty document, and reports a document that is not a mapping.
     private List<Document> parseDocuments() {
         List<Document> documents = new ArrayList<>();
         while (events.hasNext()) {
@@ -99,6 +106,7 @@ final class YamlDocuments {
         return documents;
     }
 
+    /// Parses the YAML node that starts with `event`. Resolves aliases, and enforces the limits on depth and size.
     private ParsedNode parseNode(Event event) {
         if (event instanceof AliasEvent alias) {
             ParsedNode anchored = anchors.get(alias.getAlias().getValue());
@@ -137,12 +145,14 @@ final class YamlDocuments {
         return new ParsedNode(scalar, 1, List.of(), parseMergeTag(event, event.getTag()));
     }
 
+    /// Parses the mapping or list that starts with `event`, with any `!reset` or `!override` tag.
     private ParsedNode parseCollection(CollectionStartEvent event) {
         ParsedNode content = event.getEventId() == Event.ID.MappingStart ? parseMapping(event) : parseSequence(event);
         return new ParsedNode(
                 content.tree(), content.valueCount(), content.resetPaths(), parseMergeTag(event, event.getTag()));
     }
 
+    /// Consumes the parser's events up to the end of a YAML list, and returns the list.
     private ParsedNode parseSequence(Event start) {
         List<Tree> items = new ArrayList<>();
         long values = 1;
@@ -158,6 +168,8 @@ final class YamlDocuments {
         return new ParsedNode(new Sequence(place(start), items), values, List.of(), "");
     }
 
+    /// Consumes the parser's events up to the end of a YAML mapping. Applies `<<` merge keys, and reports
+    /// duplicate keys.
     private ParsedNode parseMapping(Event start) {
         SequencedMap<String, Mapping.Entry> entries = new LinkedHashMap<>();
         SequencedMap<String, Mapping.Entry> inherited = new LinkedHashMap<>();
@@ -222,6 +234,7 @@ final class YamlDocuments {
         return longer;
     }
 
+    /// Returns whether an unquoted YAML scalar means null, as `~` and `null` do.
     private static boolean isNull(String text) {
         return switch (text) {
             case "", "~", "null", "Null", "NULL" -> true;
@@ -234,10 +247,12 @@ final class YamlDocuments {
         return new ParserException(OWN_ERROR_CONTEXT, Optional.empty(), message, event.getStartMark());
     }
 
+    /// Returns the file, line and column at which a parser event starts.
     private Place place(Event event) {
         return event.getStartMark().map(mark -> place(file, mark)).orElse(new Place(file, 1, 1));
     }
 
+    /// Converts the YAML library's zero-based position to a one-based line and column.
     private static Place place(String file, Mark mark) {
         return new Place(file, mark.getLine() + 1, mark.getColumn() + 1);
     }

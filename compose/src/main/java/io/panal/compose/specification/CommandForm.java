@@ -13,6 +13,8 @@ final class CommandForm {
 
     private CommandForm() {}
 
+    /// Splits a command string into a list of shell words, and leaves other values unchanged. Reports an unclosed
+    /// quote and returns empty.
     static Optional<Tree> split(Tree input, Reporter reporter) {
         if (!(input instanceof Scalar line) || line.isNull()) {
             return Optional.of(input);

@@ -32,15 +32,18 @@ import java.util.Optional;
 
 /// The schema of the compose keys that all containers share: services, jobs and `pre_start` commands.
 final class ContainerKeys {
+    /// The schema of the compose key `logging`. A later file with another `driver` replaces the whole section.
     private static final KeyShape LOGGING = new Section(
             "logging",
             section("logging", key("driver", TEXT), key("options", new Names(TEXT)))
                     .keys(),
             Optional.of("driver"));
 
+    /// The schema of per-device rate limits, such as `blkio_config.device_read_bps`.
     private static final KeyShape BLOCK_IO_RATES =
             items(section("blkio_limit", requiredKey("path", TEXT), requiredKey("rate", BYTES)));
 
+    /// The schema of the compose key `blkio_config`.
     private static final KeyShape BLOCK_IO = section(
             "blkio_config",
             key("device_read_bps", BLOCK_IO_RATES),
@@ -61,6 +64,7 @@ final class ContainerKeys {
             key("driver", TEXT),
             key("options", PAIRS));
 
+    /// The schema of the compose key `devices`, with one item for each target path.
     private static final KeyShape DEVICES = uniqueItems(
             new WithShortForm(
                     MountForm.DEVICE,
@@ -71,6 +75,7 @@ final class ContainerKeys {
                             key("permissions", TEXT, "rwm"))),
             "target");
 
+    /// The schema of the compose key `env_file`.
     private static final KeyShape ENVIRONMENT_FILES = new WithShortForm(
             ShortForms.SINGLE_ITEM,
             items(new WithShortForm(
@@ -81,6 +86,7 @@ final class ContainerKeys {
                             key("format", oneOf("raw")),
                             key("required", BOOLEAN, "true")))));
 
+    /// The schema of one entry in a service's `networks`.
     private static final Section NETWORK = section(
             "network of a service",
             key("aliases", TEXTS),
@@ -94,10 +100,14 @@ final class ContainerKeys {
             key("gw_priority", INTEGER),
             key("use_service_name_alias", BOOLEAN));
 
+    /// The schema of a mount's `tmpfs` section.
     private static final KeyShape TMPFS_OPTIONS = section("tmpfs", key("size", BYTES), key("mode", MODE));
+    /// The schema of a mount's `image` section.
     private static final KeyShape IMAGE_MOUNT_OPTIONS = section("image", key("subpath", TEXT));
+    /// The values that Compose allows for a mount's `type`.
     private static final String[] MOUNT_TYPES = {"bind", "volume", "tmpfs", "cluster", "npipe", "image"};
 
+    /// The schema of a service's `volumes`, with one item for each target path.
     private static final KeyShape VOLUMES = uniqueItems(
             new WithShortForm(
                     MountForm.VOLUME,
@@ -156,6 +166,7 @@ final class ContainerKeys {
                     key("image", IMAGE_MOUNT_OPTIONS)),
             "target");
 
+    /// The schema of the compose keys that configure any container, such as `image` and `environment`.
     static final Section CONTAINER = section(
             "container",
             key("image", TEXT),

@@ -21,12 +21,14 @@ import java.util.Optional;
 
 /// The schema of a service's `deploy` section, which configures how a swarm runs the service.
 final class DeployKeys {
+    /// The schema of `deploy.resources.reservations.generic_resources`.
     private static final KeyShape GENERIC_RESOURCES = items(section(
             "generic resource",
             key(
                     "discrete_resource_spec",
                     section("discrete_resource_spec", requiredKey("kind", TEXT), requiredKey("value", INTEGER)))));
 
+    /// The schema of the compose key `deploy.resources`.
     private static final KeyShape RESOURCES = section(
             "resources",
             key("limits", section("limits", key("cpus", DECIMAL), key("memory", BYTES), key("pids", INTEGER))),
@@ -39,15 +41,18 @@ final class DeployKeys {
                             key("generic_resources", GENERIC_RESOURCES),
                             key("devices", items(ContainerKeys.DEVICE_REQUEST)))));
 
+    /// The schema of the compose key `deploy.placement`.
     private static final KeyShape PLACEMENT = section(
             "placement",
             key("constraints", TEXTS),
             key("preferences", items(section("preference", key("spread", TEXT)))),
             key("max_replicas_per_node", INTEGER));
 
+    /// The schema of `deploy.restart_policy.condition`, which also accepts `no`, `always` and `unless-stopped`.
     private static final KeyShape RESTART_CONDITION = new KeyShape.WithShortForm(
             new ShortForm("any", DeployKeys::normalizeRestartCondition), oneOf("none", "on-failure", "any"));
 
+    /// The schema of a compose service's `deploy` section.
     static final Section DEPLOY = section(
             "deploy",
             key("mode", oneOf("replicated", "global", "replicated-job", "global-job")),

@@ -12,11 +12,14 @@ import java.util.Optional;
 /// A source that begins with `/`, `.` or `~` is a host path. Every other source is a volume name, even a single
 /// letter.
 final class MountForm {
+    /// The short syntax `SOURCE:TARGET:OPTIONS` of an item in a service's `volumes`.
     static final ShortForm VOLUME = new ShortForm("data:/var/lib/data:ro", MountForm::expandVolume);
+    /// The short syntax `SOURCE:TARGET:PERMISSIONS` of an item in a service's `devices`.
     static final ShortForm DEVICE = new ShortForm("/dev/ttyUSB0:/dev/ttyS0:rw", MountForm::expandDevice);
 
     private MountForm() {}
 
+    /// Converts a mount such as `data:/data:ro` to Compose's long syntax. Reports invalid input and returns empty.
     private static Optional<Tree> expandVolume(Tree input, Reporter reporter) {
         if (!(input instanceof Scalar scalar) || scalar.isNull()) {
             return Optional.of(input);
@@ -64,10 +67,12 @@ final class MountForm {
         };
     }
 
+    /// Returns a copy of the mount with `section.key` set, such as `bind.propagation`.
     private static Mapping withNestedKey(Mapping mount, String section, String key, Scalar value) {
         return mount.with(section, mount.mappingAt(section).with(key, value));
     }
 
+    /// Converts `SOURCE:TARGET:PERMISSIONS` to Compose's long syntax. Reports invalid input and returns empty.
     private static Optional<Tree> expandDevice(Tree input, Reporter reporter) {
         if (!(input instanceof Scalar scalar) || scalar.isNull()) {
             return Optional.of(input);

@@ -11,6 +11,7 @@ import java.util.Optional;
 
 /// Parses the short port syntax `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`, in which both ports may be ranges.
 final class PortForm {
+    /// The short syntax of a compose service's `ports`, with the conversion to the long syntax.
     static final ShortForm SHORT = new ShortForm("127.0.0.1:8080-8081:80-81/tcp", (typed, complaint) -> switch (typed) {
         case Sequence sequence -> expandPorts(sequence, complaint);
         case Mapping _, Scalar _ -> Optional.of(typed);
@@ -18,6 +19,7 @@ final class PortForm {
 
     /// A range of ports; both ends are included.
     private record Range(int first, int last) {
+        /// Parses a port such as `80`, or a range such as `80-90`; empty if invalid.
         static Optional<Range> of(String text) {
             int dash = text.indexOf('-');
             String first = dash < 0 ? text : text.substring(0, dash);
@@ -29,6 +31,7 @@ final class PortForm {
                     : Optional.empty();
         }
 
+        /// Returns the number of ports in this range.
         int length() {
             return last - first + 1;
         }
@@ -36,6 +39,7 @@ final class PortForm {
 
     private PortForm() {}
 
+    /// Converts a `ports` list to Compose's long syntax, with ranges expanded; empty if an item is invalid.
     private static Optional<Tree> expandPorts(Sequence sequence, Reporter reporter) {
         List<Tree> ports = new ArrayList<>();
         for (Tree item : sequence.items()) {

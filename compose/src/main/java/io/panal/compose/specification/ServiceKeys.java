@@ -32,6 +32,7 @@ import java.util.List;
 
 /// The schema of compose services and jobs, which extends the keys in [ContainerKeys].
 final class ServiceKeys {
+    /// The schema of a compose service's `build` section.
     private static final KeyShape BUILD = new WithShortForm(
             ShortForms.singleKey("context"),
             section(
@@ -65,6 +66,7 @@ final class ServiceKeys {
                     key("shm_size", BYTES),
                     key("ulimits", ULIMITS)));
 
+    /// The schema of the compose key `depends_on`.
     private static final KeyShape DEPENDENCIES = referencesWith(section(
             "dependency",
             key(
@@ -74,6 +76,7 @@ final class ServiceKeys {
             key("restart", BOOLEAN),
             key("required", BOOLEAN, "true")));
 
+    /// The schema of the compose key `healthcheck`.
     private static final KeyShape HEALTH_CHECK = section(
             "healthcheck",
             key("test", new WithShortForm(ShortForms.HEALTH_TEST, new Items(TEXT, new MergeRule.Replaced()))),
@@ -84,6 +87,7 @@ final class ServiceKeys {
             key("start_interval", DURATION),
             key("disable", BOOLEAN));
 
+    /// The schema of a compose service's `ports` list.
     private static final KeyShape PORTS = new WithShortForm(
             PortForm.SHORT,
             uniqueItems(
@@ -101,7 +105,8 @@ final class ServiceKeys {
                     "published",
                     "protocol"));
 
-    /// The keys that services and jobs share, beyond the keys of every container.
+    /// The schema of the compose keys that only services and jobs share, such as `build`, `ports` and
+    /// `depends_on`.
     private static final Section WORKLOAD = section(
             "workload",
             key("build", BUILD),
@@ -122,6 +127,7 @@ final class ServiceKeys {
             key("working_dir", TEXT),
             key("environment", VARIABLES));
 
+    /// The schema of the `develop` section, which configures `docker compose watch`.
     private static final KeyShape DEVELOP = section(
             "develop",
             key(
@@ -136,6 +142,7 @@ final class ServiceKeys {
                             key("exec", HOOK),
                             key("initial_sync", BOOLEAN)))));
 
+    /// The schema of one entry in a compose file's `services`.
     static final Section SERVICE = section(
             "service",
             List.of(CONTAINER, WORKLOAD),
@@ -157,6 +164,7 @@ final class ServiceKeys {
             key("post_start", items(HOOK)),
             key("pre_stop", items(HOOK)));
 
+    /// The schema of one entry in a compose file's `jobs`.
     static final Section JOB = section(
             "job",
             List.of(CONTAINER, WORKLOAD),

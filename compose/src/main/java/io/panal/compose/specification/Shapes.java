@@ -13,14 +13,23 @@ import java.util.SequencedMap;
 
 /// The value schemas that many compose keys share, and factories for building schemas.
 final class Shapes {
+    /// The schema of a string in a compose file.
     static final KeyShape TEXT = value(ValueKind.TEXT);
+    /// The schema of `true` or `false` in a compose file.
     static final KeyShape BOOLEAN = value(ValueKind.BOOLEAN);
+    /// The schema of a whole number in a compose file.
     static final KeyShape INTEGER = value(ValueKind.INTEGER);
+    /// The schema of a device count: a whole number or `all`.
     static final KeyShape COUNT = value(ValueKind.COUNT);
+    /// The schema of a number such as `0.5`.
     static final KeyShape DECIMAL = value(ValueKind.DECIMAL);
+    /// The schema of a size such as `64m`.
     static final KeyShape BYTES = value(ValueKind.BYTES);
+    /// The schema of a duration such as `1m30s`.
     static final KeyShape DURATION = value(ValueKind.DURATION);
+    /// The schema of file permissions such as `0440`.
     static final KeyShape MODE = value(ValueKind.MODE);
+    /// The schema of a file path, absolute or relative to the project directory.
     static final KeyShape PATH = value(ValueKind.PATH);
 
     /// The schema of a list of strings.
@@ -29,6 +38,7 @@ final class Shapes {
     /// The schema of a list of strings that may be written as a single string.
     static final KeyShape ONE_OR_MORE = new WithShortForm(ShortForms.SINGLE_ITEM, TEXTS);
 
+    /// The schema of a list of file paths that may be written as a single path.
     static final KeyShape PATHS = new WithShortForm(ShortForms.SINGLE_ITEM, items(PATH));
 
     /// The schema of a command with arguments. A later file replaces the whole command, because a mixture of two
@@ -43,8 +53,10 @@ final class Shapes {
     /// The schema of environment variables, written as a map or as a list of `NAME=VALUE`.
     static final KeyShape VARIABLES = new WithShortForm(ShortForms.PAIRS, new Names(value(ValueKind.VARIABLE)));
 
+    /// The schema of the compose key `extra_hosts`, written as a list or a map.
     static final KeyShape EXTRA_HOSTS = new WithShortForm(ShortForms.HOSTS, TEXTS);
 
+    /// The schema of the compose key `ulimits`: a soft and a hard limit for each name.
     static final KeyShape ULIMITS = new Names(new WithShortForm(
             ShortForms.ULIMIT,
             section(
@@ -54,14 +66,17 @@ final class Shapes {
 
     private Shapes() {}
 
+    /// Returns the schema of a scalar of the given type.
     static KeyShape value(ValueKind kind) {
         return new Value(kind, List.of());
     }
 
+    /// Returns the schema of a string that is restricted to `choices`.
     static KeyShape oneOf(String... choices) {
         return new Value(ValueKind.TEXT, List.of(choices));
     }
 
+    /// Returns the schema of a list to which later compose files append.
     static KeyShape items(KeyShape item) {
         return new Items(item, new MergeRule.Appended());
     }
@@ -71,6 +86,7 @@ final class Shapes {
         return new Items(item, new MergeRule.ByKeys(List.of(keys)));
     }
 
+    /// Returns the schema of a mapping with a fixed set of keys.
     static Section section(String name, SpecificationKey... keys) {
         return new Section(name, byName(List.of(keys)), Optional.empty());
     }
@@ -83,14 +99,15 @@ final class Shapes {
         return new Section(name, all, Optional.empty());
     }
 
+    /// Indexes the definitions of compose keys by name, keeping the order.
     static SequencedMap<String, SpecificationKey> byName(List<SpecificationKey> keys) {
         SequencedMap<String, SpecificationKey> byName = new LinkedHashMap<>();
         keys.forEach(key -> byName.put(key.name(), key));
         return byName;
     }
 
-    /// Returns the schema of a service's references to objects of the project: a list of names, or a map from each
-    /// name to the service's `settings` for that object.
+    /// Returns the schema of a key such as `networks` or `depends_on`: a list of names, or a map from each name to
+    /// `settings`.
     static KeyShape referencesWith(Section settings) {
         return new WithShortForm(ShortForms.nameList(settings), new Names(settings));
     }

@@ -34,6 +34,7 @@ final class ShortForms {
         case Mapping _, Scalar _ -> Optional.of(typed);
     });
 
+    /// The short syntax `gpus: all`, which stands for one request with `count: all`.
     static final ShortForm GPUS = new ShortForm("all", (typed, _) -> {
         boolean isAll = typed instanceof Scalar scalar && scalar.text().equals("all");
         return Optional.of(isAll ? new Sequence(typed.place(), List.of(Mapping.of("count", typed))) : typed);
@@ -57,6 +58,7 @@ final class ShortForms {
 
     private ShortForms() {}
 
+    /// Rewrites `external: {name: x}` to `external: true` and `name: x`.
     private static Mapping expandLegacyExternal(Mapping mapping) {
         if (!(mapping.at("external").orElse(Scalar.ofNull(mapping.place())) instanceof Mapping old)) {
             return mapping;
@@ -70,7 +72,8 @@ final class ShortForms {
         return ofScalar(key + "'s value", typed -> Mapping.of(key, typed));
     }
 
-    /// Returns the short syntax in which a list of names stands for a map of sections with default values.
+    /// Returns the short syntax that lists only names, as in `depends_on: [db]`. Each name expands to `section`
+    /// with default values.
     static ShortForm nameList(Section section) {
         return new ShortForm("[a, b]", (typed, complaint) -> {
             if (!(typed instanceof Sequence sequence)) {
@@ -88,6 +91,7 @@ final class ShortForms {
         });
     }
 
+    /// Returns a mapping with the default values of the section's keys.
     private static Mapping defaultsOf(Section section, Place place) {
         Mapping untouched = Mapping.empty(place);
         for (SpecificationKey key : section.keys().values()) {
@@ -117,6 +121,7 @@ final class ShortForms {
         return new ShortForm(example, longForm);
     }
 
+    /// Converts a list of `NAME=VALUE` to a mapping. Reports an invalid item and returns empty.
     private static Optional<Tree> expandPairs(Sequence sequence, Reporter complaint) {
         SequencedMap<String, Mapping.Entry> pairs = new LinkedHashMap<>();
         for (Tree item : sequence.items()) {
@@ -139,6 +144,7 @@ final class ShortForms {
         return Optional.of(new Mapping(sequence.place(), pairs));
     }
 
+    /// Converts the map form of `extra_hosts` to a list of `NAME=ADDRESS`.
     private static Tree expandHostMap(Mapping mapping) {
         List<Tree> hosts = new ArrayList<>();
         for (var entry : mapping.entries().entrySet()) {
@@ -154,6 +160,7 @@ final class ShortForms {
         return new Sequence(mapping.place(), hosts);
     }
 
+    /// Normalizes the items of `extra_hosts` to `NAME=ADDRESS`. Reports an invalid item and returns empty.
     private static Optional<Tree> expandHostList(Sequence sequence, Reporter complaint) {
         List<Tree> hosts = new ArrayList<>();
         for (Tree item : sequence.items()) {
@@ -169,6 +176,7 @@ final class ShortForms {
         return Optional.of(new Sequence(sequence.place(), hosts));
     }
 
+    /// Strips the square brackets around an IPv6 address, if present.
     static String withoutBrackets(String address) {
         return address.startsWith("[") && address.endsWith("]") ? address.substring(1, address.length() - 1) : address;
     }

@@ -26,8 +26,10 @@ public final class Specification {
     /// The schema of one entry of `services`.
     public static final Section SERVICE = ServiceKeys.SERVICE;
 
+    /// The schema of a string map with user-chosen keys, such as `driver_opts`.
     private static final KeyShape STRING_MAP = new Names(TEXT);
 
+    /// The schema of one entry in a compose file's top-level `networks`.
     private static final KeyShape NETWORK = new WithShortForm(
             ShortForms.EXTERNAL,
             section(
@@ -56,6 +58,7 @@ public final class Specification {
                                                     key("aux_addresses", STRING_MAP)))),
                                     key("options", STRING_MAP)))));
 
+    /// The schema of one entry in a compose file's top-level `volumes`.
     private static final KeyShape VOLUME = new WithShortForm(
             ShortForms.EXTERNAL,
             section(
@@ -66,6 +69,7 @@ public final class Specification {
                     key("driver_opts", STRING_MAP),
                     key("labels", PAIRS)));
 
+    /// The schema of one entry in a compose file's top-level `configs`.
     private static final KeyShape CONFIG = new WithShortForm(
             ShortForms.EXTERNAL,
             section(
@@ -78,6 +82,7 @@ public final class Specification {
                     key("labels", PAIRS),
                     key("template_driver", TEXT)));
 
+    /// The schema of one entry in a compose file's top-level `secrets`.
     private static final KeyShape SECRET = new WithShortForm(
             ShortForms.EXTERNAL,
             section(
@@ -91,6 +96,7 @@ public final class Specification {
                     key("driver_opts", STRING_MAP),
                     key("template_driver", TEXT)));
 
+    /// The schema of one AI model in a compose file's top-level `models`.
     private static final KeyShape MODEL = section(
             "model",
             key("name", TEXT),
@@ -98,6 +104,7 @@ public final class Specification {
             key("context_size", INTEGER),
             key("runtime_flags", TEXTS));
 
+    /// The schema of the top-level `include`, which imports other compose projects.
     private static final KeyShape INCLUDE = items(new WithShortForm(
             ShortForms.singleKey("path"),
             section("include", requiredKey("path", PATHS), key("env_file", PATHS), key("project_directory", PATH))));
@@ -125,6 +132,7 @@ public final class Specification {
         return Collections.unmodifiableSequencedMap(keys);
     }
 
+    /// Walks a schema recursively, and adds each compose key to `keys` under the key's full path.
     private static void collectKeys(KeyShape shape, String path, SequencedMap<String, SpecificationKey> keys) {
         switch (shape.longForm()) {
             case Section section -> {

@@ -70,6 +70,7 @@ public final class ValueForms {
         return text.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
     }
 
+    /// Converts a spelling such as `yes` or `off` to `true` or `false`; empty for a non-boolean.
     private static Optional<String> normalizeBoolean(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "yes", "y", "on" -> Optional.of("true");
@@ -78,6 +79,7 @@ public final class ValueForms {
         };
     }
 
+    /// Returns a decimal integer without leading zeros; empty if invalid or too long.
     private static Optional<String> normalizeInteger(String text) {
         boolean isInteger = text.length() < 19
                 && !text.isEmpty()

@@ -26,10 +26,15 @@ import java.util.stream.Stream;
 /// Docker.
 final class BindMounts {
 
+    /// The service's name in the swarm, with the stack's prefix.
     private final String serviceName;
+    /// The service's definition in the compose file.
     private final ProjectPart service;
+    /// The whole compose project, with access to the client's files.
     private final Project project;
+    /// The generated configs and secrets that replace this service's read-only bind mounts.
     private final List<Copy> copies = new ArrayList<>();
+    /// The constraint that ties the service to the node with a bind mount's files; empty if not needed.
     private Optional<StackPlan.Pin> pin = Optional.empty();
 
     /// Creates the planner for the bind mounts of one service.
@@ -79,8 +84,8 @@ final class BindMounts {
         return toBindMount(mount, (createsHostPath(mount) && isExplicit) || (isCreatedAndWritable && isOnOneNode));
     }
 
-    /// The reason why a mount's files cannot be copied to the nodes, with advice in case the service cannot be
-    /// pinned either.
+    /// The reason why a bind mount's files cannot be copied to the nodes. The advice is shown if the service
+    /// cannot run on the node with the files either.
     private record CopyFailure(String reason, String advice) {}
 
     /// Plans to copy a read-only mount's files to the nodes as a config or secret.
@@ -106,7 +111,8 @@ final class BindMounts {
                 text -> new CopyFailure(text, "mount less, or put the files into the image or a named volume"));
     }
 
-    /// Adds the files to the plan as a config or secret, unless the size limit is exceeded.
+    /// Replaces a bind mount with a config or secret that contains a copy of the mounted files. Fails if the files
+    /// exceed the size limit.
     ///
     /// @return the error message; empty on success
     private Optional<String> addCopy(ProjectPart mount, PackedFiles files) {
@@ -179,8 +185,8 @@ final class BindMounts {
         }
     }
 
-    /// Records the bind mount that restricts the service's placement. A mount whose source is written to replaces
-    /// an earlier record.
+    /// Records the bind mount that ties the service to one node. Among several mounts, a mount with a writable
+    /// source takes precedence.
     ///
     /// @param constraint the placement constraint to add; empty if the service's constraints exclude the node with
     ///     the files
@@ -195,8 +201,8 @@ final class BindMounts {
         }
     }
 
-    /// Returns why `max_replicas_per_node` or global mode forbids running all of the service's tasks on the node
-    /// with the bind mount's files; empty if there is no conflict.
+    /// Checks whether all of the service's tasks can run on the only node that has a bind mount's files. Returns
+    /// the obstacle, `max_replicas_per_node` or global mode, or empty if there is none.
     private Optional<String> findPlacementConflict(Sharing.WithNode shared) {
         ProjectPart deploy = service.part("deploy");
         List<Constraint> constraints = constraints();
@@ -215,22 +221,27 @@ final class BindMounts {
                 .map(other -> "the service is global and also runs on " + other);
     }
 
+    /// Returns the service's placement constraints from the compose file.
     private List<Constraint> constraints() {
         return DeploySection.constraints(service.part("deploy").part("placement"));
     }
 
+    /// Returns whether the constraint selects a single node by id or hostname.
     private static boolean namesOneNode(Constraint constraint) {
         return constraint.equal() && List.of("node.id", "node.hostname").contains(constraint.key());
     }
 
+    /// Returns whether the service's mode is `global` or `global-job`.
     private boolean isGlobal() {
         return service.part("deploy").text("mode").orElse("").startsWith("global");
     }
 
+    /// Returns whether `path` equals the directory `top` or lies below `top`.
     private static boolean isInside(String path, String top) {
         return path.equals(top) || path.startsWith(top + "/");
     }
 
+    /// Returns the bind mount's absolute path on the host.
     private static String source(ProjectPart mount) {
         return mount.text("source").orElse("");
     }
@@ -240,14 +251,17 @@ final class BindMounts {
         return mount.relativePath("source").orElse("");
     }
 
+    /// Returns the bind mount's path in the container.
     private static String target(ProjectPart mount) {
         return mount.text("target").orElse("");
     }
 
+    /// Returns whether the mount sets `bind.create_host_path`, which creates a missing source directory.
     private static boolean createsHostPath(ProjectPart mount) {
         return mount.part("bind").isTrue("create_host_path");
     }
 
+    /// Converts a compose bind mount to the Engine API's form.
     private static Mount toBindMount(ProjectPart mount, boolean shouldCreateSource) {
         ProjectPart bind = mount.part("bind");
         String recursive = bind.text("recursive").orElse("enabled");
@@ -281,7 +295,8 @@ final class BindMounts {
                 .map(copy -> new ConfigReference(Optional.of(copy.target()), "", copy.name()));
     }
 
-    /// Returns references to the secrets that hold the copied files of the mounts planned so far.
+    /// Returns references to the generated secrets that replace this service's bind mounts with copies of the
+    /// files. Covers the mounts planned so far.
     Stream<SecretReference> secrets() {
         return copies.stream()
                 .filter(Copy::isSecret)

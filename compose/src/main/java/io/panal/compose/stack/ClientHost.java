@@ -30,7 +30,7 @@ public interface ClientHost {
 
     /// The result of searching for a swarm node that shares a path with the client's host.
     sealed interface Sharing {
-        /// The result if `node` has the same files at the path as the client.
+        /// Indicates that a swarm node has the same files as the client at a bind mount's source path.
         ///
         /// @param others the other nodes of the swarm
         record WithNode(Node node, List<Node> others) implements Sharing {}
@@ -40,7 +40,8 @@ public interface ClientHost {
         /// @param reason the reason for the user
         record None(String reason) implements Sharing {}
 
-        /// The result if no node was queried, because the command works without a swarm.
+        /// Reports that it is unknown whether the nodes share the client's files. No node was queried, because
+        /// the command works without a swarm.
         record NotChecked() implements Sharing {}
     }
 }

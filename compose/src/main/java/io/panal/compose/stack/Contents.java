@@ -21,7 +21,9 @@ final class Contents {
     /// The exclusive size limit of a secret.
     static final int SECRET_BYTES_LIMIT = 512_000;
 
+    /// The compose project, which provides the files and variables to load.
     private final Project project;
+    /// Indicates that secrets are loaded rather than configs. Only secrets may be decrypted with sops.
     private final boolean isOfSecrets;
 
     private Contents(Project project, boolean isOfSecrets) {
@@ -29,6 +31,7 @@ final class Contents {
         this.project = project;
     }
 
+    /// Returns the specs of the configs that the stack creates, with the content loaded.
     static List<ConfigSpec> configs(Project project) {
         var contents = new Contents(project, false);
         ProjectObjects configs = project.configs();
@@ -41,6 +44,7 @@ final class Contents {
                 .toList();
     }
 
+    /// Returns the specs of the secrets that the stack creates, with the content loaded.
     static List<SecretSpec> secrets(Project project) {
         var contents = new Contents(project, true);
         ProjectObjects secrets = project.secrets();
@@ -54,6 +58,7 @@ final class Contents {
                 .toList();
     }
 
+    /// Returns the `template_driver` of a config or secret in the Engine API's form.
     private static Optional<LogDriverLike> templating(ProjectPart part) {
         return part.text("template_driver").map(driver -> new LogDriverLike(driver, Map.of()));
     }
@@ -71,7 +76,8 @@ final class Contents {
         return "";
     }
 
-    /// Loads and decrypts the content, and reports an error if the content is empty or too large.
+    /// Loads and decrypts the content of a config or secret. Reports an error if the content is empty or too
+    /// large.
     private byte[] readValidated(ProjectPart part, String key, int limitBytes) {
         Optional<byte[]> found = readRaw(part, key, limitBytes).flatMap(stored -> decryptIfNeeded(part, key, stored));
         found.filter(bytes -> bytes.length == 0)
@@ -87,6 +93,8 @@ final class Contents {
                 .isPresent();
     }
 
+    /// Decrypts a secret that sops has encrypted, unless `x-sops: keep` is set. Reports an error and returns empty
+    /// for an encrypted config, or if decryption fails.
     private Optional<byte[]> decryptIfNeeded(ProjectPart part, String key, byte[] stored) {
         Optional<SopsFormat> format = SopsFormat.of(stored);
         if (format.isEmpty() || staysEncrypted(part)) {
@@ -118,6 +126,8 @@ final class Contents {
         };
     }
 
+    /// Reads a config's or secret's content from an environment variable. Reports an error and returns empty if
+    /// the variable is unset.
     private Optional<byte[]> readVariable(ProjectPart part, String name) {
         Optional<String> value =
                 Optional.ofNullable(project.sources().environment().get(name));
@@ -127,6 +137,7 @@ final class Contents {
         return value.map(text -> text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Reads a config's or secret's content from a file. Reports an error and returns empty on failure.
     private Optional<byte[]> readFile(ProjectPart part, String path, int limitBytes) {
         // The limit is for the plain text, which is shorter than an encrypted file.
         return switch (project.files().read(path, FileSource.FILE_BYTES_MAX)) {
@@ -138,6 +149,7 @@ final class Contents {
         };
     }
 
+    /// Reports an error at the `file` key of a config or secret, and always returns empty.
     private static Optional<byte[]> reportFileError(ProjectPart part, String reason) {
         part.reportError("file", reason);
         return Optional.empty();

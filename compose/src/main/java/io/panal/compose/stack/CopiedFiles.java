@@ -20,10 +20,14 @@ final class CopiedFiles {
     /// Limits the length of a generated config or secret name, leaving room for the hash suffix of a version.
     private static final int NAME_LENGTH_MAX = 55;
 
+    /// The number of hex digits in the suffix that makes a long or duplicate generated name unique.
     private static final int HASH_DIGITS = 6;
+    /// The mask for `r-x` in one octal digit of a file mode.
     private static final int READ_EXECUTE_BITS = 05;
+    /// The file mode mask for write access by group and others.
     private static final int GROUP_OTHER_WRITE_BITS = 022;
 
+    /// The configs and secrets generated so far in place of bind mounts.
     private final List<Copy> copies = new ArrayList<>();
 
     /// The generated config or secret that replaces one bind mount.
@@ -54,10 +58,10 @@ final class CopiedFiles {
                         .serialize();
     }
 
-    /// Clears the write bits of group and others, and resets the owner to root unless the owner or group may read
-    /// or execute more than others.
+    /// Normalizes a file's owner and mode, so that every user's checkout of the project yields the same content.
     ///
-    /// Every user's checkout of the project then yields the same content.
+    /// Clears the write bits of group and others. Resets the owner to root, unless the owner or group has read or
+    /// execute rights that others lack.
     private static Entry normalizeOwnership(Entry entry) {
         boolean matters = (entry.mode() >> 6 & ~entry.mode() & READ_EXECUTE_BITS) != 0
                 || (entry.mode() >> 3 & ~entry.mode() & READ_EXECUTE_BITS) != 0;
@@ -100,6 +104,7 @@ final class CopiedFiles {
                         + Hashes.hex(mount).substring(0, HASH_DIGITS);
     }
 
+    /// Returns the specs of the generated configs that hold bind-mounted files.
     List<ConfigSpec> configs(Project project) {
         return copies.stream()
                 .filter(copy -> !copy.isSecret())
@@ -107,6 +112,7 @@ final class CopiedFiles {
                 .toList();
     }
 
+    /// Returns the specs of the generated secrets that hold private bind-mounted files.
     List<SecretSpec> secrets(Project project) {
         return copies.stream()
                 .filter(Copy::isSecret)
@@ -115,6 +121,7 @@ final class CopiedFiles {
                 .toList();
     }
 
+    /// Returns the labels of a generated config or secret: the stack's name and the copied source path.
     private static Map<String, String> labels(Copy copy, Project project) {
         return project.withStackLabel(Map.of(Label.COPY_OF.key(), copy.source()));
     }

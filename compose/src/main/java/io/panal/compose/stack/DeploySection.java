@@ -15,6 +15,7 @@ import java.util.Optional;
 
 /// Converts a compose service's `deploy` section to the service's mode, update configuration and placement.
 final class DeploySection {
+    /// The compose key for the number of tasks, below `deploy`.
     private static final String REPLICAS = "replicas";
 
     private DeploySection() {}
@@ -39,6 +40,7 @@ final class DeploySection {
         };
     }
 
+    /// Returns the task count from `deploy.replicas` or else `scale`. Reports an error if the two differ.
     private static Optional<Long> replicas(ProjectPart service, ProjectPart deploy) {
         Optional<Long> replicas = deploy.number(REPLICAS);
         Optional<Long> scale = service.number("scale");
@@ -85,12 +87,16 @@ final class DeploySection {
                 section.choice("order", List.of(Order.values()), Order::word).orElse(Order.STOP_FIRST)));
     }
 
+    /// Parses a decimal number from 0 to 1; empty if invalid.
     private static Optional<Double> parseRatio(String text) {
         return text.matches("[01]?(?:\\.[0-9]{0,9})?") && !text.matches("\\.?")
                 ? Optional.of(Double.parseDouble(text)).filter(ratio -> ratio <= 1)
                 : Optional.empty();
     }
 
+    /// Converts `deploy.placement` and `platform` to the Engine API's form.
+    ///
+    /// @param pin the additional node constraint that a bind mount requires
     static Placement placement(ProjectPart service, Optional<StackPlan.Pin> pin) {
         ProjectPart placement = service.part("deploy").part("placement");
         var _ = constraints(placement);

@@ -37,6 +37,7 @@ final class DnsAliases {
         return links;
     }
 
+    /// Registers a DNS alias for a service. Warns at `key` instead if another service has that name.
     private void add(String service, String alias, ProjectPart part, String key) {
         String owner = serviceByDnsName.putIfAbsent(alias, service);
         if (owner != null && !owner.equals(service)) {
@@ -46,6 +47,7 @@ final class DnsAliases {
         }
     }
 
+    /// Returns the service's additional DNS names, from `links` and `container_name`.
     Set<String> aliasesOf(String service) {
         return aliasesByService.getOrDefault(service, Set.of());
     }

@@ -29,6 +29,7 @@ final class Extensions {
                 dependencies(service, project, isInStack), hooks, schedule(service), HostOptions.plan(service));
     }
 
+    /// Converts `depends_on` to dependencies by swarm service name, and reports services that the stack lacks.
     private static Map<String, Dependency> dependencies(
             ProjectPart service, Project project, Predicate<String> isInStack) {
         Map<String, Dependency> dependencies = new TreeMap<>();
@@ -53,6 +54,7 @@ final class Extensions {
         return dependencies;
     }
 
+    /// Converts the lifecycle hook commands below `phaseKey`: `pre_start`, `post_start` or `pre_stop`.
     private static List<Hook> hooks(ProjectPart service, String phaseKey) {
         return service.parts(phaseKey).stream()
                 .map(part -> new Hook(
@@ -69,6 +71,7 @@ final class Extensions {
                 .toList();
     }
 
+    /// Returns a job's cron schedule from `triggers.schedule`, if any. Reports an error for several schedules.
     private static Optional<Schedule> schedule(ProjectPart service) {
         if (!service.has("triggers")) {
             return Optional.empty();
@@ -97,6 +100,7 @@ final class Extensions {
         }
     }
 
+    /// Parses `missed_fires`, the policy for missed cron runs: `one` or `skip`.
     private static Optional<Missed> parseMissedFires(String word) {
         return switch (word) {
             case "one" -> Optional.of(Missed.RUN_ONCE);

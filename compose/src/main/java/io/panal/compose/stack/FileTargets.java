@@ -10,6 +10,7 @@ import java.util.Optional;
 /// Converts a compose service's `configs` and `secrets` to references with the path, owner and mode of each file
 /// in the container.
 final class FileTargets {
+    /// The permissions of a mounted config or secret without `mode`.
     private static final int DEFAULT_FILE_MODE = 0444;
 
     /// The container directory for secrets whose target is a bare file name.
@@ -17,6 +18,7 @@ final class FileTargets {
 
     private FileTargets() {}
 
+    /// Returns the service's config references, each with the file's path, owner and mode, sorted by name.
     static List<ConfigReference> configs(ProjectPart service, Project project) {
         ProjectObjects configs = project.configs();
         return service.parts("configs").stream()
@@ -27,6 +29,7 @@ final class FileTargets {
                 .toList();
     }
 
+    /// Returns the service's secret references, each with the file's path, owner and mode, sorted by name.
     static List<SecretReference> secrets(ProjectPart service, Project project) {
         ProjectObjects secrets = project.secrets();
         return service.parts("secrets").stream()
@@ -37,12 +40,13 @@ final class FileTargets {
                 .toList();
     }
 
-    /// Returns whether the project defines the referenced object. Marks the object as used, or else reports an
-    /// error.
+    /// Returns whether the compose project defines the referenced config or secret. Marks the definition as used,
+    /// or else reports an error.
     private static boolean isDefined(ProjectPart part, ProjectObjects defined) {
         return defined.resolveReference(source(part), part, "source").isPresent();
     }
 
+    /// Returns the name under which the compose file defines the referenced config or secret.
     private static String source(ProjectPart part) {
         return part.text("source").orElse("");
     }
@@ -62,6 +66,7 @@ final class FileTargets {
         return name.isEmpty() || name.contains("/") ? target : name;
     }
 
+    /// Returns the path, owner and mode of a config or secret in the container. The defaults are root and `0444`.
     private static FileTarget file(ProjectPart part, String target) {
         return new FileTarget(
                 target,

@@ -11,12 +11,15 @@ import java.util.Optional;
 /// Converts the compose keys for `docker run` options that Docker's services lack, such as devices and privileged
 /// mode.
 final class HostOptions {
+    /// The device capability that requests a GPU.
     private static final String GPU = "gpu";
     /// The pattern of a Container Device Interface name, such as `nvidia.com/gpu=all`.
     private static final String CDI_DEVICE_NAME = "[^/=]+/[^/=]+=[^/=]+";
 
     private HostOptions() {}
 
+    /// Reads a compose service's host options: privileged mode, devices, GPUs, PID and IPC namespaces, and
+    /// `shm_size`.
     static ServiceHostOptions plan(ProjectPart service) {
         return new ServiceHostOptions(
                 service.isTrue("privileged"),
@@ -40,6 +43,7 @@ final class HostOptions {
                 .orElse("");
     }
 
+    /// Returns the host devices that the service's `devices` lists by path.
     private static List<Device> devices(ProjectPart service) {
         return service.parts("devices").stream()
                 .filter(part -> !isCdiDevice(part))
@@ -53,10 +57,14 @@ final class HostOptions {
                 .toList();
     }
 
+    /// Returns whether the source is a Container Device Interface name, such as `nvidia.com/gpu=all`, rather than
+    /// a path.
     private static boolean isCdiDevice(ProjectPart device) {
         return device.text("source").orElse("").matches(CDI_DEVICE_NAME);
     }
 
+    /// Collects the service's device requests from CDI names in `devices`, from `gpus`, and from resource
+    /// reservations.
     private static List<DeviceRequest> requests(ProjectPart service) {
         List<DeviceRequest> requests = new ArrayList<>();
         List<String> cdiDevices = service.parts("devices").stream()
@@ -75,6 +83,8 @@ final class HostOptions {
         return requests;
     }
 
+    /// Converts one compose device request to the Engine API's form. Without a count or ids, all devices are
+    /// requested.
     private static DeviceRequest request(ProjectPart part, boolean isGpu) {
         List<String> ids = part.texts("device_ids");
         List<String> capabilities = new ArrayList<>(part.texts("capabilities"));

@@ -17,8 +17,10 @@ final class ImageBuilds {
     private static final List<String> IGNORED_KEYS =
             List.of("cache_from", "cache_to", "provenance", "sbom", "isolation");
 
+    /// The keys of a compose `build` section that a stack rejects.
     private static final List<String> UNSUPPORTED_KEYS =
             List.of("secrets", "ssh", "additional_contexts", "no_cache_filter", "entitlements", "ulimits");
+    /// The error for a `build` key that a stack rejects.
     private static final String UNSUPPORTED_MESSAGE =
             "a stack cannot build with it: set `image`, and run `docker compose build` on a manager first";
 
@@ -58,6 +60,7 @@ final class ImageBuilds {
         return Optional.of(build);
     }
 
+    /// Warns about ignored keys in a `build` section, and reports unsupported keys as errors.
     private static void checkKeys(ProjectPart section) {
         IGNORED_KEYS.stream()
                 .filter(section::has)
@@ -71,6 +74,7 @@ final class ImageBuilds {
         }
     }
 
+    /// Reports a missing build context or Dockerfile, and an inline Dockerfile with a remote context.
     private static void checkFiles(ImageBuild build, ProjectPart section, ClientHost client) {
         if (build.isRemote()) {
             build.inline()
@@ -84,6 +88,7 @@ final class ImageBuilds {
         }
     }
 
+    /// Converts a service's `build` section to the query parameters of `POST /build`.
     private static List<Map.Entry<String, String>> buildQueryParameters(String image, ProjectPart service) {
         ProjectPart section = service.part("build");
         List<Map.Entry<String, String>> all = new ArrayList<>();
@@ -110,6 +115,7 @@ final class ImageBuilds {
         return arguments;
     }
 
+    /// Serializes a map as a JSON object, for a query parameter.
     private static String json(Map<String, String> pairs) {
         return new String(Codec.JSON.write(pairs), StandardCharsets.UTF_8);
     }

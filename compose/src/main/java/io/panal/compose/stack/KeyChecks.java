@@ -11,20 +11,23 @@ import java.util.Optional;
 /// Reports the keys of a compose project that a stack rejects, ignores or does not recognize, according to
 /// [Treatments].
 final class KeyChecks {
-    /// The unquoted values that request nothing, for keys without a declared default.
+    /// The unquoted values that switch a compose feature off, for keys without a declared default. An unsupported
+    /// key with such a value is accepted silently.
     private static final List<String> NO_OP_VALUES = List.of("false", "0");
 
+    /// Collects the errors and warnings for the user.
     private final PlanDiagnostics findings;
 
     private KeyChecks(PlanDiagnostics findings) {
         this.findings = findings;
     }
 
+    /// Reports each key of the compose project that a stack rejects, ignores or does not recognize.
     static void run(ProjectPart root) {
         new KeyChecks(root.findings()).checkTree(root.mapping(), "", "");
     }
 
-    /// Checks all keys of a subtree recursively.
+    /// Reports the unsupported and unknown compose keys in a subtree, recursively.
     ///
     /// @param tablePath the subtree's path in the table of [Treatments]
     /// @param path the subtree's path in the compose file
@@ -52,12 +55,14 @@ final class KeyChecks {
         }
     }
 
-    /// Returns whether the key is the extension in which an export writes a service's platform.
+    /// Returns whether the key is a service's `x-panal-platform`, which exported compose files use instead of
+    /// `platform`.
     private static boolean isPlatformKey(String above, String name) {
         return name.equals(StackPlan.PLATFORM_KEY)
                 && Treatments.childPath(above, "platform").equals("services.*.platform");
     }
 
+    /// Reports one compose key if rejected, ignored or unknown, and then checks the nested keys.
     private void checkEntry(Mapping.Entry entry, String key, String path) {
         Optional<Treatment> treatment = Treatments.of(key);
         treatment
@@ -79,13 +84,16 @@ final class KeyChecks {
         }
     }
 
+    /// Returns whether a compose key is set to the value that a stack uses anyway, so that the key need not be
+    /// reported.
     private static boolean isDefaultValue(Scalar scalar, Treatment treatment) {
         return treatment.defaultValues().isEmpty()
                 ? scalar.form() == Scalar.Form.PLAIN && NO_OP_VALUES.contains(scalar.text())
                 : treatment.defaultValues().contains(scalar.text());
     }
 
-    /// Returns whether a value requests something other than a stack's default behaviour.
+    /// Returns whether a compose key's value requests anything: the value is not empty, and differs from what a
+    /// stack does by default.
     private static boolean hasNonDefaultValue(Tree value, Treatment treatment) {
         return switch (value) {
             case Scalar scalar -> !scalar.text().isEmpty() && !isDefaultValue(scalar, treatment);

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 /// Runs the managers' service validation on a stack plan, so that errors have a line number and appear before
 /// anything is created.
 final class ManagerRules {
+    /// The dummy id that lets a reference pass validation before the config or secret exists.
     private static final String PLACEHOLDER_ID = "planned";
 
     private ManagerRules() {}
@@ -39,6 +40,8 @@ final class ManagerRules {
                 .ifPresent(reason -> project.root().part(kind).reportError(name, reason));
     }
 
+    /// Adds the service's mounts to `usesByVolume`, and returns an error if two mounts of one volume have
+    /// conflicting labels.
     private static Optional<String> findVolumeLabelConflict(
             ServiceSpec spec, Map<String, List<VolumeUse>> usesByVolume) {
         for (VolumeUse use : StackPlan.volumes(spec)) {
@@ -80,6 +83,7 @@ final class ManagerRules {
                 spec.endpointSpec());
     }
 
+    /// Returns the spec with dummy ids in the config and secret references, because validation requires ids.
     private static ContainerSpec withPlaceholderIds(ContainerSpec container) {
         return container.withSecretsAndConfigs(
                 container.secrets().stream()

@@ -14,11 +14,14 @@ import java.util.Set;
 
 /// Plans the overlay networks that a stack creates, and the network attachments of the stack's services.
 final class Networks {
+    /// The only network driver with which a stack creates networks.
     private static final String OVERLAY = "overlay";
+    /// The `network_mode` that disables networking, which services do not support.
     private static final String NONE = "none";
 
     private Networks() {}
 
+    /// Returns the specs of the networks that the stack creates: all used networks that are not external.
     static List<NetworkSpec> plan(Project project) {
         ProjectObjects networks = project.networks();
         return networks.keysToCreate().stream()
@@ -26,6 +29,7 @@ final class Networks {
                 .toList();
     }
 
+    /// Converts one top-level compose network to the Engine API's form.
     private static NetworkSpec spec(String name, ProjectPart part, ProjectObjects networks) {
         return new NetworkSpec(
                 name,
@@ -39,6 +43,7 @@ final class Networks {
                 ipam(part));
     }
 
+    /// Returns the driver or IPAM options at `key`, and reports the errors and warnings that `keys` finds.
     private static Map<String, String> readValidatedOptions(ProjectPart part, String key, OptionKeys keys) {
         Map<String, String> options = part.stringMap(key);
         keys.refusal(options).ifPresent(reason -> part.reportError(key, reason));
@@ -71,6 +76,7 @@ final class Networks {
         };
     }
 
+    /// Converts a compose network's `ipam` section with the subnets; empty if absent.
     private static Optional<Ipam> ipam(ProjectPart network) {
         if (!network.has("ipam")) {
             return Optional.empty();
@@ -114,13 +120,14 @@ final class Networks {
                 .toList();
     }
 
+    /// Returns the error for a `network_mode` that swarm services cannot use.
     private static String unsupportedModeMessage(String mode) {
         return mode.equals(NONE)
                 ? "services always have a network: use a network with `internal: true`"
                 : "services cannot share the network of another container: connect both to the same network, and use their names";
     }
 
-    /// Builds one network attachment.
+    /// Builds a service's attachment to one network, with the DNS aliases.
     ///
     /// @param names the service's DNS names, with the service's own name last
     private static NetworkTarget target(String network, ProjectPart attachment, List<String> names) {

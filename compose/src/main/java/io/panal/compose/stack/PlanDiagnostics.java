@@ -8,10 +8,12 @@ import java.util.List;
 
 /// Collects the errors and warnings for the user while a stack is planned.
 final class PlanDiagnostics {
+    /// Orders messages by file, line and column.
     private static final Comparator<Problem> BY_SOURCE_POSITION = Comparator.comparing(
                     Problem::place, Comparator.comparing(Place::file))
             .thenComparing(Problem::place, Comparator.comparingInt(Place::line).thenComparingInt(Place::column));
 
+    /// The errors found so far, each of which prevents the deployment.
     private final List<Problem> problems = new ArrayList<>();
     private final List<Problem> warnings = new ArrayList<>();
 
@@ -25,10 +27,12 @@ final class PlanDiagnostics {
         warnings.add(remark);
     }
 
+    /// Returns the errors without duplicates, sorted by file position.
     List<Problem> problems() {
         return problems.stream().distinct().sorted(BY_SOURCE_POSITION).toList();
     }
 
+    /// Returns the warnings without duplicates, sorted by file position.
     List<Problem> warnings() {
         return warnings.stream().distinct().sorted(BY_SOURCE_POSITION).toList();
     }

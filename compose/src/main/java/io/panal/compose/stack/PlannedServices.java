@@ -23,12 +23,15 @@ import java.util.stream.Collectors;
 
 /// Converts the services and scheduled jobs of a compose project to swarm service specs.
 final class PlannedServices {
+    /// The compose project whose services are converted.
     private final Project project;
 
     /// The compose definitions of the services and scheduled jobs, by name.
     private final SequencedMap<String, ProjectPart> definitions;
 
+    /// The names of the compose jobs that have a schedule.
     private final Set<String> jobs;
+    /// The services' additional DNS names, from `links` and `container_name`.
     private final DnsAliases aliases;
 
     /// The services on which other services depend with `service_completed_successfully`.
@@ -92,6 +95,7 @@ final class PlannedServices {
                 .toList();
     }
 
+    /// Converts one compose service or scheduled job to a swarm service spec.
     private ServiceSpec plan(String name, ProjectPart part, BindMounts binds) {
         definitions.keySet().stream()
                 .filter(other ->
@@ -115,6 +119,8 @@ final class PlannedServices {
                 Optional.of(endpoint(part)));
     }
 
+    /// Returns the service's `image`, or else the default name for a built image. Reports a service without any
+    /// image source.
     private String image(String name, ProjectPart part) {
         if (!part.has("image") && !part.has("build") && !part.has("provider")) {
             part.reportError("it has no `image`");
@@ -122,6 +128,8 @@ final class PlannedServices {
         return part.text("image").orElse(ImageBuilds.defaultImageName(project.name(), name));
     }
 
+    /// Returns the swarm service's validated labels: `deploy.labels`, Docker's stack labels, and the labels
+    /// generated for Panal's extensions and routes.
     private Map<String, String> labels(String name, ProjectPart part) {
         ServiceExtensions extensions = Extensions.plan(part, project, definitions::containsKey);
         Map<String, String> labels =
@@ -133,6 +141,9 @@ final class PlannedServices {
         return labels;
     }
 
+    /// Converts a compose service to the task template of the swarm service.
+    ///
+    /// @param completes whether the service is expected to run to completion
     private TaskSpec task(String name, ProjectPart part, boolean completes, BindMounts binds) {
         return new TaskSpec(
                 Optional.of(TaskContainers.plan(image(name, part), part, project, binds)),
@@ -145,6 +156,7 @@ final class PlannedServices {
                 "");
     }
 
+    /// Converts a service's `logging` section, and reports an unsupported driver; empty if the section is absent.
     private static Optional<LogDriver> logDriver(ProjectPart part) {
         ProjectPart logging = part.part("logging");
         String driver = logging.text("driver").orElse("");
@@ -159,6 +171,7 @@ final class PlannedServices {
                 : Optional.empty();
     }
 
+    /// Converts a service's `endpoint_mode` and `ports`. Reports an error for `dnsrr` with ingress ports.
     private static EndpointSpec endpoint(ProjectPart part) {
         ProjectPart deploy = part.part("deploy");
         var endpoint = new EndpointSpec(

@@ -13,14 +13,21 @@ import java.util.Optional;
 /// Converts a compose service's `security_opt`, `cap_add` and `cap_drop` for the container spec.
 final class Privileges {
     private static final int SECCOMP_PROFILE_BYTES_MAX = 1 << 20;
+    /// The name in `cap_add` or `cap_drop` that stands for every Linux capability.
     private static final String ALL_CAPABILITIES = "ALL";
+    /// The `security_opt` value that disables seccomp or AppArmor.
     private static final String UNCONFINED = "unconfined";
 
+    /// The service's definition in the compose file.
     private final ProjectPart service;
+    /// The compose project, through which seccomp profiles are read.
     private final Project project;
     private boolean noNewPrivileges;
+    /// The SELinux setting parsed from `security_opt`; empty for the default.
     private Optional<SelinuxContext> selinux = Optional.empty();
+    /// The seccomp profile parsed from `security_opt`; empty for the default.
     private Optional<Profile> seccomp = Optional.empty();
+    /// The AppArmor profile parsed from `security_opt`; empty for the default.
     private Optional<Profile> appArmor = Optional.empty();
 
     private Privileges(ProjectPart service, Project project) {
@@ -28,6 +35,8 @@ final class Privileges {
         this.project = project;
     }
 
+    /// Converts a compose service's `security_opt` to the container's seccomp, AppArmor, SELinux and
+    /// no-new-privileges settings.
     static ContainerSpec.Privileges plan(ProjectPart service, Project project) {
         var privileges = new Privileges(service, project);
         service.texts("security_opt").forEach(privileges::applySecurityOption);
@@ -56,10 +65,13 @@ final class Privileges {
         }
     }
 
+    /// Reports an error for a `security_opt` item that services cannot use.
     private void reportUnsupported(String option, String advice) {
         service.reportError("security_opt", "\"%s\" is not available for services: %s".formatted(option, advice));
     }
 
+    /// Returns the profile for `seccomp=unconfined` or `seccomp=FILE`. Reports an unreadable file and returns
+    /// empty.
     private Optional<Profile> loadSeccompProfile(String value) {
         if (value.equals(UNCONFINED)) {
             return Optional.of(new Profile(UNCONFINED, ""));
@@ -71,6 +83,7 @@ final class Privileges {
         return Optional.empty();
     }
 
+    /// Parses the value of `apparmor=`: `unconfined` or `docker-default`. Reports an error for any other profile.
     private Optional<Profile> appArmor(String value) {
         return switch (value) {
             case UNCONFINED -> Optional.of(new Profile("disabled", ""));
@@ -83,6 +96,7 @@ final class Privileges {
         };
     }
 
+    /// Parses the value of `label=` in `security_opt`. Only `disable` has an effect; other values cause a warning.
     private Optional<SelinuxContext> selinux(String value) {
         if (!value.equals("disable")) {
             service.warn("security_opt", "\"label=%s\" has no effect: nodes have no SELinux labels".formatted(value));
@@ -104,6 +118,8 @@ final class Privileges {
                 .toList();
     }
 
+    /// Returns the Linux capabilities listed at `key`, sorted, in upper case and prefixed with `CAP_`. `ALL`
+    /// replaces all other names.
     private static List<String> capabilities(ProjectPart service, String key) {
         List<String> names = service.texts(key).stream()
                 .map(name -> name.strip().toUpperCase(Locale.ROOT))

@@ -16,6 +16,7 @@ record Project(
         ProjectObjects secrets,
         CopiedFiles copies,
         Sources sources) {
+    /// Creates the context for planning the stack `name` from a parsed compose project.
     static Project of(String name, ProjectPart root, Sources sources) {
         return new Project(
                 name,
@@ -34,10 +35,12 @@ record Project(
     /// @param environment the variables for configs and secrets
     record Sources(FileSource files, ClientHost client, Map<String, String> environment) {}
 
+    /// Returns the reader for the files of configs, secrets and seccomp profiles.
     FileSource files() {
         return sources.files();
     }
 
+    /// Returns access to the host with the compose file, for bind mounts and build contexts.
     ClientHost client() {
         return sources.client();
     }
@@ -54,15 +57,16 @@ record Project(
         return fullName(service.replace('.', '-'));
     }
 
+    /// Returns a copy of `labels` with `com.docker.stack.namespace` set to the stack's name.
     Map<String, String> withStackLabel(Map<String, String> labels) {
         return networks.withStackLabel(labels);
     }
 
-    /// Registers the secret that a label refers to as used by the stack, or as external if the file does not
-    /// define the secret.
+    /// Converts a compose secret's name in a label's value to the name for the swarm, and marks the secret as
+    /// used. A secret without a definition in the compose file counts as external.
     ///
-    /// Managers try the stack's prefix on lookup, so the label keeps the value that the docker client would send,
-    /// unless the secret has a custom name.
+    /// Only a secret with a custom name changes the value. Other values stay as the docker client would send them,
+    /// because managers try the stack's prefix on lookup.
     ///
     /// @return the label's value for the swarm
     String resolveSecretInLabel(String secret, ProjectPart labels, String label) {

@@ -72,12 +72,15 @@ final class ProjectLabels {
         return labels;
     }
 
+    /// Validates the `labels` of a compose object, and reports each error at the label's line.
+    ///
+    /// @param place the kind of object that has the labels
     private static void check(ProjectPart owner, LabelPlace place) {
         reportErrors(owner, LabelErrors.of(owner.stringMap("labels"), place));
     }
 
-    /// Reports the errors of the labels that `owner` declares, each at the label's line, and skips the other
-    /// errors.
+    /// Reports label validation errors at the labels' lines in the compose file. Skips errors about labels that
+    /// the section `owner` does not declare.
     private static void reportErrors(ProjectPart owner, List<LabelError> errors) {
         ProjectPart labels = owner.part("labels");
         for (LabelError error : errors) {

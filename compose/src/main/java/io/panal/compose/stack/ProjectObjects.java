@@ -12,11 +12,17 @@ import java.util.TreeSet;
 /// Holds a compose project's top-level definitions of one kind (networks, volumes, configs or secrets), and tracks
 /// which definitions the services use.
 final class ProjectObjects {
+    /// The stack's name, which prefixes the objects' names.
     private final String stack;
+    /// The top-level compose key: `networks`, `volumes`, `configs` or `secrets`.
     private final String kind;
+    /// The entries of one top-level compose section, such as `networks`, by key.
     private final SequencedMap<String, ProjectPart> definitions;
+    /// The compose names of the networks, volumes, configs or secrets that any service refers to. The stack does
+    /// not create unused objects.
     private final TreeSet<String> used = new TreeSet<>();
-    /// The objects that are used without a definition, each with the position of the first use.
+    /// The objects, such as secrets named in labels, that the compose file uses but does not define. Maps each
+    /// name to the position of the first use.
     private final Map<String, Place> undeclaredExternals = new TreeMap<>();
 
     /// Reads the definitions below one top-level key of the project.
@@ -55,7 +61,8 @@ final class ProjectObjects {
                 .orElse(stack + "_" + name);
     }
 
-    /// Returns whether any definition has this name in the swarm, ignoring case.
+    /// Returns whether the compose file defines an object of this kind (network, volume, config or secret) with
+    /// this name in the swarm, ignoring case.
     boolean defines(String fullName) {
         return definitions.keySet().stream().anyMatch(name -> fullName(name).equalsIgnoreCase(fullName));
     }
@@ -66,7 +73,8 @@ final class ProjectObjects {
         return definition.isTrue("external");
     }
 
-    /// Returns the keys of the used, non-external definitions, which the stack creates.
+    /// Returns the compose names of the networks, volumes, configs or secrets that the stack must create: those
+    /// that a service uses and that are not `external`.
     List<String> keysToCreate() {
         return used.stream().filter(name -> !isExternal(definition(name))).toList();
     }
@@ -83,6 +91,9 @@ final class ProjectObjects {
                 .toList();
     }
 
+    /// Returns the compose definition of a network, volume, config or secret.
+    ///
+    /// @throws IllegalArgumentException if `name` is not defined
     ProjectPart definition(String name) {
         ProjectPart part = definitions.get(name);
         if (part == null) {
@@ -96,6 +107,7 @@ final class ProjectObjects {
         return withStackLabel(definition.stringMap("labels"));
     }
 
+    /// Returns a copy of the labels with `com.docker.stack.namespace` set to the stack's name.
     Map<String, String> withStackLabel(Map<String, String> ownLabels) {
         Map<String, String> labels = new TreeMap<>(ownLabels);
         labels.put(StackPlan.LABEL, stack);

@@ -24,9 +24,12 @@ import java.util.stream.Collectors;
 ///
 /// @param path the path of the mapping in the file
 record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
+    /// The spellings of true in a compose file.
     private static final List<String> TRUE = List.of("true", "yes", "on", "y");
+    /// The spellings of false in a compose file.
     private static final List<String> FALSE = List.of("false", "no", "off", "n");
 
+    /// Returns whether this compose mapping has a non-null value at `key`.
     boolean has(String key) {
         return value(key).isPresent();
     }
@@ -52,6 +55,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         findings.addWarning(new Problem(place(key), pathOf(key), message));
     }
 
+    /// Returns the string at `key`; empty if missing. Reports an error for a list or mapping.
     Optional<String> text(String key) {
         return value(key).flatMap(tree -> requireScalar(tree, pathOf(key)).map(Scalar::text));
     }
@@ -69,6 +73,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return flag(key).orElse(false);
     }
 
+    /// Parses the boolean at `key`; empty if missing or invalid.
     Optional<Boolean> flag(String key) {
         return read(key, "true or false", text -> {
             String word = text.toLowerCase(Locale.ROOT);
@@ -76,6 +81,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         });
     }
 
+    /// Parses the integer at `key`; empty if missing or invalid.
     Optional<Long> number(String key) {
         return read(
                 key,
@@ -97,6 +103,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return text.matches("[0-7]{1,5}") ? Optional.of(Integer.parseInt(text, 8)) : Optional.empty();
     }
 
+    /// Parses the duration at `key`, such as `1m30s`; empty if missing or invalid.
     Optional<Duration> duration(String key) {
         return read(key, "a time with a unit, such as 90s or 1m30s", Units::parseDuration);
     }
@@ -139,6 +146,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
                         .findFirst());
     }
 
+    /// Returns the strings in the list at `key`; an empty list if the key is missing.
     List<String> texts(String key) {
         List<String> texts = new ArrayList<>();
         for (Tree item : items(key)) {
@@ -195,12 +203,14 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return named;
     }
 
+    /// Returns the entries of the nested mapping at `key`, by name.
     private SequencedMap<String, Tree> values(String key) {
         SequencedMap<String, Tree> values = new LinkedHashMap<>();
         part(key).mapping().entries().forEach((name, entry) -> values.put(name, entry.value()));
         return values;
     }
 
+    /// Returns the items of the list at `key`. A single scalar counts as a list with one item.
     private List<Tree> items(String key) {
         return switch (value(key).orElse(null)) {
             case null -> List.of();
@@ -213,10 +223,12 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         };
     }
 
+    /// Returns the YAML node at `key`; empty if missing or null.
     private Optional<Tree> value(String key) {
         return mapping.at(key).filter(tree -> !(tree instanceof Scalar scalar && scalar.isNull()));
     }
 
+    /// Returns the YAML node as a scalar, or reports an error and returns empty.
     private Optional<Scalar> requireScalar(Tree tree, String keyPath) {
         if (tree instanceof Scalar scalar) {
             return Optional.of(scalar);
@@ -225,6 +237,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return Optional.empty();
     }
 
+    /// Returns the YAML node as a mapping, or reports an error and returns empty.
     private Optional<ProjectPart> requireMapping(Tree tree, String keyPath) {
         if (tree instanceof Mapping found) {
             return Optional.of(new ProjectPart(found, keyPath, findings));
@@ -233,6 +246,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return Optional.empty();
     }
 
+    /// Returns the key's full path for messages, such as `services.web.image`.
     private String pathOf(String key) {
         return path.isEmpty() ? key : path + "." + key;
     }

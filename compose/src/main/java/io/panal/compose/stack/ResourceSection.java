@@ -16,8 +16,11 @@ final class ResourceSection {
     private static final long DEFAULT_CPU_PERIOD_MICROS = 100_000;
     private static final long NANO_CPUS_PER_CORE = 1_000_000_000;
 
+    /// The service's definition in the compose file.
     private final ProjectPart service;
+    /// The service's `deploy.resources.limits` section.
     private final ProjectPart limits;
+    /// The service's `deploy.resources.reservations` section.
     private final ProjectPart reservations;
 
     private ResourceSection(ProjectPart service) {
@@ -27,6 +30,7 @@ final class ResourceSection {
         reservations = resources.part("reservations");
     }
 
+    /// Converts a compose service's resource limits, reservations and swap settings to the Engine API's form.
     static ResourceRequirements plan(ProjectPart service) {
         var amounts = new ResourceSection(service);
         Limit limit = amounts.planLimit();
@@ -38,6 +42,7 @@ final class ResourceSection {
                 service.number("mem_swappiness"));
     }
 
+    /// Reads the service's CPU, memory and PID limits; 0 means unlimited.
     private Limit planLimit() {
         long cpus = readWithLegacyKey(limits, "cpus", "cpus", ProjectPart::nanoCpus)
                 .or(this::nanoCpusFromQuota)
@@ -61,6 +66,7 @@ final class ResourceSection {
                         .longValue());
     }
 
+    /// Reads the CPUs, memory and generic resources to reserve for each task.
     private Resources planReservation() {
         List<GenericResource> genericResources = reservations.parts("generic_resources").stream()
                 .map(part -> part.part("discrete_resource_spec"))

@@ -32,10 +32,12 @@ final class RestartSection {
         return policy;
     }
 
+    /// Returns the policy's restart condition; `any` if unset.
     private static Condition condition(Optional<RestartPolicy> policy) {
         return policy.flatMap(RestartPolicy::condition).orElse(Condition.ANY);
     }
 
+    /// Converts a `deploy.restart_policy` section to the Engine API's form.
     private static RestartPolicy policy(ProjectPart section) {
         return new RestartPolicy(
                 section.choice("condition", List.of(Condition.values()), Condition::word),
@@ -44,11 +46,13 @@ final class RestartSection {
                 section.duration("window"));
     }
 
+    /// Converts a compose service's `restart` to a swarm restart policy; empty if missing or invalid.
     private static Optional<RestartPolicy> readRestartKey(ProjectPart service) {
         return service.read(
                 "restart", "no, always, unless-stopped, on-failure or on-failure:N", RestartSection::parseRestartValue);
     }
 
+    /// Parses a `restart` value such as `always` or `on-failure:3`; empty if invalid.
     private static Optional<RestartPolicy> parseRestartValue(String word) {
         return switch (word) {
             case "no" -> Optional.of(policyWith(Condition.NONE));
@@ -65,6 +69,7 @@ final class RestartSection {
         };
     }
 
+    /// Returns a restart policy that sets only the condition.
     private static RestartPolicy policyWith(Condition condition) {
         return new RestartPolicy(Optional.of(condition), Optional.empty(), Optional.empty(), Optional.empty());
     }

@@ -11,7 +11,7 @@ final class ServiceEnvironment {
     /// Matches a `{{` that does not start a swarm template on `.Service`, `.Node` or `.Task`.
     private static final Pattern FOREIGN_TEMPLATE_START =
             Pattern.compile("\\{\\{(?!-?\\s*(?:index\\s+)?\\.(?:Service|Node|Task)\\b)");
-    /// The regex replacement for a Go template that expands to a literal `{{`.
+    /// The regex replacement that escapes `{{`, so that Go template expansion outputs the braces literally.
     private static final String ESCAPED_BRACES = Matcher.quoteReplacement("{{\"{{\"}}");
 
     private ServiceEnvironment() {}

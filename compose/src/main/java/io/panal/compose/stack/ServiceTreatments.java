@@ -3,7 +3,7 @@ package io.panal.compose.stack;
 /// The table that states for each key of a compose service whether a stack honours, ignores or rejects the key, in
 /// the format of [Treatments].
 final class ServiceTreatments {
-    /// The table rows for the keys that configure a task's container.
+    /// Lists whether a stack honours, ignores or rejects each compose key that configures a task's container.
     private static final String CONTAINER_ROWS = """
             annotations | refused | services have no annotations: use `labels`
             attach | not needed | it only affects the output of `docker compose up`
@@ -59,7 +59,7 @@ final class ServiceTreatments {
             uts | refused | containers have their own UTS namespace: to use the node's name, set `hostname: "{{.Node.Hostname}}"`
             """;
 
-    /// The table rows for configs, secrets and volumes.
+    /// Lists whether a stack honours, ignores or rejects each service key for configs, secrets and volumes.
     private static final String MOUNT_ROWS = """
             configs: source target uid gid mode | honoured | configs as files in the container
             secrets: source target uid gid mode | honoured | secrets as files, in `/run/secrets` unless `target` is a path
@@ -75,7 +75,7 @@ final class ServiceTreatments {
             volumes_from | refused | define a volume in the top-level `volumes`, and mount it in both services
             """;
 
-    /// The table rows for networks, links and ports.
+    /// Lists whether a stack honours, ignores or rejects each service key for networks, links and ports.
     private static final String NETWORK_ROWS = """
             expose | not needed | services on the same network reach each other on all ports
             external_links | refused | connect both services to the same network, and set `aliases` there
@@ -91,7 +91,8 @@ final class ServiceTreatments {
             ports: host_ip | honoured | the port is published only on this address, by the nodes that have it; with `127.0.0.1` each node reaches the service, and no other host does
             """;
 
-    /// The table rows for builds, dependencies, health checks, hooks and restarts.
+    /// Lists whether a stack honours, ignores or rejects each service key for builds, dependencies, health checks,
+    /// hooks and restarts.
     private static final String LIFECYCLE_ROWS = """
             build | honoured | without `image`, or with `pull_policy: build`, each deployment [builds the image](stacks.md#images-that-the-stack-builds) and the nodes share it
             depends_on.*: condition required restart | honoured | tasks wait for other services, when they first start and in updates
@@ -112,7 +113,7 @@ final class ServiceTreatments {
             scale | honoured | like `deploy.replicas`
             """;
 
-    /// The table rows for the `deploy` section.
+    /// Lists how a stack treats each key of a compose service's `deploy` section.
     private static final String DEPLOY_ROWS = """
             deploy: mode replicas | honoured | type of the service and number of tasks; without `mode`, a service with dependents that wait for its completion is a job
             deploy: endpoint_mode | honoured | `vip` or `dnsrr`
@@ -127,6 +128,7 @@ final class ServiceTreatments {
             deploy.rollback_config: parallelism delay failure_action monitor max_failure_ratio order | honoured | how a rollback replaces tasks
             """;
 
+    /// Lists whether a stack honours, ignores or rejects each key of a compose service, with an explanation.
     static final String TABLE = CONTAINER_ROWS + MOUNT_ROWS + NETWORK_ROWS + LIFECYCLE_ROWS + DEPLOY_ROWS;
 
     private ServiceTreatments() {}

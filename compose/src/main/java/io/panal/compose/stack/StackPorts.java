@@ -18,15 +18,18 @@ import java.util.regex.Pattern;
 
 /// Converts a compose service's `ports` to published ports, and detects port conflicts within a stack.
 final class StackPorts {
+    /// Matches a port such as `80`, or a range such as `80-90`.
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?");
     private static final int PORT_MAX = 65_535;
 
     /// A range of port numbers, including both ends.
     private record Range(int first, int last) {
+        /// Returns the number of ports in this range.
         int length() {
             return last - first + 1;
         }
 
+        /// Parses a port such as `80`, or a range such as `80-90`; empty if invalid.
         static Optional<Range> of(String text) {
             Matcher found = RANGE.matcher(text);
             if (!found.matches()) {
@@ -79,6 +82,7 @@ final class StackPorts {
     /// An ingress port, with the name of the publishing service.
     private record ServicePort(String service, PortConfig port) {}
 
+    /// Converts one item of `ports` to a separate entry for each published port.
     private static List<PortConfig> expandPortRange(ProjectPart part) {
         Range target = range(part, "target").orElse(new Range(0, 0));
         Range published = range(part, "published").orElse(new Range(0, target.length() - 1));
@@ -112,10 +116,12 @@ final class StackPorts {
         return address.map(ip -> PortConfig.nameWithAddress(name, ip)).orElse(name);
     }
 
+    /// Parses the port or port range at `key`; empty if missing or invalid.
     private static Optional<Range> range(ProjectPart part, String key) {
         return part.read(key, "a port from 1 to 65535", Range::of);
     }
 
+    /// Returns a compose port's protocol; TCP by default.
     private static Protocol protocol(ProjectPart part) {
         return part.read("protocol", "tcp or udp", text -> switch (text.toLowerCase(Locale.ROOT)) {
                     case "tcp", "" -> Optional.of(Protocol.TCP);
@@ -125,6 +131,7 @@ final class StackPorts {
                 .orElse(Protocol.TCP);
     }
 
+    /// Returns a compose port's publish mode: `host`, or by default `ingress`.
     private static PublishMode mode(ProjectPart part) {
         return part.read("mode", "ingress or host", text -> switch (text) {
                     case "ingress", "" -> Optional.of(PublishMode.INGRESS);

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 
 /// Plans the labels for the HTTPS routes of a stack's services, and detects route conflicts.
 final class StackRoutes {
+    /// The compose extension key in which a service lists HTTPS routes, in uncloud's syntax.
     private static final String PORTS_EXTENSION_KEY = "x-ports";
 
     /// Matches an `x-ports` entry of the form `NAME:PORT/https`. The syntax is from uncloud's documentation,
@@ -40,6 +41,7 @@ final class StackRoutes {
         addRoutesFromExtension(service, labels);
     }
 
+    /// Adds the service's `x-ports` entries of the form `NAME:PORT/https` to the HTTPS route label.
     private static void addRoutesFromExtension(ProjectPart service, Map<String, String> labels) {
         // An x- key may have an unrelated purpose, such as holding an anchor for `ports`.
         if (!(service.mapping().at(PORTS_EXTENSION_KEY).orElse(null) instanceof Sequence entries)) {

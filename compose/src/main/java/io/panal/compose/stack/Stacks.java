@@ -48,10 +48,12 @@ public final class Stacks {
                 : new Planning.Refused(findings.problems());
     }
 
+    /// Joins the configs or secrets from the compose file with the objects generated for bind mounts.
     private static <T> List<T> concat(List<T> defined, List<T> copied) {
         return Stream.concat(defined.stream(), copied.stream()).toList();
     }
 
+    /// Returns the networks, configs and secrets that must exist before the stack is deployed.
     private static List<ExternalObject> externalObjects(Project project) {
         return Stream.of(
                         project.networks().externalObjects(ExternalObject.Kind.NETWORK),

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class TaskContainers {
     private TaskContainers() {}
 
+    /// Converts a compose service to the container spec of the service's tasks.
     static ContainerSpec plan(String image, ProjectPart service, Project project, BindMounts binds) {
         List<ContainerSpec.Mount> mounts = TaskMounts.plan(service, project, binds);
         return new ContainerSpec(
@@ -50,6 +51,8 @@ final class TaskContainers {
                 service.number("oom_score_adj").orElse(0L));
     }
 
+    /// Joins a compose service's `hostname` and `domainname`. With only a domain, the short task id becomes the
+    /// host part.
     private static String hostname(ProjectPart service) {
         String name = service.text("hostname").orElse("");
         String domain = service.text("domainname").orElse("");
@@ -67,6 +70,8 @@ final class TaskContainers {
         return words.isEmpty() && service.has("entrypoint") ? List.of("") : words;
     }
 
+    /// Returns the words of the service's `command`. Warns if an empty command would run the image's default
+    /// command.
     private static List<String> command(ProjectPart service) {
         List<String> words = service.texts("command");
         if (words.isEmpty() && service.has("command") && !service.has("entrypoint")) {
@@ -75,6 +80,7 @@ final class TaskContainers {
         return words;
     }
 
+    /// Converts a compose service's `healthcheck`; empty if the section is absent.
     private static Optional<HealthConfig> health(ProjectPart service) {
         if (!service.has("healthcheck")) {
             return Optional.empty();
@@ -103,11 +109,13 @@ final class TaskContainers {
         return hosts;
     }
 
+    /// Converts `dns`, `dns_search` and `dns_opt`; empty if none is set.
     private static Optional<DnsConfig> dnsConfig(ProjectPart service) {
         var names = new DnsConfig(service.texts("dns"), service.texts("dns_search"), service.texts("dns_opt"));
         return Optional.of(names).filter(dns -> !dns.equals(new DnsConfig(List.of(), List.of(), List.of())));
     }
 
+    /// Converts a compose service's `ulimits`, sorted by name.
     private static List<Ulimit> ulimits(ProjectPart service) {
         List<Ulimit> limits = new ArrayList<>();
         service.partsByName("ulimits")

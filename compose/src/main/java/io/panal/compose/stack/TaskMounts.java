@@ -11,10 +11,12 @@ import java.util.Optional;
 
 /// Converts a compose service's `volumes` and `tmpfs` to the mounts of the container spec.
 final class TaskMounts {
+    /// The default volume options, which are omitted from an anonymous volume's mount.
     private static final VolumeOptions NO_OPTIONS = new VolumeOptions(false, Map.of(), "", Optional.empty());
 
     private TaskMounts() {}
 
+    /// Converts a compose service's `volumes` and `tmpfs` to the container's mounts.
     static List<Mount> plan(ProjectPart service, Project project, BindMounts binds) {
         List<Mount> planned = new ArrayList<>();
         for (ProjectPart part : service.parts("volumes")) {
@@ -24,6 +26,8 @@ final class TaskMounts {
         return planned;
     }
 
+    /// Converts one item of a service's `volumes`. Returns empty after an error, or if copied files replace a bind
+    /// mount.
     private static Optional<Mount> mount(ProjectPart part, Project project, BindMounts binds) {
         String type = part.text("type").orElse("volume");
         for (String other : List.of("bind", "volume", "tmpfs")) {
@@ -43,6 +47,7 @@ final class TaskMounts {
         };
     }
 
+    /// Converts the mount of a named or anonymous volume; empty if the compose file does not define the name.
     private static Optional<Mount> planVolumeMount(ProjectPart part, Project project) {
         ProjectObjects volumes = project.volumes();
         ProjectPart section = part.part("volume");
@@ -79,6 +84,8 @@ final class TaskMounts {
                 Optional.empty());
     }
 
+    /// Returns a volume's `driver` and `driver_opts`; empty if neither is set. Reports any driver other than
+    /// `local`.
     private static Optional<LogDriverLike> volumeDriver(ProjectPart definition) {
         var driver = new LogDriverLike(definition.text("driver").orElse(""), definition.stringMap("driver_opts"));
         if (!List.of("", Drivers.VOLUME_DRIVER).contains(driver.name())) {

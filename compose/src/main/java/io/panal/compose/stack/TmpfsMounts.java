@@ -10,6 +10,7 @@ import java.util.Optional;
 /// Converts a compose service's tmpfs mounts, from `volumes` and from `tmpfs` strings such as
 /// `/run:size=64m,mode=1777`.
 final class TmpfsMounts {
+    /// The default tmpfs options, which are omitted from a mount.
     private static final TmpfsOptions NO_OPTIONS = new TmpfsOptions(0, 0, List.of());
 
     private TmpfsMounts() {}
@@ -29,6 +30,7 @@ final class TmpfsMounts {
                 .toList();
     }
 
+    /// Parses a tmpfs string such as `/run:size=64m,mode=1777`.
     private static Mount parseMount(String text, ProjectPart service) {
         int colon = text.indexOf(':');
         long size = 0;
@@ -54,12 +56,14 @@ final class TmpfsMounts {
         return mount(target, readOnly, new TmpfsOptions(size, mode, others));
     }
 
+    /// Reports a malformed `size` or `mode` option, and returns 0 as the substitute value.
     private static long reportInvalidOption(ProjectPart service, String option) {
         service.reportError(
                 "tmpfs", "\"%s\" has no valid value: write it like /run:size=64m,mode=1777".formatted(option));
         return 0;
     }
 
+    /// Builds the Engine API's tmpfs mount for the container path `target`.
     private static Mount mount(String target, boolean readOnly, TmpfsOptions options) {
         return new Mount(
                 "tmpfs",

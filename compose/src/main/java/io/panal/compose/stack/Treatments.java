@@ -13,8 +13,10 @@ import java.util.TreeMap;
 ///
 /// Source of the names: compose-spec's schema of 2026, with `jobs` from the specification's draft.
 public final class Treatments {
-    /// The table rows for the keys outside `services`. Each row has three cells: keys, kind and explanation. Keys
-    /// after a colon are nested in the key before the colon. The default values follow `but`.
+    /// Lists whether a stack honours, ignores or rejects each compose key outside `services`.
+    ///
+    /// Each row has three cells: keys, kind and explanation. Keys after a colon are nested in the key before the
+    /// colon. The default values follow `but`.
     private static final String TOP_LEVEL_ROWS = """
             version | not needed | all files use the current specification
             name | honoured | name of the stack, unless the command gives another
@@ -39,36 +41,41 @@ public final class Treatments {
             secrets.*: environment file | honoured | content of the secret
             """;
 
-    /// The wildcard name in the table that matches all unlisted keys of a section.
+    /// The wildcard in the table of supported compose keys. Matches all unlisted keys of a section.
     private static final String OTHERS = "others";
 
+    /// The path prefix of a job's keys in the table of supported compose keys.
     private static final String JOB_PREFIX = "jobs.*.";
+    /// The path prefix of a service's keys in the table of supported compose keys.
     private static final String SERVICE_PREFIX = "services.*.";
+    /// The support level of every compose key in a stack, in table order.
     private static final List<Treatment> ALL = parseTable();
+    /// The support level of each compose key, by path such as `services.*.ports.target`.
     private static final NavigableMap<String, Treatment> BY_PATH = byPath();
 
     private Treatments() {}
 
-    /// Returns the treatment of every key: the top-level keys first, then the keys of services. Jobs share the
-    /// keys of services, and add a few keys.
+    /// Returns for every compose key whether a stack honours, ignores or rejects the key. Top-level keys come
+    /// first, then service keys. Jobs share the keys of services, and add a few keys.
     public static List<Treatment> all() {
         return ALL;
     }
 
-    /// Returns the treatment of the key at a table path; empty if the table has no matching row.
+    /// Returns how a stack treats the compose key at a path such as `services.*.image`; empty if the key is not
+    /// listed.
     static Optional<Treatment> of(String path) {
         String others = path.substring(0, path.lastIndexOf('.') + 1) + OTHERS;
         return Optional.ofNullable(BY_PATH.get(path)).or(() -> Optional.ofNullable(BY_PATH.get(others)));
     }
 
-    /// Returns whether the table has keys below the path.
+    /// Returns whether the table of supported compose keys lists keys below the path.
     static boolean hasNestedKeys(String path) {
         String next = BY_PATH.higherKey(path + ".");
         return next != null && next.startsWith(path + ".");
     }
 
-    /// Returns the table path of a nested key, with `*` for a user-chosen name. A key that jobs share with
-    /// services maps to the service's row.
+    /// Returns a nested compose key's lookup path, such as `services.*.image`, with `*` for a user-chosen name. A
+    /// key that jobs share with services maps to the service's path.
     static String childPath(String parentPath, String name) {
         String prefix = parentPath.isEmpty() ? "" : parentPath + ".";
         if (hasNestedKeys(prefix + "*")) {
@@ -79,12 +86,14 @@ public final class Treatments {
         return (isOfService ? SERVICE_PREFIX : prefix) + name;
     }
 
+    /// Indexes the support levels of all compose keys by key path.
     private static NavigableMap<String, Treatment> byPath() {
         NavigableMap<String, Treatment> treatments = new TreeMap<>();
         ALL.forEach(treatment -> treatments.put(treatment.path(), treatment));
         return treatments;
     }
 
+    /// Parses the text tables that state the support level of each compose key.
     private static List<Treatment> parseTable() {
         List<Treatment> treatments = new ArrayList<>();
         TOP_LEVEL_ROWS.lines().forEach(line -> parseRow(line, "", treatments));
@@ -92,6 +101,7 @@ public final class Treatments {
         return List.copyOf(treatments);
     }
 
+    /// Parses one row of the table of supported compose keys, and adds an entry for each key to `treatments`.
     private static void parseRow(String line, String prefix, List<Treatment> treatments) {
         String[] cells = line.split(" \\| ", 3);
         int colon = cells[0].indexOf(':');

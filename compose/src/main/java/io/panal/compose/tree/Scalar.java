@@ -17,6 +17,7 @@ public record Scalar(Place place, String text, Form form, String relative) imple
         PLAIN,
         /// A scalar that is always a string, even if the text looks like a number.
         QUOTED,
+        /// A YAML null: `null`, `~` or an omitted value.
         NULL
     }
 

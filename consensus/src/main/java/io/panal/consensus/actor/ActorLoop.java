@@ -50,31 +50,44 @@ public final class ActorLoop<E, F> implements AutoCloseable {
 
     /// Limits the memory of the queued events from clients and other nodes. The smallest daemon has 128 MB.
     static final int OFFERED_BYTES_MAX = 8 << 20;
-    /// The minimum size that an offered event is charged against [#OFFERED_BYTES_MAX].
+    /// The minimum size charged for each queued event from a client or another node. The sizes count against the
+    /// mailbox's memory limit, [#OFFERED_BYTES_MAX].
     static final int EVENT_BYTES_MIN = 256;
 
     /// The mailbox's capacity. An overflow stops the node.
     static final int EVENTS_MAX = 200_000;
 
+    /// The actor's name, for the thread and for log messages.
     private final String name;
+    /// The state machine that turns each event into effects. Only this loop's thread calls the actor.
     private final Actor<E, F> actor;
+    /// Creates the events for a timer wake-up and for a jump of the host's clock.
     private final ClockEvents<E> timekeeping;
+    /// Executes each effect that the actor returns, without blocking.
     private final Consumer<F> effectExecutor;
+    /// Receives the reason when the actor throws or the mailbox overflows.
     private final Consumer<String> onFatalError;
+    /// Supplies the time that the actor gets with each event, and detects clock jumps.
     private final HostClock clock;
+    /// The events that wait for the actor, in arrival order.
     private final BlockingQueue<QueuedEvent<E>> mailbox = new LinkedBlockingQueue<>(EVENTS_MAX);
-    /// The remaining byte budget for offered events. The semaphore is fair, so that a heavy sender cannot starve
-    /// other senders.
+    /// The mailbox bytes still free for events from clients and other nodes. The semaphore is fair, so that a
+    /// heavy sender cannot starve other senders.
     private final Semaphore availableBytes = new Semaphore(OFFERED_BYTES_MAX, true);
+    /// Indicates that the loop was closed or the mailbox overflowed, so that new events are dropped.
     private final AtomicBoolean hasEnded = new AtomicBoolean();
+    /// The only thread that calls the actor.
     private final Thread thread;
-    /// The stall monitor's entry for the time from an event's arrival until the thread dequeues an event. The
-    /// thread may also stall between two events.
+    /// Detects an actor thread that stalls between two events. Times the wait from an event's arrival until the
+    /// thread next takes an event.
     private final AtomicReference<Optional<StallMonitor.TrackedOperation>> dequeueWatch =
             new AtomicReference<>(Optional.empty());
 
+    /// The number of events that the actor has handled since the start.
     private final AtomicLong finishedEvents = new AtomicLong();
+    /// Indicates that the actor's thread is blocked on the mailbox.
     private volatile boolean isWaiting;
+    /// The histogram of the CPU time for each event; empty if not measured.
     private Optional<Histogram> cpuTimes = Optional.empty();
 
     /// An event in the mailbox, with a stopwatch for the time in the queue.
@@ -158,8 +171,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         enqueue(new QueuedEvent<>(event, 0));
     }
 
-    /// Enqueues an event from a client or another node, and blocks while the budget for such events is exhausted.
-    /// The caller must not be an actor, and must hold no lock that an actor needs.
+    /// Enqueues an event from a client or another node, and blocks while such events fill their share of the
+    /// mailbox. The caller must not be an actor, and must hold no lock that an actor needs.
     ///
     /// @param bytes the event's size in memory; 0 if unknown
     /// @return false on timeout or if the loop has ended; the event is then never delivered
@@ -177,7 +190,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         return isWaiting && mailbox.isEmpty() ? OptionalLong.empty() : OptionalLong.of(finishedEvents.get());
     }
 
-    /// Returns whether senders are blocked in [#offer], or offered events use more than half of the byte budget.
+    /// Returns whether the actor lags behind external events: senders are blocked in [#offer], or the queued
+    /// events exceed half of their memory limit.
     public boolean isCongested() {
         return availableBytes.hasQueuedThreads() || availableBytes.availablePermits() < OFFERED_BYTES_MAX / 2;
     }
@@ -187,10 +201,12 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         return List.of(thread.getStackTrace());
     }
 
+    /// Stops the timer that detects an event waiting too long in the actor's mailbox.
     private void closeDequeueWatch() {
         dequeueWatch.getAndSet(Optional.empty()).ifPresent(StallMonitor.TrackedOperation::close);
     }
 
+    /// Adds an event to the mailbox, and starts the stall timer. A full mailbox is a fatal error.
     private void enqueue(QueuedEvent<E> queued) {
         if (thread.isAlive() && dequeueWatch.get().isEmpty()) {
             dequeueWatch
@@ -208,6 +224,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         }
     }
 
+    /// Delivers mailbox and timer events to the actor until the thread is interrupted. An exception from the actor
+    /// is fatal.
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
@@ -238,6 +256,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         }
     }
 
+    /// Passes one event to the actor, executes the returned effects, and records the CPU time.
     private void handle(E event, Instant now) {
         long beginNanos = cpuTimes.isPresent() ? readCpuNanos() : 0;
         for (F effect : actor.on(event, now)) {

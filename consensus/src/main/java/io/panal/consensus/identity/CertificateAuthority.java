@@ -48,10 +48,14 @@ public final class CertificateAuthority {
     public static final Duration NODE_VALIDITY = Duration.ofDays(90);
 
     private static final Duration ROOT_VALIDITY = Duration.ofDays(20L * 365);
+    /// The number of random bits in a certificate's serial number.
     private static final int SERIAL_BITS = 159;
+    /// Generates the certificates' serial numbers.
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /// The CA's root certificate.
     private final X509Certificate certificate;
+    /// The root's private key, which signs the nodes' certificates.
     private final PrivateKey key;
     /// The cross-signed certificates that nodes append to the chain during a root rotation.
     private final List<X509Certificate> intermediates;
@@ -76,6 +80,7 @@ public final class CertificateAuthority {
         }
     }
 
+    /// Adds the X.509 extensions of a CA certificate: basic constraints, key usage and subject key identifier.
     private static void addCaExtensions(X509v3CertificateBuilder builder, SubjectKeyIdentifier key) throws IOException {
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(1));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -224,11 +229,13 @@ public final class CertificateAuthority {
         return Credentials.isValidSignature(certificate.getPublicKey(), statement, signature);
     }
 
+    /// Shortens a validity period so that the certificate does not outlive this root.
     private Duration capAtRootExpiry(Instant now, Duration validity) {
         Duration left = Duration.between(now, certificate.getNotAfter().toInstant());
         return validity.compareTo(left) < 0 ? validity : left;
     }
 
+    /// Returns the DNS subject alternative names of a node's certificate: the role and the node ID.
     private static GeneralNames alternativeNames(NodeName name) {
         return new GeneralNames(new GeneralName[] {
             new GeneralName(GeneralName.dNSName, name.role().unit()),
@@ -236,6 +243,7 @@ public final class CertificateAuthority {
         });
     }
 
+    /// Starts a certificate with a random serial number, backdated by one hour to tolerate clock skew.
     private static X509v3CertificateBuilder builder(
             X500Name issuer, X500Name subject, PublicKey key, Instant now, Duration validity) {
         var serial = new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);

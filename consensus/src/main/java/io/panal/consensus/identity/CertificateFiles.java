@@ -19,14 +19,20 @@ import org.jspecify.annotations.Nullable;
 /// The key file also contains the disk key, which encrypts the manager's data keys. With autolock, both keys are
 /// encrypted with the unlock key. A single atomic rename therefore changes everything at once.
 public final class CertificateFiles {
+    /// The PEM label of the AES key that encrypts this node's files at rest.
     private static final String DISK_KEY_PEM_TYPE = "DISK KEY";
+    /// The PEM label of the node's keys after encryption with the autolock key.
     private static final String SEALED_KEYS_PEM_TYPE = "SEALED KEYS";
+    /// The PEM label of the checksum at the end of the key file.
     private static final String CHECKSUM_PEM_TYPE = "CRC32C";
     /// The AES-GCM associated data for encrypting the keys with the unlock key.
     private static final byte[] ASSOCIATED_DATA = SEALED_KEYS_PEM_TYPE.getBytes(StandardCharsets.US_ASCII);
 
+    /// The directory `DATA/swarm/certificates`, with the node's key, certificate and root CA files.
     private final Path directory;
+    /// The autolock key that encrypts the key file; empty without autolock, or before unlocking.
     private Optional<EncryptionKey> unlockKey = Optional.empty();
+    /// The key that encrypts this node's files at rest; null until loaded or generated.
     private @Nullable EncryptionKey diskKey;
 
     /// Creates the store without accessing any file.
@@ -77,10 +83,11 @@ public final class CertificateFiles {
         return Optional.of(content);
     }
 
-    /// Returns whether the stored roots are uncorrupted, by verifying signatures. A root is self-signed, except
-    /// for an external CA's intermediate, which must have signed the chain.
+    /// Returns whether the stored root CA certificates are free of corruption, by verifying signatures. Each root
+    /// must be self-signed, except for an external CA's intermediate certificate, which must have signed the
+    /// node's chain.
     ///
-    /// The root file has no checksum, because other programs read the file.
+    /// A checksum cannot serve this purpose, because other programs read the file.
     private static boolean areRootsIntact(List<X509Certificate> roots, List<X509Certificate> chain) {
         Predicate<X509Certificate> claimsRoot =
                 root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal());
@@ -90,6 +97,7 @@ public final class CertificateFiles {
                                 || chain.stream().anyMatch(certificate -> isIssuedBy(certificate, root)));
     }
 
+    /// Returns whether the certificate's signature and issuer name both match `issuer`.
     static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
         try {
             certificate.verify(issuer.getPublicKey());
@@ -99,6 +107,7 @@ public final class CertificateFiles {
         }
     }
 
+    /// Encrypts PEM keys with the autolock key. Without autolock, returns the keys unchanged.
     private String encryptIfLocked(String keys) {
         return unlockKey
                 .map(key -> Pem.text(
@@ -119,8 +128,8 @@ public final class CertificateFiles {
         return unlockKey.equals(key);
     }
 
-    /// Rewrites the files with a new unlock key and a new disk key, so that a copy of the previous files contains
-    /// no encryption key still in use. If writing fails, the previous keys remain in memory.
+    /// Rotates the unlock key and the disk key (key-encryption key) together, and rewrites the credential files.
+    /// An old copy of the files then reveals no key in use. If writing fails, the previous keys remain in memory.
     public synchronized void lockWith(Optional<EncryptionKey> key, EncryptionKey nextDiskKey, Credentials credentials)
             throws IOException {
         Optional<EncryptionKey> previousLock = unlockKey;
@@ -209,6 +218,9 @@ public final class CertificateFiles {
         }
     }
 
+    /// Returns the key file's PEM keys, decrypted if autolock has encrypted the keys.
+    ///
+    /// @throws IOException if the unlock key is missing or wrong
     private String decryptIfLocked(String text) throws IOException {
         List<byte[]> sealed = Pem.blocks(text, SEALED_KEYS_PEM_TYPE);
         if (sealed.isEmpty()) {
@@ -228,7 +240,8 @@ public final class CertificateFiles {
         return known;
     }
 
-    /// Deletes the three files and discards the keys in memory, when the node leaves the swarm.
+    /// Deletes the key, certificate and root CA files and discards the keys in memory, when the node leaves the
+    /// swarm.
     public synchronized void remove() throws IOException {
         keyFile().remove();
         certificateFile().remove();
@@ -237,22 +250,27 @@ public final class CertificateFiles {
         diskKey = null;
     }
 
+    /// Returns the file with the trusted root CA certificates.
     private DurableFile rootsFile() {
         return new DurableFile(directory.resolve("swarm-root-ca.crt"));
     }
 
+    /// Returns the file with the node's certificate chain.
     private DurableFile certificateFile() {
         return new DurableFile(directory.resolve("swarm-node.crt"));
     }
 
+    /// Returns the file with the node's private key, disk key and certificate chain.
     private DurableFile keyFile() {
         return new DurableFile(directory.resolve("swarm-node.key"));
     }
 
+    /// Replaces a credential file atomically with PEM text.
     private static void write(DurableFile file, String text) throws IOException {
         file.write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
+    /// Returns a credential file's PEM text; empty if the file does not exist.
     private static Optional<String> read(DurableFile file) throws IOException {
         return file.read().map(bytes -> new String(bytes, StandardCharsets.US_ASCII));
     }

@@ -28,8 +28,10 @@ import tools.jackson.databind.JsonNode;
 /// validate the returned certificate.
 final class CfsslClient {
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
+    /// Limits the characters of the CA server's error text that an exception message includes.
     private static final int QUOTED_ERROR_LENGTH_MAX = 200;
 
+    /// Trusts only the CA's root, and presents this manager's certificate, if any.
     private final SSLContext tls;
 
     /// Creates a client that trusts only one root.
@@ -40,6 +42,7 @@ final class CfsslClient {
         tls = TlsContexts.of(caller.map(Identity::keyManager), TlsContexts.trusting(List.of(root)));
     }
 
+    /// Sends a signing request to a cfssl server, and returns the certificate without validation.
     X509Certificate sign(String url, Map<String, Object> request, Duration timeout) throws IOException {
         HttpResponse<byte[]> response = post(url, Codec.JSON.write(request), timeout);
         JsonNode body;
@@ -63,6 +66,7 @@ final class CfsslClient {
                 .orElseThrow(() -> new IOException("its response contains no certificate"));
     }
 
+    /// Posts JSON over a new HTTPS connection. The timeout includes reading the response body.
     private HttpResponse<byte[]> post(String url, byte[] body, Duration timeout) throws IOException {
         HttpClient client = HttpClient.newBuilder()
                 .sslContext(tls)
@@ -90,6 +94,7 @@ final class CfsslClient {
         }
     }
 
+    /// Converts a failed HTTPS request to the external CA into an error message with advice.
     private static String describeFailure(ExecutionException failure) {
         String message = "";
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {

@@ -115,6 +115,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         return roots.stream().anyMatch(root -> isValidSignature(root.getPublicKey(), statement, signature));
     }
 
+    /// Returns whether the bytes are a signature of `statement` by the owner of the key `root`.
     static boolean isValidSignature(PublicKey root, String statement, byte[] signatureBytes) {
         try {
             Signature signature = Signature.getInstance(signatureAlgorithmFor(root.getAlgorithm()));

@@ -16,10 +16,14 @@ public final class EncryptionKey {
     /// The length of the raw key from [#toBytes], in bytes.
     public static final int BYTES = 32;
 
+    /// The prefix of an autolock key as shown to users, as in swarmkit.
     private static final String UNLOCK_PREFIX = "SWMKEY-1-";
     private static final int NONCE_BYTES = 12;
+    /// The length of the AES-GCM authentication tag.
     private static final int TAG_BITS = 128;
+    /// The JDK's name of the cipher, mode and padding.
     private static final String TRANSFORMATION = "AES/GCM/NoPadding";
+    /// Generates keys and nonces.
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final SecretKey key;

@@ -28,14 +28,17 @@ public final class ExternalCaSigner {
     private static final System.Logger LOG = System.getLogger(ExternalCaSigner.class.getName());
     /// The timeout for trying all servers together. A node waits 10 s for the manager's response.
     private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(8);
-    /// The shortest accepted validity period of a certificate. [Credentials#renewAt] does not count the first
-    /// hour.
+    /// The shortest lifetime accepted for a certificate from the external CA. [Credentials#renewAt] treats the
+    /// first hour as backdating.
     private static final Duration VALIDITY_MIN = Credentials.CLOCK_SKEW.multipliedBy(2);
     /// The type number of `dNSName` in a subject alternative name (RFC 5280, GeneralName).
     private static final int DNS_NAME = 2;
 
+    /// The root certificate with whose key the external CA must sign.
     private final X509Certificate root;
+    /// The cross-signed certificates that nodes append to the chain during a root rotation.
     private final List<X509Certificate> intermediates;
+    /// The signing endpoints of the cfssl servers, in the order to try.
     private final List<String> urls;
     private final CfsslClient client;
 
@@ -127,6 +130,8 @@ public final class ExternalCaSigner {
         throw new IOException("no external CA signed the certificate: " + String.join("; ", failures));
     }
 
+    /// Verifies that the returned certificate is for `key`, and is signed by the root. The lifetime must be at
+    /// least two hours, must have begun, and must be less than half over.
     private void checkKeyIssuerAndValidity(X509Certificate response, PublicKey key) throws CertificateException {
         require(Arrays.equals(response.getPublicKey().getEncoded(), key.getEncoded()), "is for another key");
         try {
@@ -178,6 +183,7 @@ public final class ExternalCaSigner {
         }
     }
 
+    /// Rejects the external CA's certificate unless `condition` holds, with `defect` in the message.
     private static void require(boolean condition, String defect) throws CertificateException {
         if (!condition) {
             throw new CertificateException("the certificate that it returned " + defect);

@@ -21,7 +21,9 @@ public final class Identity {
     /// The current credentials and the validator for their root certificates, replaced together atomically.
     private record State(Credentials credentials, TrustedRoots roots) {}
 
+    /// The callbacks to run after the node's credentials are replaced.
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
+    /// The node's current TLS credentials, with the validator for the trusted roots.
     private volatile State state;
 
     /// Creates an identity with the node's initial key, certificate chain and trusted roots.
@@ -74,6 +76,7 @@ public final class Identity {
 
     /// Supplies the node's current private key and certificate chain to each TLS handshake.
     private final class CurrentKeys extends X509ExtendedKeyManager {
+        /// The name under which TLS handshakes look up the node's only key.
         private static final String ALIAS = "node";
 
         @Override
@@ -119,6 +122,7 @@ public final class Identity {
             return state.credentials.key();
         }
 
+        /// Returns whether the node's key has the algorithm that the TLS handshake asks for, such as `EC`.
         private boolean matchesKeyType(String type) {
             return type.startsWith(state.credentials.key().getAlgorithm());
         }
@@ -127,6 +131,7 @@ public final class Identity {
     /// Validates a peer's certificate against the current roots, and checks the cluster ID and, optionally, the
     /// role.
     private final class SwarmTrust extends ChainTrust {
+        /// The role that the peer's certificate must state; empty to accept any role.
         private final Optional<NodeRole> requiredRole;
 
         SwarmTrust(Optional<NodeRole> requiredRole) {

@@ -16,10 +16,15 @@ import java.util.regex.Pattern;
 /// @param digest the SHA-256 of the root certificate (DER) in base 36, 50 characters
 /// @param secret a secret of 128 random bits in base 36, 25 characters
 public record JoinToken(String digest, String secret) {
+    /// Matches a join token, and captures the root CA's digest and the secret.
     private static final Pattern TOKEN_PATTERN = Pattern.compile("SWMTKN-1-([0-9a-z]{50})-([0-9a-z]{25})");
+    /// The length of the root CA's digest in a token, in base-36 digits.
     private static final int DIGEST_LENGTH = 50;
+    /// The length of a token's secret, in base-36 digits.
     private static final int SECRET_LENGTH = 25;
+    /// The number of random bytes in a token's secret.
     private static final int SECRET_BYTES = 16;
+    /// The radix in which a token's digest and secret are written.
     private static final int BASE = 36;
 
     /// Creates a join token with a new random secret and the digest of the given root CA certificate.
@@ -57,6 +62,7 @@ public record JoinToken(String digest, String secret) {
         return "SWMTKN-1-" + digest + "-" + secret;
     }
 
+    /// Returns the SHA-256 of a root certificate, as 50 digits in base 36.
     private static String digest(X509Certificate root) {
         try {
             return base36(MessageDigest.getInstance("SHA-256").digest(root.getEncoded()), DIGEST_LENGTH);
@@ -65,6 +71,7 @@ public record JoinToken(String digest, String secret) {
         }
     }
 
+    /// Formats bytes as an unsigned base-36 number, padded with zeros to `length` digits.
     private static String base36(byte[] content, int length) {
         String digits = new BigInteger(1, content).toString(BASE);
         return "0".repeat(length - digits.length()) + digits;

@@ -10,6 +10,7 @@ public enum NodeRole {
     /// A worker, which only runs tasks.
     WORKER("swarm-worker");
 
+    /// The organizational unit (OU) that states this role in a certificate's subject.
     private final String unit;
 
     NodeRole(String unit) {

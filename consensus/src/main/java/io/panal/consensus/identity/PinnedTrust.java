@@ -9,6 +9,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// The TLS trust manager of a joining node, which has no certificate yet and relies on the root digest in the join
 /// token.
 public final class PinnedTrust extends ChainTrust {
+    /// The root CA that the join token identifies; empty to accept any server.
     private final Optional<TrustedRoots> roots;
 
     private PinnedTrust(Optional<TrustedRoots> roots) {

@@ -37,6 +37,7 @@ public record SigningRequest(PublicKey publicKey) {
     /// each verification as slow as signing.
     private static final int RSA_EXPONENT_BITS_MAX = 32;
 
+    /// The elliptic curves that a node's key may use: P-256 and P-384.
     private static final Set<ASN1ObjectIdentifier> ACCEPTED_CURVES =
             Set.of(SECObjectIdentifiers.secp256r1, SECObjectIdentifiers.secp384r1);
     private static final Set<ASN1ObjectIdentifier> ACCEPTED_SIGNATURE_ALGORITHMS = Set.of(
@@ -118,6 +119,7 @@ public record SigningRequest(PublicKey publicKey) {
         }
     }
 
+    /// Returns whether a CSR's key is on P-256 or P-384, or is RSA of 2048 to 4096 bits with a small exponent.
     private static boolean isAcceptedKey(SubjectPublicKeyInfo key) throws IOException {
         ASN1ObjectIdentifier kind = key.getAlgorithm().getAlgorithm();
         if (kind.equals(X9ObjectIdentifiers.id_ecPublicKey)) {

@@ -34,6 +34,7 @@ public final class TlsInfos {
         return toTlsInfo(credentials.rootsText(), credentials.certificate().getIssuerX500Principal(), issuer);
     }
 
+    /// Builds the Engine API's `TLSInfo` from the roots in PEM, and the issuer's name and public key.
     private static Node.TlsInfo toTlsInfo(String roots, X500Principal name, X509Certificate issuer) {
         Base64.Encoder base64 = Base64.getEncoder();
         return new Node.TlsInfo(

@@ -15,6 +15,7 @@ import java.util.Optional;
 /// not use the root.
 public final class UserRootCas {
     private static final int RSA_BITS_MIN = 2048;
+    /// The smallest accepted size of a root CA's ECDSA key.
     private static final int CURVE_BITS_MIN = 256;
 
     private UserRootCas() {}
@@ -52,6 +53,7 @@ public final class UserRootCas {
         }
     }
 
+    /// Rejects a certificate that is not a CA certificate, has expired, or is not valid yet.
     private static void requireValidCa(X509Certificate root) {
         if (root.getBasicConstraints() < 0) {
             throw ApiRefusal.invalid("the given certificate is not a CA certificate");

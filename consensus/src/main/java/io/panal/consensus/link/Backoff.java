@@ -9,6 +9,7 @@ final class Backoff {
     private static final Duration DELAY_MIN = Duration.ofMillis(100);
     private static final Duration DELAY_MAX = Duration.ofSeconds(3);
 
+    /// The most recent delay between connection attempts, which the next failure doubles.
     private Duration delay = DELAY_MIN;
 
     /// Returns the delay before the next connection attempt. The delay doubles, unless a session of more than 3 s

@@ -29,7 +29,8 @@ final class BytesMarshaller
         }
     }
 
-    /// An input stream over a message's bytes that reports the exact length to both copies of gRPC.
+    /// An input stream over a serialized message that lets gRPC determine the exact length. Works with both
+    /// ordinary gRPC and the shaded gRPC inside Ratis.
     private static final class KnownLengthStream extends ByteArrayInputStream
             implements KnownLength, org.apache.ratis.thirdparty.io.grpc.KnownLength {
         KnownLengthStream(byte[] content) {

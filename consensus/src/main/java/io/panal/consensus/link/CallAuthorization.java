@@ -22,7 +22,9 @@ final class CallAuthorization implements ServerInterceptor {
     /// The gRPC context key under which handlers find the caller of an authorized call.
     static final Context.Key<Caller> CALLER = Context.key("caller");
 
+    /// The name prefix of Ratis's gRPC services, whose calls are authorized elsewhere.
     private static final String RAFT_SERVICE_PREFIX = "ratis.";
+    /// The error for a dockerd that tries to join this swarm.
     private static final String DOCKER_JOIN_REJECTION =
             "this is a swarm of Panal, which Docker's daemon cannot join, because their nodes speak different protocols:"
                     + " install Panal on this host, and run docker -H unix:///run/panal/docker.sock swarm join";
@@ -39,10 +41,12 @@ final class CallAuthorization implements ServerInterceptor {
             LinkProtocol.JOIN, Audience.MANAGERS,
             LinkProtocol.ANNOUNCE, Audience.MANAGERS_ONCE);
 
+    /// Looks up the callers' roles in the cluster state.
     private final ManagerServices services;
 
     /// The group of callers that may invoke a gRPC method.
     private enum Audience {
+        /// Allows every caller, even without a certificate.
         ANYBODY,
         /// Allows any node that exists in the cluster state.
         NODES,
@@ -51,6 +55,7 @@ final class CallAuthorization implements ServerInterceptor {
         /// Allows any node with a manager's certificate, so that a demoted or removed manager can find out
         /// about the change.
         MANAGERS_ONCE,
+        /// Rejects every caller. Applies to gRPC methods that are not listed.
         NOBODY
     }
 
@@ -91,8 +96,11 @@ final class CallAuthorization implements ServerInterceptor {
     /// Authorizes the caller again before each message and before the call is executed, because the caller's node
     /// may have been removed since the call began.
     private static final class ReauthorizingListener<Q> extends SimpleForwardingServerCallListener<Q> {
+        /// The gRPC call to close if the caller loses authorization.
         private final ServerCall<Q, ?> call;
+        /// Checks the caller again, and returns the rejection status; empty while the caller is authorized.
         private final Supplier<Optional<Status>> refusal;
+        /// Indicates that the call was closed as unauthorized, so that further events are dropped.
         private boolean refused;
 
         ReauthorizingListener(
@@ -172,10 +180,10 @@ final class CallAuthorization implements ServerInterceptor {
                 : Optional.empty();
     }
 
-    /// Returns the status for a caller that the local cluster state does not confirm: final on the leader,
-    /// retryable on a follower.
+    /// Returns the gRPC error for a caller whose node or manager role is missing from the local cluster state.
     ///
-    /// Only the leader's state is current; a follower's state may still lack a new node.
+    /// The error is final on the leader. On a follower the error is retryable, because a follower's state may
+    /// still lack a new node.
     private Status unknownNodeStatus(String reason) {
         return services.isLeading()
                 ? permissionDenied(reason)

@@ -12,6 +12,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 /// @param name the name in the client's certificate; empty if the client sent no certificate
 /// @param remoteAddress the client's IP address
 record Caller(Optional<NodeName> name, String remoteAddress) {
+    /// Reads the client's certificate name and IP address from a gRPC call.
     static Caller of(ServerCall<?, ?> call) {
         var attributes = call.getAttributes();
         SocketAddress remote = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);

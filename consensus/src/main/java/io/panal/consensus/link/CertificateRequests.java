@@ -21,6 +21,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// Requests a node's certificates from a manager: the first certificate with a join token, and renewals with the
 /// current certificate.
 public final class CertificateRequests {
+    /// The deadline of each single gRPC call to a manager.
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
@@ -170,6 +171,7 @@ public final class CertificateRequests {
         return new CertificateResult.TimedOut(description, isPortClosed);
     }
 
+    /// Makes one unary call to the gRPC method `name`, and then closes the channel.
     private static byte[] callAndShutDown(ManagedChannel channel, String name, byte[] request) throws IOException {
         try {
             return LinkClient.call(channel, name, request, CALL_TIMEOUT);

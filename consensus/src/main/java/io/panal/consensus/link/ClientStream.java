@@ -10,9 +10,13 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// The node's end of a [ByteStream], on top of a blocking gRPC client call.
 final class ClientStream implements ByteStream {
+    /// The bidirectional gRPC call to the manager that transports this stream.
     private final BlockingClientCall<byte[], byte[]> call;
+    /// Lets only one thread write to the gRPC call at a time.
     private final ReentrantLock sendLock = new ReentrantLock();
+    /// Indicates that this side has half-closed or aborted the stream.
     private final AtomicBoolean ended = new AtomicBoolean();
+    /// Indicates that the manager has finished sending.
     private volatile boolean peerEnded;
 
     ClientStream(BlockingClientCall<byte[], byte[]> call) {

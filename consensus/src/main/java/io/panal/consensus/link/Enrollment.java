@@ -41,8 +41,9 @@ public interface Enrollment {
     record Applicant(
             PublicKey key, String token, String arrival, String remoteAddress, List<X509Certificate> previous) {
 
-        /// Returns the node name that one of the roots previously certified for this key, ignoring validity
-        /// dates; empty if there is no such certificate. The CSR proves possession of the key.
+        /// Returns the node identity from the applicant's previous certificate. Empty unless that certificate
+        /// is for the same key and chains to one of the root CAs; validity dates are ignored. The CSR proves
+        /// that the applicant owns the key.
         public Optional<NodeName> previousName(List<X509Certificate> roots) {
             return previous.stream()
                     .findFirst()

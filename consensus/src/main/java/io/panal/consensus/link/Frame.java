@@ -22,12 +22,14 @@ sealed interface Frame {
 
     /// Wraps an application message for the node, as opaque bytes.
     final class Message implements Frame {
+        /// The serialized application message for the node.
         private final byte[] content;
 
         Message(byte[] content) {
             this.content = content;
         }
 
+        /// Returns the serialized application message, without the frame's type byte.
         byte[] content() {
             return content;
         }

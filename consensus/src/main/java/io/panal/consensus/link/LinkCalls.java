@@ -29,17 +29,26 @@ import org.jspecify.annotations.Nullable;
 /// Handles the unary gRPC calls to a manager: enrollment, certificate renewal, forwarded requests and Raft
 /// membership.
 final class LinkCalls {
+    /// The time limit for a request that another manager forwards without a gRPC deadline.
     private static final Duration DEFAULT_FORWARD_TIMEOUT = Duration.ofSeconds(60);
+    /// The longest wait for a quorum to confirm the leadership, before a joining manager gets the log's encryption
+    /// keys.
     private static final Duration READ_BARRIER_TIMEOUT = Duration.ofSeconds(10);
+    /// Limits the size of a node's unauthenticated request to join the swarm.
     private static final int ENROLMENT_BYTES_MAX = 16 << 10;
 
+    /// Decides which nodes get a certificate.
     private final Enrollment enrollment;
+    /// Executes forwarded requests, and looks up the nodes' roles.
     private final ManagerServices services;
+    /// Detects, and proves to peers, that the swarm was recreated without some of the managers.
     private final Generations generations;
+    /// Relays join requests from this follower to the leader.
     private final ManagerLinks managers;
     /// Lets only one thread verify keys and sign certificates, so that many requests cannot occupy all CPUs.
     private final ReentrantLock signingLock = new ReentrantLock();
 
+    /// The local Raft member; null until [#serve] is called.
     private volatile @Nullable Consensus consensus;
 
     LinkCalls(Enrollment enrollment, ManagerServices services, Generations generations, ManagerLinks managers) {
@@ -105,6 +114,7 @@ final class LinkCalls {
                 : processJoinRequest(address, request).encode();
     }
 
+    /// Parses a node's request to join the swarm, and issues a certificate if the node is admitted.
     private AdmissionResponse processJoinRequest(String address, byte[] request) throws IOException {
         DataInputStream in = LinkProtocol.reader(request);
         String token = LinkProtocol.readText(in);
@@ -128,12 +138,14 @@ final class LinkCalls {
                 .encode();
     }
 
+    /// Decides, under the signing lock, whether a node may renew its certificate.
     private Enrollment.Verdict decideRenewal(NodeName peer) {
         try (var _ = HeldLock.lock(signingLock)) {
             return enrollment.renew(peer);
         }
     }
 
+    /// Parses and verifies a CSR in PEM, under the signing lock; empty if invalid.
     private Optional<SigningRequest> parseSigningRequest(String text) {
         try (var _ = HeldLock.lock(signingLock)) {
             return SigningRequest.parse(text);
@@ -146,8 +158,8 @@ final class LinkCalls {
         }
     }
 
-    /// Converts a verdict to the response, and has the swarm's CA or the external CA sign the certificate if the
-    /// verdict approves.
+    /// Builds the response to a node's certificate request from the manager's decision. If the request is
+    /// approved, the swarm's CA or the external CA signs the certificate.
     private AdmissionResponse issue(Enrollment.Verdict verdict, SigningRequest key, String request) {
         if (verdict instanceof Enrollment.Verdict.Delegated delegated) {
             return toResponse(delegated.signing().apply(request, key.publicKey()));
@@ -160,6 +172,7 @@ final class LinkCalls {
         return toResponse(verdict);
     }
 
+    /// Converts the decision on a certificate request to the wire response. Any signing must already be done.
     private static AdmissionResponse toResponse(Enrollment.Verdict verdict) {
         return switch (verdict) {
             case Enrollment.Verdict.Admitted admitted ->
@@ -217,6 +230,7 @@ final class LinkCalls {
                 .encode();
     }
 
+    /// Converts the result of adding a Raft voter to the response: granted, redirected, or retry later.
     private static AdmissionResponse toJoinResponse(Consensus member, ChangeResult outcome) {
         return switch (outcome) {
             case ChangeResult.Done _ -> new AdmissionResponse.Granted("", "");
@@ -225,17 +239,17 @@ final class LinkCalls {
         };
     }
 
+    /// Returns a response with the leader's address, or a request to retry if there is no leader.
     private static AdmissionResponse redirectToLeader(Consensus member) {
         return member.leaderAddress()
                 .<AdmissionResponse>map(AdmissionResponse.Elsewhere::new)
                 .orElse(new AdmissionResponse.Later("the swarm has no leader at the moment"));
     }
 
-    /// Records the address that another manager announces, and responds with the generation, the members and their
-    /// addresses.
+    /// Records the address that another manager announces. Responds with the Raft members, their addresses, and
+    /// the generation number, which counts the swarm's recreations.
     ///
-    /// A caller that is no longer or not yet a manager receives only the generation, and a member list that
-    /// excludes the caller.
+    /// A caller that is not a manager receives only the generation, and a member list that excludes the caller.
     byte[] announce(NodeName peer, byte[] request) throws IOException {
         Consensus member = requireConsensus();
         DataInputStream in = LinkProtocol.reader(request);
@@ -261,7 +275,8 @@ final class LinkCalls {
         });
     }
 
-    /// Reduces the member list to this manager, which reveals only that the caller is not a member.
+    /// Returns a Raft member list with only this manager, for a caller that is not a manager. The caller learns
+    /// only that it is not a member.
     private static MemberSet redactMembers(Consensus member, MemberSet whole) {
         return new MemberSet(whole.index(), List.of(member.self().id()));
     }
@@ -277,6 +292,7 @@ final class LinkCalls {
                 .orElseGet(() -> !services.isLeading() && member.isMember(nodeId));
     }
 
+    /// Returns the local Raft member, or fails the gRPC call if the member has not started yet.
     private Consensus requireConsensus() {
         Consensus member = consensus;
         if (member == null) {
@@ -285,6 +301,7 @@ final class LinkCalls {
         return member;
     }
 
+    /// Creates the retryable gRPC error for a manager that is still starting.
     private static StatusRuntimeException notReady() {
         return Status.FAILED_PRECONDITION
                 .withDescription("this manager is not ready yet")

@@ -52,6 +52,7 @@ final class LinkClient {
 
     /// The outcome of waiting for a gRPC channel to connect.
     enum Connected {
+        /// The channel is connected and ready for calls.
         YES,
         /// The connection is still being opened.
         NOT_YET,
@@ -89,6 +90,7 @@ final class LinkClient {
         return channel(address, GrpcSslContexts.forClient().trustManager(trust));
     }
 
+    /// Opens a TLS 1.3 gRPC channel to `host:port`, with keep-alive, and without proxies or automatic retries.
     private static ManagedChannel channel(String address, SslContextBuilder context) {
         try {
             return NettyChannelBuilder.forTarget(target(address))
@@ -121,10 +123,12 @@ final class LinkClient {
         return "dns:///" + address.replace("[", "%5B").replace("]", "%5D");
     }
 
-    /// A unary call's response with the name in the server's certificate, because the address does not prove the
-    /// server's identity.
+    /// The response to a unary gRPC call, with the identity of the responding server. The identity is the name in
+    /// the server's certificate, because an address proves nothing.
     static final class Response {
+        /// The node name in the server's TLS certificate; empty if the certificate names no node.
         private final Optional<NodeName> serverName;
+        /// The serialized body of the gRPC response.
         private final byte[] content;
 
         Response(Optional<NodeName> serverName, byte[] content) {
@@ -132,15 +136,19 @@ final class LinkClient {
             this.content = content;
         }
 
+        /// Returns the node name in the server's TLS certificate; empty if the certificate names no node.
         Optional<NodeName> serverName() {
             return serverName;
         }
 
+        /// Returns the serialized body of the gRPC response.
         byte[] content() {
             return content;
         }
     }
 
+    /// Makes a blocking unary call to the gRPC method `name`, with `limit` as the timeout, and returns the
+    /// response.
     static byte[] call(Channel channel, String name, byte[] request, Duration limit) throws IOException {
         return callWithServerName(channel, name, request, limit).content();
     }
@@ -158,11 +166,13 @@ final class LinkClient {
         }
     }
 
+    /// Starts a bidirectional call to the gRPC method `name`.
     static ClientStream openStream(Channel channel, String name) {
         return new ClientStream(ClientCalls.blockingBidiStreamingCall(
                 channel, method(name, MethodDescriptor.MethodType.BIDI_STREAMING), CallOptions.DEFAULT));
     }
 
+    /// Returns the descriptor of a `panal.Link` gRPC method whose messages are plain bytes.
     static MethodDescriptor<byte[], byte[]> method(String name, MethodDescriptor.MethodType type) {
         return MethodDescriptor.<byte[], byte[]>newBuilder()
                 .setType(type)

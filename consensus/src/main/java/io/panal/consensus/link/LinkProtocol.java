@@ -16,6 +16,7 @@ import java.util.Optional;
 /// Defines the gRPC method names, limits and framing of the protocol between nodes. The module `core` defines the
 /// content of messages.
 final class LinkProtocol {
+    /// The name of the gRPC service that managers offer to other nodes.
     static final String SERVICE = "panal.Link";
     /// The gRPC service that a joining dockerd calls first (swarmkit, `api/ca.proto`).
     static final String SWARMKIT_CA_SERVICE = "docker.swarmkit.v1.CA";
@@ -30,7 +31,8 @@ final class LinkProtocol {
     static final String RENEW = "Renew";
     /// The gRPC method by which any node opens its bidirectional session with a manager.
     static final String SESSION = "Session";
-    /// The gRPC method by which any node opens a stream that a manager has requested over the session.
+    /// The name of the gRPC method for streams between a manager and a node. The manager requests a stream over
+    /// the node's session, and the node then calls this method.
     static final String STREAM = "Stream";
     /// The gRPC method by which a manager forwards a request to the leader.
     static final String FORWARD = "Forward";
@@ -42,7 +44,9 @@ final class LinkProtocol {
     static final String ANNOUNCE = "Announce";
 
     static final int MESSAGE_BYTES_MAX = 64 << 20;
+    /// The idle time after which gRPC pings the peer.
     static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
+    /// The wait for a ping's acknowledgement, after which gRPC closes the connection.
     static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
 
     /// The frame that half-closes the manager's side of a stream.
@@ -57,10 +61,12 @@ final class LinkProtocol {
         return frame;
     }
 
+    /// Returns whether the frame marks the end of the manager's side of a stream.
     static boolean isEnd(byte[] frame) {
         return frame.length == 1 && frame[0] == END_FRAME[0];
     }
 
+    /// Returns a frame's payload, without the leading type byte.
     static byte[] frameContent(byte[] frame) {
         return Arrays.copyOfRange(frame, 1, frame.length);
     }
@@ -71,6 +77,7 @@ final class LinkProtocol {
         void writeTo(DataOutputStream out) throws IOException;
     }
 
+    /// Runs `writer` on an in-memory stream, and returns the written bytes.
     static byte[] serialize(FieldWriter writer) {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
@@ -81,23 +88,28 @@ final class LinkProtocol {
         return bytes.toByteArray();
     }
 
+    /// Returns a stream for parsing the fields of a serialized message.
     static DataInputStream reader(byte[] bytes) {
         return new DataInputStream(new ByteArrayInputStream(bytes));
     }
 
+    /// Writes a string as UTF-8, after a four-byte length.
     static void writeText(DataOutputStream out, String text) throws IOException {
         writeBytes(out, text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Reads a UTF-8 string with a four-byte length prefix.
     static String readText(DataInputStream in) throws IOException {
         return new String(readBytes(in), StandardCharsets.UTF_8);
     }
 
+    /// Writes a byte array after a four-byte length.
     static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
         out.writeInt(bytes.length);
         out.write(bytes);
     }
 
+    /// Reads a byte array with a four-byte length prefix. Rejects a length beyond the message's end.
     static byte[] readBytes(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > in.available()) {
@@ -106,6 +118,7 @@ final class LinkProtocol {
         return in.readNBytes(length);
     }
 
+    /// Writes the Raft members' IDs with the configuration's log index; a zero count if the members are unknown.
     static void writeMembership(DataOutputStream out, Optional<MemberSet> known) throws IOException {
         out.writeInt(known.map(MemberSet::members).map(List::size).orElse(0));
         if (known.isPresent()) {

@@ -32,12 +32,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Uses the shaded copy of gRPC in Ratis, because Ratis opens the port; the protocol is plain gRPC.
 public final class LinkServer implements PortServices, AutoCloseable {
+    /// The idle time after which the thread for unauthenticated and unknown callers exits.
     private static final Duration UNTRUSTED_THREAD_IDLE_TIMEOUT = Duration.ofSeconds(10);
 
+    /// Handles the unary gRPC calls, such as enrollment and certificate renewal.
     private final LinkCalls calls;
+    /// Serves the nodes' long-lived sessions and streams.
     private final Sessions sessions;
+    /// Checks each gRPC caller's certificate against the cluster state.
     private final CallAuthorization authorization;
+    /// Tracks the nodes' open TCP connections to this manager.
     private final NodeConnections connections = new NodeConnections();
+    /// Runs each call or stream of a trusted node on a new virtual thread.
     private final Executor threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("link-", 0).factory());
     /// Runs the calls of untrusted clients on a single thread, so that unauthenticated callers cannot occupy all
@@ -51,6 +57,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
         authorization = new CallAuthorization(services);
     }
 
+    /// Creates the single-thread executor for unauthenticated and unknown callers.
     private static Executor createUntrustedExecutor() {
         var pool = new ThreadPoolExecutor(
                 1,
@@ -131,6 +138,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
                 .build();
     }
 
+    /// Wraps a streaming gRPC call in a blocking stream, and runs `service` with the stream on a virtual thread.
     private ServerStream startStreamHandler(StreamObserver<byte[]> out, Consumer<ServerStream> service) {
         var stream = new ServerStream((ServerCallStreamObserver<byte[]>) out);
         threads.execute(() -> service.accept(stream));
@@ -172,12 +180,14 @@ public final class LinkServer implements PortServices, AutoCloseable {
         return (caller, request) -> handler.respond(requirePeerName(caller), request);
     }
 
+    /// Returns the node name in the certificate of a caller that has already passed authorization.
     private static NodeName requirePeerName(Caller caller) {
         return caller.name()
                 .orElseThrow(
                         () -> new IllegalStateException("a caller without a certificate passed the authorization"));
     }
 
+    /// Adapts a blocking request-response function to gRPC's handler for unary calls.
     private static ServerCallHandler<byte[], byte[]> handler(UnaryHandler work) {
         return ServerCalls.asyncUnaryCall((request, out) -> {
             Caller caller = CallAuthorization.CALLER.get();
@@ -209,14 +219,17 @@ public final class LinkServer implements PortServices, AutoCloseable {
         }
     }
 
+    /// Returns the descriptor of the request-response gRPC method `name`.
     private static MethodDescriptor<byte[], byte[]> unary(String name) {
         return method(name, MethodDescriptor.MethodType.UNARY);
     }
 
+    /// Returns the descriptor of the bidirectional streaming gRPC method `name`.
     private static MethodDescriptor<byte[], byte[]> stream(String name) {
         return method(name, MethodDescriptor.MethodType.BIDI_STREAMING);
     }
 
+    /// Returns the descriptor of a `panal.Link` gRPC method whose messages are plain bytes.
     private static MethodDescriptor<byte[], byte[]> method(String name, MethodDescriptor.MethodType type) {
         return MethodDescriptor.<byte[], byte[]>newBuilder()
                 .setType(type)

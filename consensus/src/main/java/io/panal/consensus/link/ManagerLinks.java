@@ -26,19 +26,27 @@ import java.util.concurrent.ConcurrentHashMap;
 /// node's certificate changes.
 public final class ManagerLinks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerLinks.class.getName());
+    /// The deadline of each gRPC call for joining the Raft log or announcing an address.
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     /// The timeout for relaying a join request to the leader. Shorter than the joining node's timeout, so that the
     /// node still receives the leader's address.
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(7);
 
+    /// The longest wait for a connection to the leader, before the caller checks whether the leader has changed.
     private static final Duration CONNECT_POLL_INTERVAL = Duration.ofMillis(300);
+    /// The pause after a failed connection to the leader.
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    /// The delay at which the backoff for sending this manager's address to other managers stops doubling.
     private static final Duration ANNOUNCE_RETRY_MAX = Duration.ofSeconds(30);
 
+    /// This node's credentials for mutual TLS.
     private final Identity identity;
+    /// The cached gRPC channels to other managers, by `host:port`.
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    /// The in-flight requests to the leader, which a leader change cancels.
     private final Set<PendingForward> forwards = ConcurrentHashMap.newKeySet();
+    /// The callback that drops all channels when this node's certificate changes.
     private final Runnable onCredentialsReplaced = this::dropChannels;
     private volatile boolean closed;
 
@@ -195,7 +203,7 @@ public final class ManagerLinks implements AutoCloseable {
     ///
     /// Runs on a virtual thread until all members are notified or these links are closed.
     ///
-    /// @param generations the detector of a newer swarm generation that excludes this manager
+    /// @param generations the check of whether the swarm was recreated without this manager
     public void announce(Consensus consensus, Generations generations) {
         Thread.ofVirtual().name("announce").start(() -> {
             Set<String> notifiedNodeIds = new TreeSet<>();
@@ -213,7 +221,7 @@ public final class ManagerLinks implements AutoCloseable {
 
     /// Queries each known Raft member once for the current member list, on a virtual thread.
     ///
-    /// @param generations the detector of a newer swarm generation, as for [#announce]
+    /// @param generations the check of whether the swarm was recreated without this manager, as for [#announce]
     public void refreshMembership(Consensus consensus, Generations generations) {
         Thread.ofVirtual().name("inquire").start(() -> {
             for (Member other : consensus.members()) {
@@ -257,10 +265,11 @@ public final class ManagerLinks implements AutoCloseable {
         return notifiedNodeIds.containsAll(others.keySet());
     }
 
-    /// Sends this manager's address and generation to one member, and records the addresses and members in the
-    /// response.
+    /// Exchanges manager addresses with another Raft member, and detects whether the swarm was recreated without
+    /// this manager. Sends this manager's address and generation number, which counts the swarm's recreations.
+    /// Records the addresses and members from the response.
     ///
-    /// @return whether the peer proved a newer generation, in which this manager is no longer a member
+    /// @return whether the peer proved that the swarm was recreated without this manager
     /// @throws IOException if the call must be retried: the peer was unreachable, or the newer generation cannot
     ///     be proven yet
     private boolean announceTo(Consensus consensus, String nodeId, String address, Generations generations)
@@ -302,6 +311,7 @@ public final class ManagerLinks implements AutoCloseable {
         return false;
     }
 
+    /// Parses the managers' `host:port` addresses from a response, by node ID.
     private static Map<String, String> addresses(DataInputStream in) throws IOException {
         int count = in.readInt();
         var addresses = new HashMap<String, String>();
@@ -311,12 +321,15 @@ public final class ManagerLinks implements AutoCloseable {
         return addresses;
     }
 
+    /// Calls the unary gRPC method `name` on another manager, with `limit` as the timeout, and returns the
+    /// response.
     private byte[] call(String address, String name, byte[] request, Duration limit) throws IOException {
         return callOrDropChannel(address, name, request, limit).content();
     }
 
     // After a failure the channel is dropped, because it would wait longer and longer before it reconnects; the next
     // call opens a new one.
+    /// Makes a unary gRPC call to a manager, and discards the cached channel if the manager is unreachable.
     private LinkClient.Response callOrDropChannel(String address, String name, byte[] request, Duration limit)
             throws IOException {
         ManagedChannel channel = channel(address);
@@ -330,12 +343,14 @@ public final class ManagerLinks implements AutoCloseable {
         }
     }
 
+    /// Removes a gRPC channel from the cache and shuts the channel down, unless already replaced.
     private void dropChannel(String address, ManagedChannel channel) {
         if (channels.remove(address, channel)) {
             channel.shutdown();
         }
     }
 
+    /// Returns the cached gRPC channel to a manager, and opens the channel on first use.
     private ManagedChannel channel(String address) throws IOException {
         if (closed) {
             throw new IOException("the node stops");

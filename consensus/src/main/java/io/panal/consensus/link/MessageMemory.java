@@ -21,12 +21,18 @@ final class MessageMemory extends ServerStreamTracer.Factory {
     /// at most 8 MB.
     static final long BYTES_PER_NODE = 24 << 20;
 
+    /// The memory overhead counted for each open gRPC call, besides the buffered message.
     private static final long BYTES_PER_CALL = 4 << 10;
 
+    /// A soft limit on the bytes that the gRPC calls of all nodes buffer together. Above this limit, each node may
+    /// buffer only an equal share.
     private final long totalBytesMax = Math.max(32 << 20, MemoryAccount.OF_DAEMON.capacityBytes() / 2);
+    /// Counts the buffered gRPC messages towards the daemon's memory limit.
     private final MemoryAccount.Claim memory =
             MemoryAccount.OF_DAEMON.open(new MemoryOwner("other nodes", 100), "the messages");
+    /// The bytes that each node's open gRPC calls currently buffer.
     private final Map<String, Long> bytesByNodeId = new ConcurrentHashMap<>();
+    /// The bytes that the open gRPC calls of all nodes currently buffer.
     private long totalBytes;
 
     @Override
@@ -34,10 +40,10 @@ final class MessageMemory extends ServerStreamTracer.Factory {
         return method.startsWith(LinkProtocol.SERVICE + "/") ? new CallTracer() : new ServerStreamTracer() {};
     }
 
-    /// Adjusts the bytes buffered for all nodes, and returns the new total.
+    /// Adjusts the memory counted for all nodes' buffered messages, and returns the new total in bytes.
     ///
-    /// Charges the daemon's memory account even if the account is full: other work must yield, so that no tenant
-    /// can end a node's session.
+    /// The increase succeeds even above the daemon's memory limit, at the expense of other work. Otherwise a user
+    /// who exhausts the memory could end a node's session.
     private synchronized long addToTotal(long change) {
         totalBytes += change;
         memory.resize(totalBytes);
@@ -51,6 +57,7 @@ final class MessageMemory extends ServerStreamTracer.Factory {
         /// connections have other limits.
         private Optional<String> nodeId = Optional.empty();
 
+        /// The bytes that this gRPC call currently buffers, including a fixed overhead.
         private long bytes;
 
         @Override

@@ -2,6 +2,7 @@ package io.panal.consensus.link;
 
 /// Limits Netty's buffer pools, because the defaults are made for large servers.
 public final class NettyMemory {
+    /// The prefix of the system properties for the copy of Netty that Ratis bundles.
     private static final String RATIS_SHADED_PREFIX = "org.apache.ratis.thirdparty.";
 
     private NettyMemory() {}

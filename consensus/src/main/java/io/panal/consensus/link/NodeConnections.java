@@ -22,9 +22,10 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollChannelOption;
 /// This host's kernel probes an idle connection every second and the node's kernel responds, without waking a
 /// process on either side (TCP keep-alive, RFC 9293, section 3.8.4).
 public final class NodeConnections extends ServerTransportFilter {
+    /// The idle time before the first TCP keep-alive probe, and the interval between probes.
     private static final int TCP_KEEPALIVE_SECONDS = 1;
-    /// The time after which the kernel drops an unresponsive connection. Longer than the heartbeat timeout,
-    /// because other classes decide which node is down.
+    /// The time after which the kernel drops a node's unresponsive connection. Longer than the heartbeat timeout,
+    /// so that heartbeats, not TCP, decide when a node is down.
     private static final int TCP_USER_TIMEOUT_MILLIS = 20_000;
 
     private final Map<InetSocketAddress, Connection> connectionsByRemoteAddress = new ConcurrentHashMap<>();

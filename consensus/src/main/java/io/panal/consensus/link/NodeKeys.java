@@ -22,10 +22,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class NodeKeys {
     private static final System.Logger LOG = System.getLogger(NodeKeys.class.getName());
 
+    /// The TLS credentials that this node currently uses.
     private final Identity identity;
+    /// Stores the node's key and certificates on disk.
     private final CertificateFiles files;
     /// A random number from 0 to 1 that chooses the certificate's renewal time.
     private final double renewalJitter = ThreadLocalRandom.current().nextDouble();
+    /// Indicates that the private key was on disk in plain text before autolock, and must be replaced.
     private final AtomicBoolean isExposed = new AtomicBoolean();
 
     /// Creates an instance that updates both the credentials in use and the credential files on disk.
@@ -40,10 +43,10 @@ public final class NodeKeys {
         isExposed.set(true);
     }
 
-    /// Returns the state of this node's credentials: role, validity, whether certificate or roots are outdated,
-    /// and whether the files are locked.
+    /// Summarizes this node's TLS credentials: the role, the validity period, whether the certificate or root CAs
+    /// are outdated, and whether autolock encrypts the files.
     ///
-    /// @param desired the issuer and the roots that the leader has ordered
+    /// @param desired the issuer and the root CAs that the leader requires
     public NodeFacts.Keys facts(Assignments.Trust desired, boolean canIssue) {
         Credentials credentials = identity.credentials();
         Node.TlsInfo present = TlsInfos.of(credentials);

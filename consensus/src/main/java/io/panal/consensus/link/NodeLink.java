@@ -31,20 +31,29 @@ public final class NodeLink implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NodeLink.class.getName());
     /// The time for which a manager is the last choice after a failed connection attempt.
     private static final Duration AVOIDANCE_PERIOD = Duration.ofSeconds(5);
+    /// The wait before checking again while no manager's address is known.
     private static final Duration NO_MANAGER_PAUSE = Duration.ofMillis(500);
+    /// Limits the managers tried in a row through redirects, before the link backs off.
     private static final int REDIRECTIONS_MAX = 3;
 
-    /// The time for which a cancelled stream may still read, because the cancellation can overtake the last
-    /// messages.
+    /// The delay before a cancelled stream is aborted. The delay lets the last messages be read, because the
+    /// cancellation can overtake these messages.
     private static final Duration CANCEL_GRACE = Duration.ofSeconds(2);
 
+    /// This node's credentials for mutual TLS.
     private final Identity identity;
+    /// Supplies the `host:port` of each known manager.
     private final Supplier<List<String>> managers;
+    /// Maps a manager's advertised address to the address that this node connects to.
     private final UnaryOperator<String> dialAddress;
+    /// Receives the session's events, and the leader's messages and streams.
     private final NodeServices services;
+    /// The callback that reconnects when this node's certificate changes.
     private final Runnable onCredentialsReplaced = this::onIdentityChanged;
+    /// Runs each stream that the manager requests on a new virtual thread.
     private final Executor threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("node-link-", 0).factory());
+    /// Connects to the managers, and reads the session's frames.
     private final Thread thread;
     /// The addresses of managers whose last connection attempt failed, most recent last, each with the end of the
     /// avoidance period.
@@ -57,6 +66,7 @@ public final class NodeLink implements AutoCloseable {
     /// The reason for the last failed connection attempt, kept so that a repeated reason is logged only once.
     private volatile String lastFailure = "";
     private volatile boolean closed;
+    /// The open session with the leader; null while disconnected.
     private volatile @Nullable ClientStream session;
 
     /// Creates a link that begins to connect on [#start].
@@ -119,6 +129,7 @@ public final class NodeLink implements AutoCloseable {
         }
     }
 
+    /// Reconnects, so that the session uses this node's new certificate.
     private void onIdentityChanged() {
         reconnect("this node has a new certificate");
     }
@@ -131,6 +142,8 @@ public final class NodeLink implements AutoCloseable {
         thread.interrupt();
     }
 
+    /// Opens one session after another until closed, following redirects to the leader, with a jittered backoff
+    /// between attempts.
     private void run() {
         Backoff backoff = new Backoff();
         while (!closed) {
@@ -151,6 +164,8 @@ public final class NodeLink implements AutoCloseable {
     }
 
     // Chooses a manager. Those that failed take turns, so that dead ones cannot keep a node from the one that lives.
+    /// Returns the address to dial next: the last session's manager if still responsive, otherwise the manager
+    /// that failed least recently.
     private Optional<String> chooseManager() {
         var known = new ArrayList<>(managers.get());
         unresponsive.keySet().retainAll(known);
@@ -164,6 +179,7 @@ public final class NodeLink implements AutoCloseable {
                         address -> isUnresponsive(address) ? failed.size() : failed.indexOf(address)));
     }
 
+    /// Returns whether a connection to this manager has failed within the last five seconds.
     private boolean isUnresponsive(String address) {
         Deadline avoidUntil = unresponsive.get(address);
         return avoidUntil != null && !avoidUntil.isOver();
@@ -175,6 +191,7 @@ public final class NodeLink implements AutoCloseable {
     /// @param redirect the address of the manager to try next, if the node was redirected
     private record AttemptResult(Duration sessionDuration, Optional<String> redirect) {}
 
+    /// Connects to one manager, and blocks until the session ends or is refused.
     private AttemptResult attemptSession(String address) {
         ManagedChannel channel = LinkClient.channel(dialAddress.apply(address), identity);
         ClientStream stream = LinkClient.openStream(channel, LinkProtocol.SESSION);
@@ -238,6 +255,7 @@ public final class NodeLink implements AutoCloseable {
         return new AttemptResult(connected ? since.elapsed() : Duration.ZERO, elsewhere);
     }
 
+    /// Opens the gRPC stream that the manager has asked for, and serves the request that arrives on the stream.
     private void openRequestedStream(ManagedChannel channel, Frame.Open open) {
         try (ClientStream stream = LinkClient.openStream(channel, LinkProtocol.STREAM)) {
             streams.put(open.stream(), stream);
@@ -258,6 +276,7 @@ public final class NodeLink implements AutoCloseable {
         }
     }
 
+    /// Passes a manager's stream request to the node's handler, and aborts the stream if the handler throws.
     private void serveStream(String kind, byte[] request, ClientStream stream) {
         try {
             services.onStreamOpened(kind, request, stream);
@@ -267,12 +286,14 @@ public final class NodeLink implements AutoCloseable {
         }
     }
 
+    /// Aborts the stream with the ID `number` after two seconds, so that messages in transit can still be read.
     private void cancelStreamAfterGrace(String number) {
         Interrupts.runOrReturn(() -> Thread.sleep(CANCEL_GRACE));
         Optional.ofNullable(streams.get(number)).ifPresent(stream -> stream.abort("the manager has given it up"));
     }
 
     // Closing a stream before its other side has ended cancels the call and loses data in transit.
+    /// Half-closes the stream, and discards messages until the manager has finished sending too.
     private static void awaitPeer(ClientStream stream) throws IOException, InterruptedException {
         stream.end();
         Optional<byte[]> unread = stream.receive();

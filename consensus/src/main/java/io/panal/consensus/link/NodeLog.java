@@ -9,10 +9,14 @@ import java.util.function.Supplier;
 /// Rate-limits and sanitizes log lines that a node can trigger at will, so that a compromised node can neither
 /// flood nor forge the log.
 public final class NodeLog {
+    /// The period within which the same event is logged only once.
     private static final Duration DEDUPLICATION_PERIOD = Duration.ofMinutes(1);
 
+    /// The logger that receives the rate-limited lines.
     private final System.Logger log;
+    /// The keys of the events already logged in the current minute.
     private final Set<String> logged = new HashSet<>();
+    /// The end of the current period in which duplicate log lines are suppressed.
     private Deadline periodEnd = Deadline.after(DEDUPLICATION_PERIOD);
 
     /// Wraps a logger with rate limiting for events that nodes trigger.
@@ -30,6 +34,7 @@ public final class NodeLog {
         }
     }
 
+    /// Returns whether the event has not been logged in the current minute, and records the event.
     private synchronized boolean isNew(String event) {
         if (periodEnd.isOver()) {
             logged.clear();

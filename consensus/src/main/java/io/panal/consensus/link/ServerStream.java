@@ -18,27 +18,41 @@ import org.jspecify.annotations.Nullable;
 /// message at a time.
 final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     // A peer that does not read is disconnected before its messages fill the manager's memory.
+    /// Limits the unsent messages that gRPC may buffer for one session.
     private static final int WAITING_MESSAGES_MAX = 2000;
     /// Limits the unsent bytes of all sessions of one node together, because gRPC buffers unread messages even
     /// after a session has ended.
     private static final long WAITING_BYTES_MAX = 32L << 20;
 
-    /// Limits the unread message that a broken stream retains for the reader, because [MessageMemory] no longer
-    /// counts a broken call.
+    /// The largest unread message that is kept after the stream breaks. Larger messages are dropped, because
+    /// [MessageMemory] no longer limits the memory of a broken call.
     private static final int RETAINED_MESSAGE_BYTES_MAX = 64 << 10;
 
+    /// The gRPC call's outgoing side, towards the node.
     private final ServerCallStreamObserver<byte[]> out;
+    /// Guards the stream's state, and all writes to gRPC.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes blocked readers and writers when a message arrives, gRPC can send again, or the stream ends.
     private final Condition changed = lock.newCondition();
+    /// The node's messages that [#receive] has not returned yet.
     private final ArrayDeque<byte[]> received = new ArrayDeque<>();
+    /// Indicates that the node has finished sending, or that this side has closed the stream.
     private boolean peerEnded;
+    /// Indicates that this manager has finished sending.
     private boolean selfEnded;
+    /// Indicates that the gRPC call's final status was sent.
     private boolean completed;
+    /// The reason why the stream broke; null while intact.
     private @Nullable String failureReason;
+    /// The number of outgoing messages queued since gRPC was last ready to send.
     private int waitingMessages;
+    /// The bytes of the outgoing messages queued since gRPC was last ready to send.
     private long waitingBytes;
+    /// The unsent bytes of all sessions of the same node, as a shared counter.
     private AtomicLong nodesWaitingBytes = new AtomicLong();
+    /// Opens when gRPC has closed or cancelled the call.
     private final CountDownLatch finished = new CountDownLatch(1);
+    /// The callback for when this side aborts the stream, or closes before the node has finished sending.
     private volatile Runnable onAbandoned = () -> {};
 
     ServerStream(ServerCallStreamObserver<byte[]> out) {
@@ -67,6 +81,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         }
     }
 
+    /// Zeroes this stream's counts of unsent messages and bytes, and subtracts the bytes from the node's total.
     private void resetWaitingCounts() {
         try (var _ = HeldLock.lock(lock)) {
             nodesWaitingBytes.addAndGet(-waitingBytes);
@@ -204,6 +219,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         }
     }
 
+    /// Ends the gRPC call successfully once both sides have finished sending.
     private void completeIfBothEnded() {
         if (selfEnded && peerEnded && !completed && failureReason == null) {
             completed = true;
@@ -211,12 +227,14 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         }
     }
 
+    /// Wakes blocked senders when gRPC can accept more data.
     private void onReady() {
         try (var _ = HeldLock.lock(lock)) {
             changed.signalAll();
         }
     }
 
+    /// Records the stream's first failure, drops large unread messages, and wakes blocked threads.
     private void markBroken(String reason) {
         try (var _ = HeldLock.lock(lock)) {
             if (failureReason == null) {
@@ -227,6 +245,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         }
     }
 
+    /// Ends the gRPC call with an error status, and marks the stream as broken.
     private void fail(Status status) {
         try (var _ = HeldLock.lock(lock)) {
             if (failureReason == null && !completed) {
@@ -237,6 +256,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         }
     }
 
+    /// Throws if the stream is broken or this side has finished sending.
     private void checkWritable() throws IOException {
         if (failureReason != null) {
             throw new IOException(failureReason);

@@ -20,23 +20,31 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// Serves the nodes' sessions on a manager, and tracks the streams that the manager has requested from nodes.
 final class Sessions {
+    /// The longest wait for a node to open a stream that this manager has requested.
     private static final int STREAM_OPEN_TIMEOUT_SECONDS = 10;
 
     /// Limits the open sessions of one node. A node uses one session; the others belong to dead connections that
     /// this manager has not detected yet.
     private static final int SESSIONS_PER_NODE = 8;
 
+    /// Accepts or rejects the nodes' sessions, and handles their messages.
     private final ManagerServices services;
+    /// The sessions of all currently connected nodes.
     private final Set<Session> open = ConcurrentHashMap.newKeySet();
+    /// The streams that were requested from nodes but not opened yet, by stream ID.
     private final Map<String, PendingStream> pendingStreams = new ConcurrentHashMap<>();
+    /// The session count and the shared memory limits of each connected node.
     private final Map<String, NodeQuota> quotasByNodeId = new ConcurrentHashMap<>();
+    /// Indicates that this manager is stopping, and rejects new sessions.
     private volatile boolean closed;
 
-    /// The resources shared by all sessions of one node, so that more sessions get no more memory.
+    /// The resource accounting that all sessions of one node share, so that a node cannot use more of the
+    /// manager's memory by opening more sessions.
     ///
-    /// @param handlerLock the lock held while a message is handled, because decoding takes several times the
-    ///     message's size
+    /// @param handlerLock the lock that allows handling only one message at a time, because decoding takes several
+    ///     times the message's size
     private record NodeQuota(int sessions, ReentrantLock handlerLock, AtomicLong waitingBytes) {
+        /// Returns a copy with the node's session count changed by `more`, which may be negative.
         NodeQuota withAddedSessions(int more) {
             return new NodeQuota(sessions + more, handlerLock, waitingBytes);
         }
@@ -75,6 +83,7 @@ final class Sessions {
         }
     }
 
+    /// Admits a node's session, and passes each message to the manager's handler until the session ends.
     private void serve(NodeName peer, String remoteAddress, ServerStream stream, ReentrantLock handlerLock) {
         var session = new Session(peer, remoteAddress, stream);
         open.add(session);
@@ -147,6 +156,7 @@ final class Sessions {
         }
     }
 
+    /// Ends all sessions, sending `reason` to the nodes, and rejects new sessions.
     void close(String reason) {
         closed = true;
         open.forEach(session -> session.close(reason));
@@ -154,11 +164,17 @@ final class Sessions {
 
     /// Implements a node's session on a gRPC stream, and buffers outgoing frames until the session is accepted.
     private final class Session implements NodeSession {
+        /// The node ID, role and cluster ID in the connected node's certificate.
         private final NodeName peer;
+        /// The node's IP address as seen by this manager.
         private final String remoteAddress;
+        /// The gRPC stream that transports this session's frames.
         private final ServerStream stream;
+        /// Keeps other frames from overtaking the frame that accepts the session.
         private final ReentrantLock sendLock = new ReentrantLock();
+        /// The outgoing frames that are held back until the session is accepted.
         private final List<Frame> framesBeforeWelcome = new ArrayList<>();
+        /// Indicates that the frame that accepts the session was sent.
         private boolean welcomed;
 
         Session(NodeName peer, String remoteAddress, ServerStream stream) {
@@ -183,6 +199,8 @@ final class Sessions {
         }
 
         // Sends the welcome first, and then the messages that the manager queued while it was accepting the session.
+        /// Notifies the node that the session is accepted, and then sends the frames that were queued before
+        /// the acceptance.
         void sendWelcome() {
             try (var _ = HeldLock.lock(sendLock)) {
                 boolean _ = sendFrame(new Frame.Welcome());
@@ -192,12 +210,15 @@ final class Sessions {
             }
         }
 
+        /// Sends a protocol frame to the node. Until the manager has accepted the session with a welcome
+        /// frame, the frame is queued instead.
         private boolean sendAfterWelcome(Frame frame) {
             try (var _ = HeldLock.lock(sendLock)) {
                 return welcomed ? sendFrame(frame) : framesBeforeWelcome.add(frame);
             }
         }
 
+        /// Sends a frame to the node without blocking. Returns false if the stream has ended or overflowed.
         boolean sendFrame(Frame frame) {
             return stream.offer(frame.encode());
         }
@@ -232,6 +253,7 @@ final class Sessions {
             end();
         }
 
+        /// Sends the end marker to the node, and closes the session's gRPC stream.
         void end() {
             stream.end();
             stream.close();

@@ -18,7 +18,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /// Stores the nodes' current addresses in a file beside the Raft log, because the log's own member list never
 /// updates an address.
 final class AddressBook {
+    /// The properties file that persists the managers' addresses.
     private final DurableFile file;
+    /// The `host:port` of all current and previous Raft members, by node ID.
     private final ConcurrentSkipListMap<String, String> addresses = new ConcurrentSkipListMap<>();
 
     /// The nodes that have announced their own addresses since this address book was opened.
@@ -34,10 +36,12 @@ final class AddressBook {
         }
     }
 
+    /// Returns a node's last known `host:port`.
     Optional<String> address(String nodeId) {
         return Optional.ofNullable(addresses.get(nodeId));
     }
 
+    /// Returns a copy of all `host:port` addresses, by node ID.
     Map<String, String> all() {
         return new TreeMap<>(addresses);
     }
@@ -63,6 +67,7 @@ final class AddressBook {
         return !selfReportedNodeIds.contains(nodeId) && put(nodeId, address);
     }
 
+    /// Writes all addresses to disk atomically.
     private void save() {
         var properties = new Properties();
         properties.putAll(addresses);

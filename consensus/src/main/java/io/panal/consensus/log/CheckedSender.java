@@ -23,13 +23,20 @@ import org.jspecify.annotations.Nullable;
 /// Only the sender's own thread accesses the fields.
 class CheckedSender extends GrpcLogAppender {
     private static final System.Logger LOG = System.getLogger(CheckedSender.class.getName());
+    /// The first pause in replication to a follower after a failure.
     private static final Duration BACKOFF_MIN = Duration.ofMillis(500);
+    /// The longest pause in replication to a follower after repeated failures.
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(8);
+    /// The interval at which paused replication checks whether to resume.
     private static final long PAUSED_POLL_MILLIS = 100;
 
+    /// Receives reports of damaged log and snapshot files.
     private final MemberEvents events;
+    /// The length of the next pause in replication after a failure.
     private Duration backoff = BACKOFF_MIN;
+    /// The end of the backoff after a replication failure. Until then, the follower gets only heartbeats.
     private Deadline pausedUntil = Deadline.after(Duration.ZERO);
+    /// Indicates that a snapshot was just sent. If the follower still needs a snapshot, the transfer has failed.
     private boolean hasSentSnapshot;
     /// Indicates that the follower needs a snapshot that this sender currently holds back.
     private boolean isWithholdingSnapshot;
@@ -69,6 +76,7 @@ class CheckedSender extends GrpcLogAppender {
         return hasSentSnapshot ? needed : null;
     }
 
+    /// Returns whether the follower has responded within the minimum election timeout.
     private boolean isFollowerResponding() {
         return getFollower().getLastRpcResponseTime().elapsedTimeMs() < RatisSettings.ELECTION_MILLIS_MIN;
     }
@@ -88,11 +96,14 @@ class CheckedSender extends GrpcLogAppender {
         return false;
     }
 
+    /// Pauses replication to the follower, and doubles the next pause, up to 8 s.
     private void backOff() {
         pausedUntil = Deadline.after(backoff);
         backoff = backoff.compareTo(BACKOFF_MAX) < 0 ? backoff.multipliedBy(2) : backoff;
     }
 
+    /// Returns whether log replication to the follower is suspended, so that only heartbeats are sent. This
+    /// happens during the backoff after a failure, or while a snapshot is withheld.
     private boolean isPaused() {
         return isWithholdingSnapshot || !pausedUntil.isOver();
     }
@@ -114,9 +125,11 @@ class CheckedSender extends GrpcLogAppender {
         return request;
     }
 
-    /// Returns whether the follower's next batch of entries is readable, and reports a damaged file otherwise.
+    /// Checks that the next Raft log entries for the follower can be read from disk. Otherwise reports a damaged
+    /// file, and returns false.
     ///
-    /// A read failure inside Ratis would end the sender, and a joining member would then count as caught up.
+    /// Without this check, Ratis would stop replicating at the read failure, and a joining member would wrongly
+    /// count as caught up.
     private boolean canReadBatch() throws RaftLogIOException {
         long index = getFollower().getNextIndex();
         try {

@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// After each commit, Ratis appends a metadata entry that shows followers which entries to apply, also after a
 /// restart. Sent alone, that record costs each follower a second message and a second fsync for each write.
 final class CommitPiggybacking {
-    /// The longest delay of a commit record: more than a client on the leader's host needs for the next request.
+    /// The longest delay of a commit notification that waits to be piggybacked on the next Raft entry. Long enough
+    /// for a client on the leader's host to send the next request.
     private static final Duration HOLD_DURATION = Duration.ofMillis(10);
 
+    /// The leader's running log appenders, one for each follower.
     private final Set<LogAppender> senders = ConcurrentHashMap.newKeySet();
     /// The index up to which commits are announced to followers without delay.
     private final AtomicLong urgentCommitIndex = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
@@ -39,7 +41,8 @@ final class CommitPiggybacking {
         return senders.stream();
     }
 
-    /// Sends the delayed commit records up to the given index to the followers at once.
+    /// Tells the followers at once that the log is committed up to this index, without waiting to piggyback on the
+    /// next entry.
     void flushUpTo(long committed) {
         urgentCommitIndex.accumulateAndGet(committed, Math::max);
         senders.forEach(LogAppender::notifyLogAppender);
@@ -48,8 +51,12 @@ final class CommitPiggybacking {
     /// Replicates the log to one follower, and briefly holds back a commit record that is the last entry. Only the
     /// sender's own thread accesses the fields.
     private final class Sender extends CheckedSender {
+        /// The commit index in the last batch of entries sent to the follower.
         private long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
+        /// The log index of the delayed commit record, the entry that announces the leader's commit index. The
+        /// record is sent together with the next entry.
         private long heldRecordIndex = RaftLog.INVALID_LOG_INDEX;
+        /// The time at which the delayed commit record is sent even without a further entry.
         private Deadline heldUntil = Deadline.after(Duration.ZERO);
 
         Sender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
@@ -91,6 +98,8 @@ final class CommitPiggybacking {
                     : super.getWaitTimeMs();
         }
 
+        /// Returns whether replication to the follower may wait for the next entry. That is the case if the
+        /// only unsent entry is Ratis's record of the commit index, and that record was not delayed before.
         private boolean isOnlyNewCommitRecordPending() throws RaftLogIOException {
             long next = getFollower().getNextIndex();
             LogEntryProto entry =
@@ -98,6 +107,8 @@ final class CommitPiggybacking {
             return entry != null && entry.hasMetadataEntry();
         }
 
+        /// Returns whether the leader is still delaying Ratis's record of the commit index, to send that
+        /// record to the follower together with the next entry.
         private boolean isHoldingCommitRecord() {
             return heldRecordIndex == getFollower().getNextIndex()
                     && urgentCommitIndex.get() <= sentCommitIndex
@@ -105,6 +116,7 @@ final class CommitPiggybacking {
                     && isLast(heldRecordIndex);
         }
 
+        /// Returns whether `index` is the newest entry of the leader's log.
         private boolean isLast(long index) {
             return index == getRaftLog().getNextIndex() - 1;
         }

@@ -41,27 +41,49 @@ public final class Consensus implements AutoCloseable {
     /// Limits the size of an entry for [#submit]: 1.5 MiB, as in swarmkit.
     public static final int ENTRY_BYTES_MAX = 3 << 19;
 
+    /// This Raft member's identity, addresses and directory.
     private final ConsensusSettings settings;
+    /// The keys that encrypt the Raft log and snapshots.
     private final KeyRing keys;
+    /// Rotates the log's encryption keys while this member leads.
     private final KeyProposals rotation;
+    /// The current `host:port` of each Raft member.
     private final AddressBook addressBook;
+    /// This member's ID in Ratis.
     private final RaftPeerId self;
+    /// The ID of the swarm's Raft group in Ratis.
     private final RaftGroupId group;
+    /// The number that increases each time the swarm is recreated from one manager.
     private final Generation generation;
+    /// The ID under which this process sends requests to the local Ratis server.
     private final ClientId client = ClientId.randomId();
+    /// Delays commit notifications, so that followers receive each with the next entry.
     private final CommitPiggybacking piggybacking = new CommitPiggybacking();
+    /// Records the uncaught exceptions of Ratis's threads.
     private final RatisThreadGroup threads = new RatisThreadGroup();
+    /// Applies committed Raft entries to the replicated state.
     private final RatisStateMachine machine;
+    /// The embedded Apache Ratis server.
     private final RaftServer server;
+    /// Checks this member's health, and reports leader and membership changes to the listener.
     private final MemberWatch watch;
+    /// Checks for free disk space before each entry is submitted.
     private final LogDiskSpace diskSpace;
+    /// Adds and removes Raft members, and transfers the leadership.
     private final MemberChanges changes;
+    /// Passes new entries to Ratis, and reports whether each was committed.
     private final Submissions submissions;
+    /// Implements read barriers, which confirm that this member still leads.
     private final LeadershipProofs proofs;
+    /// Probes a silent leader, and starts Raft elections early.
     private final Elections elections;
+    /// Retries and replaces the connections to other Raft members.
     private final MemberConnections connections;
+    /// Takes Raft snapshots and compacts the log.
     private final Snapshots snapshots;
+    /// Decides which managers may make Raft calls to this member.
     private final LogAccess access;
+    /// The current snapshot interval, and the number of old snapshots and entries to keep.
     private volatile Retention retention;
     private volatile boolean closed;
 
@@ -136,8 +158,8 @@ public final class Consensus implements AutoCloseable {
         return MemberFiles.readLogId(directory);
     }
 
-    /// Closes this member and rewrites the local files as a cluster of one. [#restart] then opens a new generation
-    /// of the log, with all local entries.
+    /// Makes this manager the only Raft member, for `--force-new-cluster`. Closes the member and rewrites the
+    /// local files. [#restart] then opens the log with all local entries, under a new generation number.
     public void removeOthers() throws IOException {
         RaftServer.Division division =
                 division().orElseThrow(() -> new IOException("this member has no log to continue"));
@@ -165,8 +187,8 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
-    /// Moves a log back after [#archiveSupersededLog], so that [#restart] and [#removeOthers] can recreate the
-    /// swarm from that log.
+    /// Reactivates the Raft log that [#archiveSupersededLog] set aside after the swarm was recreated from another
+    /// manager. [#restart] and [#removeOthers] can then recreate the swarm from this log.
     ///
     /// @return false if there is no superseded log
     public static boolean restoreSupersededLog(ConsensusSettings settings, Path aside) throws IOException {
@@ -188,8 +210,8 @@ public final class Consensus implements AutoCloseable {
         return addressBook.all();
     }
 
-    /// Deletes the Raft log of a closed member. The log's ID is deleted last, so that the order to erase still
-    /// matches the log after a crash.
+    /// Deletes the Raft log of a closed member. The log's ID is deleted last, so that an erase request that names
+    /// the ID can be repeated after a crash.
     public static void erase(Path directory) throws IOException {
         new DurableFile(directory.resolve("data-keys")).remove();
         FileTrees.delete(directory.resolve("log"));
@@ -201,7 +223,9 @@ public final class Consensus implements AutoCloseable {
     /// @param createsLog whether this member creates a new log
     /// @param membersAtJoin the members' node IDs when this member joined; empty if unknown
     private record StartMode(boolean createsLog, Set<String> membersAtJoin) {
+        /// Creates a new Raft log with this node as the only member.
         static final StartMode BOOTSTRAP = new StartMode(true, Set.of());
+        /// Reopens the existing Raft log on disk.
         static final StartMode RESTART = new StartMode(false, Set.of());
     }
 
@@ -251,6 +275,8 @@ public final class Consensus implements AutoCloseable {
         snapshots = new Snapshots(server, self, group, machine);
     }
 
+    /// Starts the Ratis server, the health checks and the election actor. Closes this member if Ratis cannot
+    /// start.
     private void start() throws IOException {
         try {
             server.start();
@@ -287,6 +313,7 @@ public final class Consensus implements AutoCloseable {
         return new IOException("the log in %s cannot be opened: %s".formatted(settings.directory(), first), thrown);
     }
 
+    /// Adds the swarm's Raft group, without members, to the local Ratis server unless already present.
     private void createGroupIfMissing() throws IOException {
         for (RaftGroupId held : server.getGroupIds()) {
             if (held.equals(group)) {
@@ -326,7 +353,7 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
-    /// Returns a lower bound for the time since an earlier leader proposed an entry that is in this leader's log.
+    /// Returns a lower bound on the time since a previous leader last proposed a Raft entry.
     ///
     /// @param term the term in which this member leads
     public Duration idleTimeBefore(long term) {
@@ -363,7 +390,8 @@ public final class Consensus implements AutoCloseable {
 
     /// Adds a Raft member, which votes after catching up with the log. Idempotent; blocks for up to a minute.
     ///
-    /// @param newestKey the joiner's [#newestKey]; the call fails at once if the joiner lacks a data key
+    /// @param newestKey the ID of the joiner's newest log encryption key ([#newestKey]); the call fails at once if
+    ///     the joiner lacks a key
     public ChangeResult addMember(Member joiner, int newestKey) throws InterruptedException {
         updateAddress(joiner.nodeId(), joiner.address());
         return changes.add(joiner, newestKey);
@@ -380,10 +408,11 @@ public final class Consensus implements AutoCloseable {
         return changes.transferLeadership(Optional.of(nodeId));
     }
 
-    /// Sets whether this member rejects leadership transfers and leaves starting elections to the other members.
+    /// Sets whether this member avoids becoming the leader, by rejecting leadership transfers and not starting
+    /// early elections.
     ///
-    /// The member still votes, and still becomes a candidate after Ratis's own timeout, because no other member
-    /// may have the complete log.
+    /// The member still votes. The member also still becomes a candidate after Ratis's own timeout, in case no
+    /// other member has the complete log.
     public void declineLeadership(boolean declines) {
         elections.declineLeadership(declines);
     }
@@ -484,7 +513,8 @@ public final class Consensus implements AutoCloseable {
         elections.onMemberAnnounced(nodeId);
     }
 
-    /// Returns the generation, data keys, addresses and members that a new manager needs to join the log.
+    /// Returns what a new manager needs to join the Raft group: the log's encryption keys, the members and their
+    /// addresses, and the generation number, which counts recreations of the swarm.
     public JoiningInformation joiningInformation() {
         var members = new TreeSet<String>();
         members().forEach(member -> members.add(member.nodeId()));
@@ -527,6 +557,7 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
+    /// Returns this member's Raft role, term and leader; empty if Ratis does not host the log.
     Optional<DivisionInfo> info() {
         return division().map(RaftServer.Division::getInfo);
     }
@@ -538,6 +569,9 @@ public final class Consensus implements AutoCloseable {
         members().forEach(member -> dial(RaftPeerId.valueOf(member.id()), replaceOpen));
     }
 
+    /// Reconnects to a node that is, or is becoming, a Raft member.
+    ///
+    /// @param replaceOpen whether to also replace a connection that seems to work
     private void dial(String nodeId, boolean replaceOpen) {
         Stream.concat(
                         members().stream().map(member -> RaftPeerId.valueOf(member.id())),
@@ -554,8 +588,8 @@ public final class Consensus implements AutoCloseable {
                 .filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()));
     }
 
-    /// Makes Ratis 3.3.0 check the timeout of each unresponsive node that is being added. Otherwise Ratis may
-    /// never apply the timeout, and rejects all other membership changes meanwhile.
+    /// Times out the addition of Raft members that have stopped responding. Works around Ratis 3.3.0, which may
+    /// never check that timeout unprompted, and rejects all other membership changes meanwhile.
     void expireSilentJoiners() {
         joinerSenders()
                 .filter(sender -> sender.getFollower().getLastRpcResponseTime().elapsedTimeMs()
@@ -563,6 +597,9 @@ public final class Consensus implements AutoCloseable {
                 .forEach(sender -> sender.getLeaderState().onFollowerSuccessAppendEntries(sender.getFollower()));
     }
 
+    /// Retries a failed connection to another Raft member at once.
+    ///
+    /// @param replaceOpen whether to also replace a connection that seems to work
     private void dial(RaftPeerId peer, boolean replaceOpen) {
         if (peer.equals(self)) {
             return;
@@ -574,6 +611,7 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
+    /// Returns the component that probes a silent leader and starts Raft elections.
     Elections elections() {
         return elections;
     }
@@ -583,19 +621,22 @@ public final class Consensus implements AutoCloseable {
         retention = desired;
     }
 
+    /// Returns the current Raft snapshot interval, and how many old snapshots and log entries to keep. Both counts
+    /// are zero while a purge of all old data is pending.
     private Retention retention() {
         Retention now = retention;
         return snapshots.isFullPurgePending() ? new Retention(now.snapshotEntries(), 0, 0) : now;
     }
 
-    /// The callback that switches the node to a new disk key. Called once, between two writes of the data keys.
+    /// The callback that activates the node's new key-encryption key, which protects the Raft log's keys on disk.
+    /// Called once, between two writes of these keys.
     public interface DiskKeyChange {
         /// Puts the new disk key into use.
         void apply() throws IOException;
     }
 
-    /// Re-encrypts the data keys on this disk with another disk key. After a crash at any moment, the disk key in
-    /// use can decrypt the data keys.
+    /// Re-encrypts the stored Raft encryption keys with a new key-encryption key (disk key). The keys stay
+    /// readable after a crash at any moment.
     public void rotateDiskKey(EncryptionKey next, DiskKeyChange change) throws IOException {
         keys.rotateDiskKey(next, change);
     }
@@ -605,8 +646,8 @@ public final class Consensus implements AutoCloseable {
         return keys.keys().newestId();
     }
 
-    /// Updates a joining member, which has no vote yet, with the data keys and members added since the local log
-    /// was created.
+    /// Gives this manager the current log encryption keys and member list while the manager is still joining and
+    /// has no vote. Both may have changed since the local log was created.
     public void refreshJoiningInformation(JoiningInformation information) throws IOException {
         keys.update(known -> known.merge(information.keys()));
         access.introduce(information.members());
@@ -617,8 +658,10 @@ public final class Consensus implements AutoCloseable {
         return localMembership().includesSelf();
     }
 
-    /// Requests a new data key, and the deletion from all disks of everything encrypted with the previous key. The
-    /// current leader proceeds once every member has received the key, including members that are down now.
+    /// Requests a new encryption key for the Raft log. All data under the previous key is then deleted from all
+    /// disks.
+    ///
+    /// The leader proceeds only once every member has received the new key, including members that are down now.
     ///
     /// @param purpose the number that identifies the rotation; another number requests another key, and 0 requests
     ///     nothing
@@ -626,24 +669,30 @@ public final class Consensus implements AutoCloseable {
         rotation.requestRotation(purpose);
     }
 
+    /// Tells the key rotation that a new encryption key for the Raft log has arrived. A member has that key once
+    /// the member's log has reached `index`.
     void onKeyReceived(long index) {
         rotation.onKeyReceived(index);
     }
 
+    /// Proposes the next step in rotating the log's encryption key, if this member leads.
     void advanceKeyRotation() {
         if (isLeader()) {
             division().ifPresent(rotation::proposeNextStep);
         }
     }
 
+    /// Returns the component that takes Raft snapshots and compacts the log.
     Snapshots snapshots() {
         return snapshots;
     }
 
+    /// Returns the thread group that records uncaught exceptions in Ratis's threads.
     RatisThreadGroup threads() {
         return threads;
     }
 
+    /// Starts a Raft snapshot, because enough entries were applied since the last snapshot.
     void onSnapshotDue() {
         snapshots.take(retention);
     }
@@ -673,6 +722,7 @@ public final class Consensus implements AutoCloseable {
         return localMembership().nodes().contains(new Id<Node>(nodeId));
     }
 
+    /// Returns the members in this node's copy of the Raft configuration.
     private LogAdmission.LocalMembers localMembership() {
         return division()
                 .map(division -> MemberList.localMembership(division, leader()))
@@ -723,11 +773,13 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
+    /// Returns whether this member leads in `term`, and has applied all entries of earlier terms.
     private boolean isLeaderOfTerm(long term) {
         return info().filter(info -> info.isLeaderReady() && info.getCurrentTerm() == term)
                 .isPresent();
     }
 
+    /// Copies each peer's address from the Raft configuration to the address book, unless an address is known.
     void storeMissingAddresses(List<RaftPeer> peers) {
         for (RaftPeer peer : peers) {
             String nodeId = Member.nodeOf(peer.getId().toString());

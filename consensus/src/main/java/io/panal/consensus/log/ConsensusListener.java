@@ -24,16 +24,16 @@ public interface ConsensusListener {
     /// follower.
     default void onLeaderTick() {}
 
-    /// Handles this member's apparent removal from the Raft log. The log's directory stays until the leader
-    /// dismisses the member.
+    /// Handles an indication that this member was removed from the Raft group. The log's directory stays on disk
+    /// until the leader confirms the removal.
     void onRemoved();
 
     /// Handles a Raft call from a manager that the local member list lacks. Query the known members for their
     /// lists, and pass each list to [Consensus#onPeerMembership]. Called at most once a second.
     void onUnknownManagerCall();
 
-    /// Handles this member's protective stop on a full or unwritable disk, before any file is damaged. Close the
-    /// member, and call [Consensus#restart] when there is space.
+    /// Signals that this Raft member has stopped itself because the disk is full or unwritable. No file is
+    /// damaged. Close the member, and call [Consensus#restart] when there is space.
     void onHalted(String reason);
 
     /// Handles a fatal failure of this member, such as a failed disk or a diverged state. Exit the process, so

@@ -17,17 +17,21 @@ import java.util.TreeMap;
 /// Each encrypted record contains its key's ID, so old entries stay readable after a rotation. A new key is first
 /// distributed to all members, then used, and finally *settled*: nothing on disk is encrypted with a previous key.
 public final class DataKeys {
-    /// Limits the retained keys. Older keys are dropped, because their data was deleted long ago.
+    /// Limits how many encryption keys of the Raft log are retained. Older keys are dropped, because the data
+    /// encrypted with those keys was deleted long ago.
     private static final int KEYS_MAX = 100;
 
+    /// The Raft log's encryption keys, by ascending key ID.
     private final TreeMap<Integer, DataKey> keys;
+    /// The ID of the key that encrypts new entries and snapshots.
     private final int activeId;
+    /// The ID of the oldest key with which data on disk may still be encrypted.
     private final int settledId;
 
-    /// An encryption key together with the rotation request that created the key.
+    /// A Raft log encryption key, tagged with the key rotation request that created the key.
     ///
-    /// @param purpose the number of the request; another number requests another key; 0 for a swarm without
-    ///     autolock
+    /// @param purpose the number that identifies the request, so that a different number calls for a new key; 0
+    ///     for a swarm without autolock
     private record DataKey(EncryptionKey key, long purpose) {}
 
     private DataKeys(Map<Integer, DataKey> keys, int used, int settled) {
@@ -44,7 +48,8 @@ public final class DataKeys {
         return new DataKeys(Map.of(1, new DataKey(EncryptionKey.generate(), 0)), 1, 1);
     }
 
-    /// Returns a copy with an additional key that is not used yet. An existing key with that ID is kept.
+    /// Returns a copy with an additional encryption key for the Raft log, without activating that key. An existing
+    /// key with the same ID is kept.
     DataKeys withKey(int id, EncryptionKey key, long purpose) {
         var more = new TreeMap<>(keys);
         more.putIfAbsent(id, new DataKey(key, purpose));
@@ -56,22 +61,25 @@ public final class DataKeys {
         return keys.containsKey(id) ? new DataKeys(keys, Math.max(activeId, id), settledId) : this;
     }
 
-    /// Returns a copy which records that nothing on disk is encrypted with a key older than the given key.
+    /// Returns a copy that marks the rotation to key `id` as complete: no data on disk uses an older key.
     DataKeys withSettledKey(int id) {
         return new DataKeys(keys, activeId, Math.max(settledId, id));
     }
 
-    /// Returns the union of two key sets, with the newer active key and the newer settled key.
+    /// Returns the union of two sets of encryption keys. The key rotation state, such as the active key, is the
+    /// newer of the two.
     DataKeys merge(DataKeys others) {
         var all = new TreeMap<>(keys);
         all.putAll(others.keys);
         return new DataKeys(all, Math.max(activeId, others.activeId), Math.max(settledId, others.settledId));
     }
 
+    /// Returns the ID of the most recent encryption key, which may not be in use yet.
     int newestId() {
         return keys.lastKey();
     }
 
+    /// Returns the ID of the key that encrypts new entries and snapshots.
     int activeId() {
         return activeId;
     }
@@ -81,7 +89,8 @@ public final class DataKeys {
         return settledId;
     }
 
-    /// Returns the number of the rotation request that created the newest key; 0 for a swarm without autolock.
+    /// Returns the ID of the key rotation request that created the Raft log's newest encryption key; 0 for a swarm
+    /// without autolock.
     long purpose() {
         return keys.lastEntry().getValue().purpose();
     }

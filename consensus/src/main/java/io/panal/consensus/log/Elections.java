@@ -29,20 +29,26 @@ import org.apache.ratis.server.RaftServer;
 /// elections.
 final class Elections implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Elections.class.getName());
+    /// The timeout of the TCP connection that tests whether the leader is alive.
     private static final int PROBE_MILLIS = 300;
-    /// Limits the delay of a pre-vote response while the leader is probed. Allows two probes on a busy host; the
-    /// candidate waits for 3 s.
+    /// The longest time for which this member withholds a Raft pre-vote response while checking whether the leader
+    /// is alive. The time suffices for two probes on a busy host, and is below the candidate's timeout of 3 s.
     private static final int PRE_VOTE_DELAY_MILLIS_MAX = 1500;
 
+    /// Supplies Ratis's state for the swarm's Raft group; empty if the log is not open.
     private final Supplier<Optional<RaftServer.Division>> division;
+    /// Looks up a node's `host:port` by node ID.
     private final Function<String, Optional<String>> address;
-    /// Executes the effects of [Candidacy] in order, so that the actor's thread never waits for Ratis's locks.
+    /// Executes the election actions that [Candidacy] requests, in order. Uses a separate thread, so that the
+    /// election logic never waits for Ratis's locks.
     private final ExecutorService effectExecutor = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("election-steps").daemon().factory());
     /// Blocks the pending pre-vote requests until this member may respond.
     private final AtomicReference<CountDownLatch> preVoteLatch = new AtomicReference<>(new CountDownLatch(1));
 
+    /// Runs the [Candidacy] actor, which decides when to start an election.
     private final ActorLoop<Candidacy.Event, Candidacy.Effect> loop;
+    /// Indicates that this member avoids leadership, and so starts no early elections.
     private volatile boolean isDeclining;
 
     /// Creates the election actor of a member, without starting the actor.
@@ -65,6 +71,7 @@ final class Elections implements AutoCloseable {
                 onFailure);
     }
 
+    /// Starts the election actor, and sends the actor the initial Raft state.
     void start() {
         var _ = loop.start();
         pollState();
@@ -75,28 +82,34 @@ final class Elections implements AutoCloseable {
         loop.post(readState());
     }
 
-    /// Polls Ratis's state on a new thread after a leader change, because Ratis calls this in the middle of the
-    /// change.
+    /// Notifies the election logic that the Raft leader has changed. Reads Ratis's state on a new thread, because
+    /// Ratis calls this method in the middle of the change.
     void onLeaderChanged() {
         Thread _ = Thread.ofVirtual().name("look").start(this::pollState);
     }
 
+    /// Sets whether this member avoids leadership, and so starts no early elections.
     void declineLeadership(boolean declines) {
         isDeclining = declines;
     }
 
+    /// Returns whether this member currently avoids becoming the Raft leader.
     boolean isDeclining() {
         return isDeclining;
     }
 
+    /// Notifies the election actor that a leader has opened a replication stream to this member.
     void onStreamStarted(String nodeId) {
         loop.post(new Candidacy.StreamBegan(new Id<>(nodeId)));
     }
 
+    /// Notifies the election actor that a replication stream has closed, which may mean that the leader has
+    /// failed.
     void onStreamEnded(String nodeId) {
         loop.post(new Candidacy.StreamEnded(new Id<>(nodeId)));
     }
 
+    /// Notifies the election actor that another candidate has asked for this member's vote.
     void onVoteRequested(String nodeId) {
         loop.post(new Candidacy.VoteRequested(new Id<>(nodeId)));
     }
@@ -109,10 +122,12 @@ final class Elections implements AutoCloseable {
         Interrupts.runOrReturn(() -> decided.await(PRE_VOTE_DELAY_MILLIS_MAX, TimeUnit.MILLISECONDS));
     }
 
+    /// Notifies the election actor that another Raft member has started.
     void onMemberAnnounced(String nodeId) {
         loop.post(new Candidacy.PeerStarted(new Id<>(nodeId)));
     }
 
+    /// Executes one decision of the election actor, such as probing the leader or starting an election.
     private void perform(Candidacy.Effect effect) {
         switch (effect) {
             case Candidacy.QueryRaftStatus _ -> pollState();
@@ -130,14 +145,17 @@ final class Elections implements AutoCloseable {
         }
     }
 
+    /// Returns the local Raft role, the leader, the time since the leader's last message, and the members.
     private Candidacy.RaftStatus readState() {
         return division.get().map(Elections::readState).orElseGet(Elections::emptyState);
     }
 
+    /// Returns the status of a follower without leader or members, for when Ratis is not running.
     private static Candidacy.RaftStatus emptyState() {
         return new Candidacy.RaftStatus(Candidacy.Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
     }
 
+    /// Reads the role, the leader, the time since the leader's last message, and the members from Ratis.
     private static Candidacy.RaftStatus readState(RaftServer.Division division) {
         DivisionInfo info = division.getInfo();
         if (!info.getLifeCycleState().isRunning()) {
@@ -155,10 +173,12 @@ final class Elections implements AutoCloseable {
                         .toList());
     }
 
+    /// Extracts the node ID from a Raft member ID.
     private static Id<Node> node(RaftPeerId member) {
         return new Id<>(Member.nodeOf(member.toString()));
     }
 
+    /// Returns whether Ratis is currently leader, candidate or follower.
     private static Candidacy.Role role(DivisionInfo info) {
         return info.isLeader()
                 ? Candidacy.Role.LEADER

@@ -16,28 +16,37 @@ final class FlushWatch {
     private static final System.Logger LOG = System.getLogger(FlushWatch.class.getName());
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /// The time for which an entry may stay unflushed before the leader steps down. Short enough that the next
-    /// leader can still renew a fenced task's lease.
+    /// The time for which the disk may fail to flush a Raft entry before the leader steps down.
+    ///
+    /// The timeout is short enough for the next leader to renew the tasks' leases. Tasks with split-brain
+    /// protection stop without that renewal.
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(8);
 
+    /// The local Raft member whose disk flushes are watched.
     private final Consensus consensus;
+    /// Polls the Raft log for entries that the disk has not flushed.
     private final Thread thread =
             LastingThreads.platform("flush-watch").unstarted(() -> Interrupts.runOrReturn(this::run));
+    /// Signals the polling thread to exit.
     private volatile boolean hasEnded;
 
     FlushWatch(Consensus consensus) {
         this.consensus = consensus;
     }
 
+    /// Starts polling the Raft log for stalled disk writes.
     void start() {
         thread.start();
     }
 
+    /// Signals the polling thread to exit, without waiting.
     void stop() {
         hasEnded = true;
         LockSupport.unpark(thread);
     }
 
+    /// Makes the leader step down if the disk hangs, meaning that a log entry stays unflushed for 8 s. Polls until
+    /// stopped. Never steps down with fewer than three members.
     private void run() throws InterruptedException {
         Optional<Long> awaited = Optional.empty();
         Stopwatch waiting = Stopwatch.start();

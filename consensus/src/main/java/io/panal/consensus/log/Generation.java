@@ -22,7 +22,8 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 ///
 /// @param number the generation's number, from 1
 record Generation(long number) {
-    /// Loads the stored generation, by default 1, and completes an interrupted rename of the log's directory.
+    /// Loads the Raft log's generation number, which starts at 1 and increases whenever the swarm is recreated
+    /// from one manager. Also completes the renaming of the log's directory, if a recreation was interrupted.
     static Generation load(ConsensusSettings settings) throws IOException {
         Optional<byte[]> saved = new DurableFile(settings.generationFile()).load();
         var generation = new Generation(saved.map(bytes -> Long.parseLong(new String(bytes, StandardCharsets.UTF_8)))
@@ -31,22 +32,29 @@ record Generation(long number) {
         return generation;
     }
 
+    /// Derives the Raft group ID from the cluster ID and the log's generation number. A swarm that is recreated
+    /// from one manager therefore gets a new Raft group.
     RaftGroupId group(String clusterId) {
         String name = number == 1 ? clusterId : clusterId + "/" + number;
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
     }
 
+    /// Writes the generation number, which counts the swarm's recreations, to the Raft member's directory.
     void save(ConsensusSettings settings) throws IOException {
         new DurableFile(settings.generationFile()).save(Long.toString(number).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Records in a log's directory that the swarm was recreated without this log, as the given generation.
+    /// Marks a Raft log as obsolete, because the swarm was recreated without this manager. Stores the swarm's new
+    /// generation number in the log's directory.
     static void markSuperseded(Path directory, long newGeneration) throws IOException {
         supersededMarker(directory).save(Long.toString(newGeneration).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Raises a closed log's generation above the generation that superseded the log, so that the other generation
-    /// stops no manager and its members are not contacted. Idempotent until the swarm is recreated.
+    /// Makes this manager's closed Raft log authoritative again, after the swarm was recreated from another
+    /// manager. Gives the log a higher generation number than the recreated swarm has.
+    ///
+    /// The recreated swarm then causes no manager to stop, and that swarm's members are not contacted. Idempotent
+    /// until the swarm is recreated again.
     ///
     /// @return false if the log was not superseded
     static boolean raiseAboveSuccessor(ConsensusSettings settings) throws IOException {
@@ -63,12 +71,14 @@ record Generation(long number) {
         return true;
     }
 
+    /// Returns the marker file that records that the swarm was recreated without this log.
     private static DurableFile supersededMarker(Path directory) {
         return new DurableFile(directory.resolve("overtaken"));
     }
 
-    /// Converts the closed log to the next generation with one member. A crash in between leaves a leaderless log
-    /// of the next generation, from which the swarm can be recreated again.
+    /// Recreates the Raft group with this manager as the only member, and increments the log's generation number.
+    /// The log must be closed. A crash midway leaves a leaderless log of the new generation, from which the swarm
+    /// can be recreated again.
     ///
     /// @param index the index of the membership change, higher than that of all other changes in the log
     void advanceAsSoleMember(ConsensusSettings settings, RaftPeer self, long term, long index) throws IOException {
@@ -81,8 +91,8 @@ record Generation(long number) {
         supersededMarker(settings.directory()).remove();
     }
 
-    /// Renames the log's directory from the previous generation's group ID to this generation's group ID, if
-    /// needed.
+    /// Carries the existing Raft log over into a recreated swarm, by renaming the log's directory to the new Raft
+    /// group ID if needed.
     private void renameLogDirectory(ConsensusSettings settings) throws IOException {
         if (Files.exists(directory(settings)) || !Files.exists(settings.logDirectory())) {
             return;
@@ -95,6 +105,8 @@ record Generation(long number) {
         }
     }
 
+    /// Returns the directory in which Ratis stores the Raft log. Each recreation of the swarm (a generation) has a
+    /// separate directory.
     Path directory(ConsensusSettings settings) {
         return settings.logDirectory()
                 .resolve(group(settings.clusterId()).getUuid().toString());

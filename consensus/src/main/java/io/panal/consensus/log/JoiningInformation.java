@@ -17,6 +17,7 @@ import java.util.TreeSet;
 /// @param members the node IDs of the current members; the joining manager accepts no other node as its first
 ///     leader
 public record JoiningInformation(long generation, DataKeys keys, Map<String, String> addresses, Set<String> members) {
+    /// Limits the number of Raft members in the data that a joining manager receives, as a sanity check.
     private static final int MEMBERS_MAX = 1000;
 
     public JoiningInformation {
@@ -47,7 +48,8 @@ public record JoiningInformation(long generation, DataKeys keys, Map<String, Str
         return bytes.toByteArray();
     }
 
-    /// Parses joining information that [#encode] has serialized.
+    /// Parses the encryption keys and member addresses that a manager needs to join the Raft group, as serialized
+    /// by [#encode].
     ///
     /// @throws IOException if the bytes are malformed
     public static JoiningInformation decode(byte[] encoded) throws IOException {

@@ -16,19 +16,26 @@ import org.apache.ratis.server.RaftServer;
 /// Rotates the log's encryption keys on the leader, by proposing each step of [KeyRotation] as a log entry.
 final class KeyProposals {
     private static final System.Logger LOG = System.getLogger(KeyProposals.class.getName());
-    /// The number of filler entries written before data under a previous key is deleted. Together the entries
-    /// exceed a log segment, so every member begins a new segment; only whole segments can be deleted.
+    /// The number of filler entries that force a new Raft log segment at the end of a key rotation. Data under the
+    /// previous key can be deleted only as whole segments.
     private static final int PADDING_ENTRIES = 7;
 
+    /// The size of each filler entry that forces a new log segment during a key rotation.
     private static final int PADDING_BYTES = 5 << 18;
 
+    /// This member's encryption keys for the Raft log.
     private final KeyRing ring;
+    /// Appends the key rotation's entries to the Raft log.
     private final Submissions submissions;
+    /// Indicates that a key rotation step was proposed and has no result yet.
     private final AtomicBoolean inProgress = new AtomicBoolean();
-    /// The ID of the newest data key of each node that is being added.
+    /// The newest Raft log encryption key that each joining manager has, as a key ID.
     private final Queue<Integer> joinerKeyIds = new ConcurrentLinkedQueue<>();
 
+    /// The number that identifies the requested key rotation; 0 if none is requested.
     private volatile long desiredPurpose;
+    /// The Raft log position used to check whether members have received the newest encryption key; -1 if unknown.
+    /// A member has the key once the member's log has reached this index.
     private volatile long newestKeyIndex = -1;
 
     KeyProposals(KeyRing ring, Submissions submissions) {
@@ -36,22 +43,23 @@ final class KeyProposals {
         this.submissions = submissions;
     }
 
-    /// Requests a rotation of the data key.
+    /// Requests a rotation of the key that encrypts the Raft log.
     ///
     /// @param purpose the number that identifies the rotation; 0 requests nothing
     void requestRotation(long purpose) {
         desiredPurpose = purpose;
     }
 
-    /// Records the log index that a member must have reached to hold the newest data key.
+    /// Records the index of the Raft entry that distributed the log's newest encryption key. A member that has
+    /// reached this index has the key.
     void onKeyReceived(long index) {
         newestKeyIndex = index;
     }
 
-    /// Delays the use of new data keys while a node is being added, until [#release].
+    /// Postpones switching to a new Raft log encryption key while a manager is joining, until [#release].
     ///
-    /// @param joinerKeyId the ID of the node's newest data key
-    /// @return false if the node lacks a key; then nothing is delayed
+    /// @param joinerKeyId the ID of the joining node's newest key
+    /// @return false if the node already lacks a key; then nothing is postponed
     boolean holdForJoiner(int joinerKeyId) {
         // Registered before the check, so that a new key is either seen here or waits.
         joinerKeyIds.add(joinerKeyId);
@@ -92,6 +100,7 @@ final class KeyProposals {
         });
     }
 
+    /// Returns whether every Raft member has committed the entry with the newest encryption key.
     private boolean allMembersHaveNewestKey(RaftServer.Division division) {
         long index = newestKeyIndex;
         Set<String> knowing = division.getCommitInfos().stream()
@@ -104,6 +113,7 @@ final class KeyProposals {
                         .allMatch(peer -> knowing.contains(peer.getId().toString()));
     }
 
+    /// Submits one key rotation step to the Raft log, unless another step is in flight.
     private void propose(KeyStep step) {
         if (inProgress.compareAndSet(false, true)) {
             submissions.send(Proposal.keys(step), outcome -> {

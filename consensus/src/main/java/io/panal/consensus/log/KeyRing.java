@@ -6,13 +6,17 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Stores this member's data keys in a file encrypted with the disk key. Both kinds of key may change while the
-/// member runs.
+/// Stores the Raft log's encryption keys (data keys) in a file that is encrypted with this node's disk key. Both
+/// kinds of key may change while the member runs.
 final class KeyRing {
+    /// The AES-GCM associated data that marks a ciphertext as the key file.
     private static final byte[] ASSOCIATED_DATA = {'k'};
 
+    /// Provides the paths of the key files.
     private final ConsensusSettings settings;
+    /// The current encryption keys of the Raft log and snapshots.
     private volatile DataKeys keys;
+    /// This node's key-encryption key, which protects the key file.
     private EncryptionKey diskKey;
 
     private KeyRing(ConsensusSettings settings, DataKeys keys) {
@@ -21,14 +25,15 @@ final class KeyRing {
         diskKey = settings.diskKey();
     }
 
-    /// Creates a key ring with the given data keys, and writes the encrypted key file.
+    /// Creates the store for the Raft log's encryption keys, and saves the given keys in an encrypted file.
     static KeyRing create(ConsensusSettings settings, DataKeys keys) throws IOException {
         KeyRing ring = new KeyRing(settings, keys);
         ring.file().save(ring.encryptKeys(ring.diskKey));
         return ring;
     }
 
-    /// Reads and decrypts the data key file, and recovers from an interrupted change of the disk key.
+    /// Loads the Raft log's encryption keys from a file that is encrypted with this node's disk key. Recovers from
+    /// an interrupted rotation of the disk key.
     ///
     /// @throws IOException also if the directory contains no keys, or the disk key cannot decrypt the file
     static KeyRing load(ConsensusSettings settings) throws IOException {
@@ -50,6 +55,7 @@ final class KeyRing {
         return ring;
     }
 
+    /// Decrypts a key file's content with the node's disk key; empty if decryption fails.
     private static Optional<byte[]> tryDecrypt(ConsensusSettings settings, byte[] sealed) {
         try {
             return Optional.of(settings.diskKey().open(sealed, ASSOCIATED_DATA));
@@ -58,11 +64,13 @@ final class KeyRing {
         }
     }
 
+    /// Returns the current encryption keys of the Raft log and snapshots.
     DataKeys keys() {
         return keys;
     }
 
-    /// Updates the data keys and stores the result durably. Keeps the previous keys if the write fails.
+    /// Applies a change to the Raft log's encryption keys, and stores the result durably. Keeps the previous keys
+    /// if the write fails.
     synchronized void update(UnaryOperator<DataKeys> step) throws IOException {
         DataKeys before = keys;
         keys = step.apply(before);
@@ -74,8 +82,8 @@ final class KeyRing {
         }
     }
 
-    /// Re-encrypts the data keys with another disk key, which the callback activates between two writes. At every
-    /// moment, the active disk key can decrypt a stored copy.
+    /// Re-encrypts the file of Raft log keys with a new key-encryption key (disk key). To survive a crash, first
+    /// writes a copy under the new key, then runs `activation`, and then replaces the original.
     synchronized void rotateDiskKey(EncryptionKey next, Consensus.DiskKeyChange activation) throws IOException {
         DurableFile after = new DurableFile(settings.nextDataKeysFile());
         after.save(encryptKeys(next));
@@ -85,10 +93,12 @@ final class KeyRing {
         after.remove();
     }
 
+    /// Returns the encrypted file with the Raft log's encryption keys.
     private DurableFile file() {
         return new DurableFile(settings.dataKeysFile());
     }
 
+    /// Serializes the Raft log's encryption keys, and encrypts the result with `key`.
     private byte[] encryptKeys(EncryptionKey key) {
         return key.seal(keys.encode(), ASSOCIATED_DATA);
     }

@@ -11,18 +11,21 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// All members receive a key before any member uses the key, so a member that is down delays the rotation until
 /// its return or removal.
 sealed interface KeyStep {
-    /// Distributes a new data key for later use. This entry is encrypted with the previous key.
+    /// Distributes a new encryption key for the Raft log, without using the key yet. This entry is encrypted with
+    /// the previous key.
     ///
     /// @param purpose the number of the rotation request, see [DataKeys]
     record Know(int id, EncryptionKey key, long purpose) implements KeyStep {}
 
-    /// Activates a distributed data key, which encrypts everything after this entry.
+    /// Switches the Raft log to an encryption key that the members have already received. The key encrypts
+    /// everything after this entry.
     record Use(int id) implements KeyStep {}
 
-    /// Makes every member replace all data encrypted with older keys by a new snapshot.
+    /// The key rotation step in which every manager takes a new Raft snapshot, to replace all data that is
+    /// encrypted with older keys.
     record Settle(int id) implements KeyStep {}
 
-    /// Returns the ID of the data key to which this step applies.
+    /// Returns the ID of the Raft log encryption key to which this key rotation step applies.
     int id();
 
     /// Serializes the step as a type byte and the key ID, plus the purpose and key material for a new key.
@@ -40,6 +43,7 @@ sealed interface KeyStep {
         };
     }
 
+    /// Serializes a key rotation step as a type byte and the key ID.
     private static byte[] encode(char kind, int id) {
         return ByteBuffer.allocate(1 + Integer.BYTES)
                 .put((byte) kind)
@@ -67,8 +71,9 @@ sealed interface KeyStep {
         };
     }
 
-    /// Returns the known keys plus the keys distributed in the log from an index on. Uncommitted entries may be
-    /// replaced, so use the result only to attempt decryption, and never store the result.
+    /// Scans the Raft log from index `from` for new data encryption keys, and returns those keys together with
+    /// `known`. Uncommitted entries may be replaced, so use the result only to attempt decryption, and never store
+    /// the result.
     static DataKeys collectKeys(RaftLog log, long from, DataKeys known) throws IOException {
         DataKeys keys = known;
         for (long index = Math.max(from, log.getStartIndex()); index < log.getNextIndex(); index++) {

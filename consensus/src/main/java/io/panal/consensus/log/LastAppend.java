@@ -6,15 +6,19 @@ import java.util.Optional;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Tracks the time since a follower's log last grew, by this host's monotonic clock. Thread-safe.
+/// Tells a new leader how long ago, at least, the previous leaders proposed their last committed entry.
+/// Thread-safe.
 ///
-/// A new leader has every committed entry, so all commits of previous leaders were proposed before that moment.
+/// Measures the time since this member's log last grew as a follower, by this host's monotonic clock. This
+/// suffices because a new leader has every committed entry.
 final class LastAppend {
+    /// The term and index of the Raft log's last entry at the latest check.
     private Optional<TermIndex> last = Optional.empty();
+    /// The time since the Raft log's last entry was first observed.
     private Stopwatch age = Stopwatch.start();
 
-    /// Restarts the idle timer if the log's last entry has changed. Call this periodically while this member is
-    /// not the leader.
+    /// Updates the time at which this follower's Raft log last grew. Call this method periodically while this
+    /// member is not the leader.
     synchronized void observe(RaftLog log) {
         Optional<TermIndex> end = Optional.ofNullable(log.getLastEntryTermIndex());
         if (!end.equals(last)) {
@@ -23,8 +27,8 @@ final class LastAppend {
         }
     }
 
-    /// Returns a lower bound for the age of all entries before a term; zero if such an entry arrived after the
-    /// last call of [#observe].
+    /// Returns how much time has certainly passed since the last Raft entry from before `term` was appended.
+    /// Returns zero if such an entry arrived after the last call of [#observe].
     synchronized Duration ageBefore(long term, RaftLog log) {
         boolean precedesTerm = last.filter(
                         entry -> entry.getTerm() < term && entry.equals(log.getTermIndex(entry.getIndex())))

@@ -13,15 +13,21 @@ import org.jspecify.annotations.Nullable;
 /// One entry serves all requests that arrived before the entry was sent, so a thousand readers cost no more than a
 /// few.
 final class LeadershipProofs {
+    /// Appends the empty entries whose commit confirms the leadership.
     private final Submissions submissions;
+    /// The pending result of the running leadership check, which commits an empty Raft entry; null if no check is
+    /// running.
     private @Nullable CompletableFuture<Boolean> inFlightProof;
+    /// The future result of the next leadership confirmation (read barrier), which all waiting reads share; null
+    /// if no read waits.
     private @Nullable CompletableFuture<Boolean> queuedProof;
 
     LeadershipProofs(Submissions submissions) {
         this.submissions = submissions;
     }
 
-    /// Blocks until an empty entry sent after this call is committed, or the timeout expires.
+    /// Confirms that this member is still the Raft leader, as a read barrier. Blocks until an empty entry sent
+    /// after this call is committed, or the timeout expires.
     ///
     /// @return whether this member was the leader after the call, and has applied everything acknowledged before
     ///     the call
@@ -35,6 +41,8 @@ final class LeadershipProofs {
         }
     }
 
+    /// Requests confirmation that this member is still the Raft leader. The confirming empty entry (read barrier)
+    /// is sent no earlier than this call. Concurrent callers share one entry.
     private synchronized CompletableFuture<Boolean> requestProof() {
         CompletableFuture<Boolean> present = inFlightProof;
         if (present == null) {
@@ -49,6 +57,8 @@ final class LeadershipProofs {
         return following;
     }
 
+    /// Checks that this member is still the leader, by submitting an empty Raft entry. Later completes `proof`
+    /// with whether the entry was committed.
     private synchronized CompletableFuture<Boolean> send(CompletableFuture<Boolean> proof) {
         inFlightProof = proof;
         submissions.send(
@@ -56,6 +66,7 @@ final class LeadershipProofs {
         return proof;
     }
 
+    /// Completes a read barrier's future, and submits the next barrier if readers are waiting.
     private void onBarrierResult(CompletableFuture<Boolean> proof, boolean isCommitted) {
         synchronized (this) {
             CompletableFuture<Boolean> following = queuedProof;

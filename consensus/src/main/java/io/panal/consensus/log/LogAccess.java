@@ -11,9 +11,13 @@ import java.util.function.Predicate;
 
 /// Decides which managers may make Raft calls to this member, as a thread-safe wrapper around [LogAdmission].
 final class LogAccess {
+    /// The monotonic clock used when deciding which managers may make Raft calls to this member.
     private final Stopwatch uptime = Stopwatch.start();
+    /// Decides which managers may make Raft calls. Guarded by this object's monitor.
     private final LogAdmission admission;
+    /// Tests whether a node ID belongs to a current or previous Raft member.
     private final Predicate<String> wasEverMember;
+    /// Queries the known Raft members for their member lists, without blocking.
     private final Runnable refreshMembership;
 
     /// Creates the access check for a member's Raft calls.
@@ -26,6 +30,7 @@ final class LogAccess {
         this.refreshMembership = refreshMembership;
     }
 
+    /// Converts node IDs from strings to typed IDs.
     static Set<Id<Node>> ids(Set<String> nodes) {
         Set<Id<Node>> ids = new TreeSet<>();
         nodes.forEach(node -> ids.add(new Id<>(node)));
@@ -44,18 +49,21 @@ final class LogAccess {
         return verdict.isAdmitted();
     }
 
-    /// Records the members that the leader has listed for this joining member.
+    /// Sets which managers may send Raft calls while this manager is joining: the members that the leader has
+    /// listed.
     synchronized void introduce(Set<String> members) {
         admission.setMembersAtJoin(ids(members));
     }
 
-    /// Records the member list that a known member has reported.
+    /// Records the Raft member list that a known member has reported, for deciding which managers may make Raft
+    /// calls to this member.
     synchronized void onPeerMembership(MemberSet peerMembers) {
         Set<Id<Node>> nodes = new TreeSet<>();
         peerMembers.members().forEach(member -> nodes.add(new Id<>(Member.nodeOf(member))));
         admission.onPeerMembers(new LogAdmission.PeerMembers(peerMembers.index(), nodes), now());
     }
 
+    /// Returns a monotonic time, counted from this object's creation.
     private Instant now() {
         return Instant.EPOCH.plus(uptime.elapsed());
     }

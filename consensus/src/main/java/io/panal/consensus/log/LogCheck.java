@@ -61,6 +61,7 @@ final class LogCheck {
         }
     }
 
+    /// Reads a checksummed file of the Raft member; empty if missing. A read error counts as a damaged log.
     private static Optional<byte[]> load(Path file) throws DamagedLogException {
         try {
             return new DurableFile(file).load();
@@ -98,8 +99,8 @@ final class LogCheck {
         return newest;
     }
 
-    /// Recomputes a snapshot's MD5 file if missing or unreadable, because one such file makes Ratis find no
-    /// snapshot at all. The encryption still authenticates the snapshot's content.
+    /// Recomputes a snapshot's MD5 file if missing or unreadable. A single bad MD5 file would make Ratis ignore
+    /// all snapshots. The encryption still authenticates the snapshot's content.
     private static void repairChecksumFile(Path snapshot) throws IOException {
         boolean isReadable;
         try {
@@ -187,6 +188,7 @@ final class LogCheck {
         }
     }
 
+    /// Returns whether a stored member's gRPC target names the member's own ID. A mismatch reveals corruption.
     private static boolean addressMatchesId(RaftPeerProto member) {
         return member.getAddress().equals(MemberNames.target(member.getId().toStringUtf8()));
     }

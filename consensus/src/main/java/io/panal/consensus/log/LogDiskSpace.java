@@ -11,10 +11,12 @@ import java.util.Optional;
 ///
 /// @param directory the member's directory
 public record LogDiskSpace(Path directory) {
+    /// The free disk space below which the Raft member stops.
     private static final long FREE_BYTES_MIN = 48L << 20;
-    /// The free space needed to restart after a shortage. Exceeds the limit for stopping, so that small changes in
-    /// other programs' files do not make the member flap.
+    /// The free disk space that a Raft member needs to restart after stopping for lack of space. The value exceeds
+    /// the threshold for stopping, so that small fluctuations do not stop and start the member repeatedly.
     private static final long FREE_BYTES_TO_RESUME = 64L << 20;
+    /// The size of the ballast file, which is deleted to free space when the disk is full.
     private static final int RESERVE_BYTES = 8 << 20;
 
     /// Returns an error message for the user if less than 48 MiB are free; otherwise empty.
@@ -35,6 +37,7 @@ public record LogDiskSpace(Path directory) {
                 .map(reason -> "the disk of %s takes no writes: %s".formatted(directory, reason));
     }
 
+    /// Throws if the Raft log's disk rejects writes, or has less than 48 MiB free.
     void requireWritableSpace() throws DiskFullException {
         Optional<String> full = findWriteFailure().or(this::findShortage);
         if (full.isPresent()) {
@@ -42,6 +45,7 @@ public record LogDiskSpace(Path directory) {
         }
     }
 
+    /// Returns an error message for the user if fewer than `bytes` are free.
     private Optional<String> findShortageBelow(long bytes) {
         long free = freeBytes();
         return free >= bytes
@@ -57,6 +61,7 @@ public record LogDiskSpace(Path directory) {
         }
     }
 
+    /// Deletes the ballast file, to free 8 MiB on a full disk.
     void releaseReserve() throws IOException {
         Files.deleteIfExists(reserveFile());
     }
@@ -71,6 +76,7 @@ public record LogDiskSpace(Path directory) {
         return there.toFile().getUsableSpace();
     }
 
+    /// Returns the ballast file, which holds disk space back for when the disk is full.
     private Path reserveFile() {
         return directory.resolve("ballast");
     }

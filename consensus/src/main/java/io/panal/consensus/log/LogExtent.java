@@ -10,23 +10,28 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Records in a separate file the index that the Raft log has certainly reached, because a truncated log looks
-/// complete.
+/// Makes a truncated Raft log detectable, by recording in a separate file an index that the log has certainly
+/// reached. Without this record, a truncated log looks complete.
 ///
-/// The file holds the index and its complement. There is no fsync: a stale or missing record only detects less
-/// damage.
+/// The file holds the index and the index's complement. There is no fsync: a stale or missing record only detects
+/// less damage.
 final class LogExtent {
     private static final System.Logger LOG = System.getLogger(LogExtent.class.getName());
+    /// The size of the file that records how far the Raft log reaches. The file holds a log index, and the index's
+    /// bitwise complement as a checksum.
     private static final int BYTES = 2 * Long.BYTES;
 
+    /// The file that records how far the Raft log reaches, for detecting truncation.
     private final Path file;
+    /// The Raft log index most recently saved to the separate file by which a restart detects a truncated log.
     private long recordedIndex = RaftLog.INVALID_LOG_INDEX;
 
     LogExtent(Path file) {
         this.file = file;
     }
 
-    /// Returns the recorded log index; -1 if the file is missing or corrupt.
+    /// Reads the saved index that the Raft log is known to have reached, for detecting a truncated log. Returns -1
+    /// if the file is missing or corrupt.
     static long read(Path file) throws IOException {
         var note = ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
         return note.remaining() == BYTES && note.getLong(0) == ~note.getLong(Long.BYTES)
@@ -34,8 +39,9 @@ final class LogExtent {
                 : RaftLog.INVALID_LOG_INDEX;
     }
 
-    /// Records the index of the last entry that is both committed and flushed to this disk. No leader truncates
-    /// such an entry.
+    /// Saves how far the Raft log reaches in a separate file, so that a truncated log can be detected. Saves the
+    /// index of the last entry that is both committed and flushed to this disk, because no leader removes such an
+    /// entry.
     synchronized void recordLastIndex(RaftLog log) {
         long index = Math.min(log.getLastCommittedIndex(), log.getFlushIndex());
         if (index <= recordedIndex) {

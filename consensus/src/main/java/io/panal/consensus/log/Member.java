@@ -26,6 +26,7 @@ public record Member(String id, String address) {
         }
     }
 
+    /// Extracts the node ID from a Raft member ID of the form `NODE.n`.
     static String nodeOf(String memberId) {
         int dot = memberId.indexOf('.');
         return dot < 0 ? memberId : memberId.substring(0, dot);

@@ -32,13 +32,20 @@ import org.apache.ratis.server.RaftServer;
 
 /// Executes Raft membership changes and leadership transfers, one at a time.
 final class MemberChanges {
+    /// The longest wait for Ratis's response to a membership change or leadership transfer.
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
+    /// Ratis's timeout for a leadership transfer.
     private static final long TRANSFER_MILLIS = 5000;
 
+    /// The local Ratis server, which executes the changes.
     private final RaftServer server;
+    /// This member's ID in Ratis.
     private final RaftPeerId self;
+    /// The ID of the swarm's Raft group.
     private final RaftGroupId group;
+    /// The ID under which requests are sent to the local Ratis server.
     private final ClientId client;
+    /// The rotation of the log's encryption key, which must wait while a node is being added.
     private final KeyProposals rotation;
 
     MemberChanges(RaftServer server, RaftPeerId self, RaftGroupId group, ClientId client, KeyProposals rotation) {
@@ -64,6 +71,7 @@ final class MemberChanges {
                 .build();
     }
 
+    /// Returns the voting members of a Raft configuration, sorted by ID.
     static List<Member> members(RaftConfiguration configuration) {
         return configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
                 .map(peer -> new Member(peer.getId().toString(), String.valueOf(peer.getAdminAddress())))
@@ -73,12 +81,16 @@ final class MemberChanges {
 
     // Adds the node as a voter, not first as a listener: in Ratis 3.3.0, a promoted listener has no vote until the
     // leader changes. A new voter counts only once it has received the log.
+    /// Adds a voting Raft member, and blocks until the change has a result.
+    ///
+    /// @param newestKey the ID of the joiner's newest log encryption key
     ChangeResult add(Member joiner, int newestKey) throws InterruptedException {
         return execute(
                 MembershipChange.forAddition(MemberId.parse(joiner.id())),
                 Optional.of(new Joiner(toRaftPeer(joiner), newestKey)));
     }
 
+    /// Removes a node from the Raft members, and blocks until the change has a result.
     ChangeResult remove(String nodeId) throws InterruptedException {
         return execute(MembershipChange.forRemoval(new Id<>(nodeId)), Optional.empty());
     }
@@ -105,6 +117,8 @@ final class MemberChanges {
         }
     }
 
+    /// Returns the committed Raft members as an event. During another change, the event is a failure or a redirect
+    /// to the leader.
     private MembershipChange.Event readMembership() {
         RaftServer.Division division = division();
         Optional<MemberSet> settled = MemberList.membership(division);
@@ -119,6 +133,8 @@ final class MemberChanges {
                         Optional.ofNullable(info.getLeaderId()).map(id -> new Id<>(Member.nodeOf(id.toString()))));
     }
 
+    /// Changes the Raft members to `desired`, provided that the members still equal `present`. Fails if the joiner
+    /// lacks the newest encryption key.
     private MembershipChange.Event compareAndSetMembers(
             List<MemberId> present, List<MemberId> desired, Optional<Joiner> joining) throws InterruptedException {
         var known = new ArrayList<>(configuration().getCurrentPeers(RaftPeerRole.FOLLOWER));
@@ -150,12 +166,14 @@ final class MemberChanges {
         }
     }
 
+    /// Returns the peers in `known` whose IDs are in `members`.
     private static List<RaftPeer> selectPeers(List<MemberId> members, List<RaftPeer> known) {
         return known.stream()
                 .filter(peer -> members.contains(MemberId.parse(peer.getId().toString())))
                 .toList();
     }
 
+    /// Converts the result of a Ratis request to an input of the [MembershipChange] state machine.
     private static MembershipChange.Event toEvent(ChangeResult change) {
         return switch (change) {
             case ChangeResult.Done _ -> new MembershipChange.Done();
@@ -164,6 +182,7 @@ final class MemberChanges {
         };
     }
 
+    /// Converts the final event of the [MembershipChange] state machine to the caller's result.
     private static ChangeResult toResult(MembershipChange.Event outcome) {
         return switch (outcome) {
             case MembershipChange.Done _ -> new ChangeResult.Done();
@@ -197,6 +216,7 @@ final class MemberChanges {
         }
     }
 
+    /// Waits up to a minute for Ratis's response to a membership change or leadership transfer.
     private static ChangeResult awaitResult(CompletableFuture<RaftClientReply> future) throws InterruptedException {
         try {
             RaftClientReply reply = future.get(CHANGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -216,10 +236,12 @@ final class MemberChanges {
         }
     }
 
+    /// Returns this member's copy of the Raft member list.
     private RaftConfiguration configuration() {
         return division().getRaftConf();
     }
 
+    /// Returns the local Ratis server's state for the swarm's Raft group.
     private RaftServer.Division division() {
         try {
             return server.getDivision(group);

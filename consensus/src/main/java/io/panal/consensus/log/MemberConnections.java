@@ -17,8 +17,8 @@ import org.apache.ratis.server.RaftServer;
 record MemberConnections(RaftServer server) {
     private static final System.Logger LOG = System.getLogger(MemberConnections.class.getName());
 
-    /// Retries a failed connection at once, where gRPC would back off for up to two minutes. Keeps a working
-    /// connection, which may be carrying a vote.
+    /// Retries a failed connection to a Raft member immediately, skipping gRPC's backoff of up to two minutes.
+    /// Leaves a working connection open, because a vote may be in transit.
     void retry(RaftPeerId member) {
         if (!(server.getServerRpc() instanceof GrpcServicesImpl services)) {
             return;
@@ -35,8 +35,8 @@ record MemberConnections(RaftServer server) {
         }
     }
 
-    /// Closes and reopens the connection to a member. Nothing else detects a failed host or route quickly: the
-    /// kernel waits for up to two minutes between retransmissions.
+    /// Reconnects to a Raft member whose connection may be dead. Without a reconnect, a failed host or route is
+    /// detected late, because the kernel waits for up to two minutes between retransmissions.
     void replace(RaftPeerId member) {
         server.getServerRpc().handleException(member, new IOException("dialled anew"), true);
     }

@@ -22,11 +22,12 @@ interface MemberEvents {
     /// Reports progress in loading a snapshot. A large snapshot takes minutes, during which no entry is applied.
     void onSnapshotChunkLoaded();
 
-    /// Reports the log index that a member must have reached to hold the newest data key.
+    /// Reports that a new encryption key for the Raft log has arrived. A member has that key once the member's log
+    /// has reached `index`.
     void onKeyReceived(long index);
 
-    /// Handles the last step of a key rotation: everything encrypted with previous data keys must be deleted from
-    /// this disk.
+    /// Handles the final step in rotating the Raft log's encryption key. The member must now delete from disk
+    /// everything that is encrypted with previous keys.
     void onKeysSettled();
 
     /// Handles a corrupt log or snapshot file that a follower needs. The state in memory is still correct.

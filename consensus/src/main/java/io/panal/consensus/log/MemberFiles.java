@@ -11,16 +11,18 @@ import java.util.Optional;
 
 /// Checks whether a directory holds a Raft member's files, and reads or creates the member ID.
 final class MemberFiles {
+    /// Generates the suffix of a new Raft member ID.
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private MemberFiles() {}
 
+    /// Returns whether the directory contains both a Raft log and the log's encryption keys.
     static boolean exist(Path directory) {
         return Files.exists(directory.resolve("data-keys")) && Files.isDirectory(directory.resolve("log"));
     }
 
-    /// Returns the stored member ID, and generates the ID on the first call. An emptied log never returns under
-    /// the previous ID.
+    /// Returns this manager's Raft member ID, which is generated and stored on the first call. A manager whose
+    /// Raft log was erased therefore rejoins with a new ID.
     static String memberId(ConsensusSettings settings) throws IOException {
         var file = new DurableFile(settings.memberIdFile());
         Optional<byte[]> saved = file.load();
@@ -32,6 +34,7 @@ final class MemberFiles {
         return id;
     }
 
+    /// Reads the member ID and generation number that identify a stored Raft log; empty if missing or unreadable.
     static Optional<Membership.LogId> readLogId(Path directory) {
         try {
             long generation = readString(directory.resolve("generation"))
@@ -43,6 +46,7 @@ final class MemberFiles {
         }
     }
 
+    /// Reads a checksummed file as UTF-8; empty if the file does not exist.
     private static Optional<String> readString(Path file) throws IOException {
         return new DurableFile(file).load().map(bytes -> new String(bytes, StandardCharsets.UTF_8));
     }

@@ -87,6 +87,7 @@ final class MemberList {
                 .collect(Collectors.toSet());
     }
 
+    /// Extracts the node ID from a Raft member ID.
     private static Id<Node> node(String member) {
         return new Id<>(Member.nodeOf(member));
     }

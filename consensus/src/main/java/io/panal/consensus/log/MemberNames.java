@@ -20,14 +20,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A singleton, like gRPC's registry. A daemon has one address book; tests have several.
 final class MemberNames extends NameResolverProvider {
+    /// The URI scheme of gRPC targets that name a Raft member, as in `swarm:///MEMBER`.
     static final String SCHEME = "swarm";
     // Lower than the priority of DNS (5); otherwise this would be the default scheme of plain addresses.
+    /// This provider's rank among gRPC's name resolvers.
     private static final int PRIORITY = 4;
+    /// The process-wide name resolver provider, registered with gRPC.
     private static final MemberNames INSTANCE = createAndRegister();
 
+    /// The address books of all open Raft members in this process, newest first.
     private final List<AddressBook> books = new CopyOnWriteArrayList<>();
+    /// The active resolvers of gRPC channels, which are refreshed when an address changes.
     private final List<Resolver> resolvers = new CopyOnWriteArrayList<>();
 
+    /// Creates the singleton, and adds the singleton to gRPC's registry of name resolvers.
     private static MemberNames createAndRegister() {
         var names = new MemberNames();
         NameResolverRegistry.getDefaultRegistry().register(names);
@@ -39,10 +45,12 @@ final class MemberNames extends NameResolverProvider {
         return SCHEME + ":///" + memberId;
     }
 
+    /// Makes the book's addresses available for resolving Raft members' names.
     static void addAddressBook(AddressBook book) {
         INSTANCE.books.addFirst(book);
     }
 
+    /// Stops resolving names from the address book of a closed Raft member.
     static void removeAddressBook(AddressBook book) {
         INSTANCE.books.remove(book);
     }
@@ -77,11 +85,13 @@ final class MemberNames extends NameResolverProvider {
         return SCHEME.equals(target.getScheme()) ? new Resolver(target.getPath().substring(1)) : null;
     }
 
+    /// Looks up a Raft member's current `host:port` in the address books.
     private Optional<String> address(String memberId) {
         String nodeId = Member.nodeOf(memberId);
         return books.stream().flatMap(book -> book.address(nodeId).stream()).findFirst();
     }
 
+    /// Parses and resolves `host:port`, with an IPv6 host in brackets.
     static InetSocketAddress socketAddress(String hostPort) {
         int colon = hostPort.lastIndexOf(':');
         String host = hostPort.substring(0, colon);
@@ -91,7 +101,9 @@ final class MemberNames extends NameResolverProvider {
 
     /// Supplies one member's current address from the address books to a gRPC channel.
     private final class Resolver extends NameResolver {
+        /// The Raft member whose address this resolver supplies.
         private final String memberId;
+        /// The gRPC channel's callback for resolved addresses; null before the start.
         private @Nullable Listener2 listener;
 
         Resolver(String memberId) {

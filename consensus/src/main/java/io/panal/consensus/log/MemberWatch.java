@@ -21,39 +21,64 @@ import org.jspecify.annotations.Nullable;
 /// Polling is needed because Ratis does not report a failed member, and may not report a long time without a
 /// leader.
 final class MemberWatch implements MemberEvents {
+    /// The placeholder for the leadership term while this member is not the leader.
     private static final long NOT_LEADING = -1;
+    /// The time between two health checks of the Raft member.
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    /// The number of health checks between two checks of the free disk space.
     private static final int CHECKS_PER_DISK_CHECK = 2;
     /// The time for which this member must be absent from the member list to count as removed.
     private static final Duration REMOVED_AFTER = Duration.ofSeconds(3);
-    /// The initial time without a leader after which all connections to members are replaced.
+    /// The time without a Raft leader before this member first reconnects to all other members. Further reconnects
+    /// use a backoff.
     private static final Duration REPLACE_AFTER = Duration.ofSeconds(8);
-    /// The time for which committed entries may stay unapplied before the member fails.
+    /// The timeout for a hung Raft member. The member fails if no committed entry is applied for this long.
     private static final Duration STUCK_AFTER = Duration.ofSeconds(60);
 
+    /// The local Raft member that is watched.
     private final Consensus consensus;
     private final ConsensusSettings settings;
+    /// Receives the leadership, membership and failure events.
     private final ConsensusListener listener;
+    /// Detects a full or unwritable disk under the Raft log.
     private final LogDiskSpace diskSpace;
+    /// Records how far the log reaches, so that a restart can detect truncation.
     private final LogExtent extent;
+    /// Tracks the time since this follower's log last grew.
     private final LastAppend lastAppend = new LastAppend();
+    /// Makes the leader step down if disk writes stall.
     private final FlushWatch flushes;
+    /// Runs the Raft member's health checks once a second.
     private final Thread checkThread;
+    /// Indicates that the Raft member was closed, so that the checks stop.
     private volatile boolean ended;
+    /// The number of health checks run so far.
     private long checks;
 
     /// The term for which the listener was notified of this member's leadership, or `NOT_LEADING`.
     private long leadingTerm = NOT_LEADING;
+    /// Indicates that this Raft member has failed, or has halted on a full disk.
     private boolean broken;
+    /// Indicates that the Raft configuration has listed this member, so that a later absence means removal.
     private boolean wasMember;
+    /// Indicates that this member was removed from the Raft group.
     private volatile boolean isRemoved;
+    /// Indicates that the disk rejects writes, so that the next check closes the Raft member.
     private volatile boolean hasFailedDisk;
+    /// The leader's node ID as last reported to the listener.
     private Optional<String> leader = Optional.empty();
+    /// The Raft members as last reported to the listener.
     private List<Member> members = List.of();
+    /// The time since this member vanished from the Raft configuration; null while listed.
     private @Nullable Stopwatch sinceUnlisted;
+    /// The applied log index at the previous check, for detecting a stuck state machine.
     private long lastAppliedIndex = Long.MIN_VALUE;
+    /// The time for which this Raft member waits without a leader before reconnecting to all other members.
+    /// Doubles after each reconnect.
     private Duration reconnectBackoff = REPLACE_AFTER;
+    /// The time at which this Raft member reconnects to all other members if there is still no leader.
     private Deadline reconnectDeadline = Deadline.after(REPLACE_AFTER);
+    /// Measures how long this member has been stalled: Raft entries are committed, but no entry is being applied.
     private volatile Stopwatch sinceProgress = Stopwatch.start();
 
     MemberWatch(Consensus consensus, ConsensusSettings settings, ConsensusListener listener) {
@@ -66,12 +91,14 @@ final class MemberWatch implements MemberEvents {
         checkThread = LastingThreads.platform("consensus-watch").unstarted(this::runChecks);
     }
 
+    /// Reserves emergency disk space, and starts the threads that check the Raft member's health.
     void begin() throws IOException {
         diskSpace.reserveSpace();
         checkThread.start();
         flushes.start();
     }
 
+    /// Stops the health checks, after recording the log's last committed index.
     void end() {
         flushes.stop();
         if (!ended) {
@@ -112,6 +139,7 @@ final class MemberWatch implements MemberEvents {
         consensus.elections().onLeaderChanged();
     }
 
+    /// Notifies the listener if the leader differs from the last reported leader.
     private void updateLeader(Optional<String> nodeId) {
         if (!leader.equals(nodeId) && !ended) {
             leader = nodeId;
@@ -121,6 +149,7 @@ final class MemberWatch implements MemberEvents {
 
     // Ratis's events may come late or out of order, so the present state decides. A leader may be reported as
     // ready a moment before its state says so.
+    /// Polls Ratis's current role, and reports any leadership change to the listener.
     private synchronized void checkLeader() {
         if (consensus.isLeader()) {
             onLeaderReady();
@@ -175,6 +204,8 @@ final class MemberWatch implements MemberEvents {
         consensus.snapshots().takeAndPurgeAll();
     }
 
+    /// Returns a lower bound on the time since the last Raft entry was appended in a term before `term`; zero if
+    /// unknown.
     Duration idleTimeBefore(long term) {
         return consensus
                 .division()
@@ -183,6 +214,7 @@ final class MemberWatch implements MemberEvents {
                 .orElse(Duration.ZERO);
     }
 
+    /// Returns whether this member has detected its removal from the Raft group.
     boolean isRemoved() {
         return isRemoved;
     }
@@ -222,6 +254,7 @@ final class MemberWatch implements MemberEvents {
         return true;
     }
 
+    /// Runs the health checks once a second until stopped. An exception fails the Raft member.
     private void runChecks() {
         while (!ended) {
             LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
@@ -237,6 +270,8 @@ final class MemberWatch implements MemberEvents {
         }
     }
 
+    /// Checks the Raft member for thread failures, a full disk, removal, leader changes and stalls. Also drives
+    /// elections, reconnection and key rotation.
     private void checkOnce() {
         consensus.threads().failure().ifPresent(this::onFatalFailure);
         if (hasFailedDisk) {
@@ -279,7 +314,8 @@ final class MemberWatch implements MemberEvents {
         });
     }
 
-    /// Stops and closes this member because the disk is full, and deletes the ballast file.
+    /// Shuts down this Raft member because the disk is full. Also deletes the file that reserves disk space, to
+    /// free that space.
     private void halt(String reason) {
         if (markFailed()) {
             listener.onHalted(reason);
@@ -294,6 +330,8 @@ final class MemberWatch implements MemberEvents {
 
     // Detects the removal of this member: Ratis does not inform a removed follower, so the list of members stays
     // without it. A removed leader closes itself.
+    /// Returns whether this member has been removed from the Raft group. The member must be missing from the
+    /// member list for three seconds, or for any time if Ratis has closed.
     private boolean checkRemoval(RaftServer.Division division, boolean closed) {
         boolean member = containsSelf(MemberChanges.members(division.getRaftConf()));
         if (member || !wasMember) {
@@ -313,6 +351,8 @@ final class MemberWatch implements MemberEvents {
 
     // Replaces connections if there has been no leader for long, because a broken one may look open. That interrupts
     // votes, so it happens less and less often: on a busy host a vote takes time.
+    /// Retries the connections to other Raft members while there is no leader, and replaces all connections at
+    /// growing intervals.
     private void checkConnections() {
         if (consensus.leader().isPresent()) {
             reconnectBackoff = REPLACE_AFTER;

@@ -6,17 +6,19 @@ import java.lang.reflect.Field;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.JvmPauseMonitor;
 
-/// Stops Ratis's JVM pause monitor, for which Ratis 3.3.0 has no setting.
+/// Disables Ratis's JVM pause monitor, which Ratis 3.3.0 has no setting to turn off.
 ///
-/// The monitor reads the garbage collectors' counters three times a second, a twelfth of an idle manager's CPU
-/// time. The monitor also ends the member after a pause of a minute, although the term already decides the
-/// leadership.
+/// The monitor costs a twelfth of an idle manager's CPU time, by reading the garbage collectors' counters three
+/// times a second. The monitor also shuts the Raft member down after a one-minute pause, which is needless because
+/// Raft terms already decide the leadership.
 final class PauseMonitor {
     private static final System.Logger LOG = System.getLogger(PauseMonitor.class.getName());
+    /// The name of the private field in which Ratis's server keeps the JVM pause monitor.
     private static final String FIELD = "pauseMonitor";
 
     private PauseMonitor() {}
 
+    /// Stops Ratis's JVM pause monitor by reflection. Only logs a warning on failure.
     static void stop(RaftServer server) {
         try {
             Field field = server.getClass().getDeclaredField(FIELD);

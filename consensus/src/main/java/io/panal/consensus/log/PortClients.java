@@ -18,38 +18,47 @@ import java.util.Optional;
 /// with the most. Each connection costs a TLS handshake, so each address is also rate-limited. Connections of
 /// nodes do not count towards the rate.
 final class PortClients {
-    /// Limits the open connections that have not presented a node certificate. A thousand nodes that reconnect at
-    /// once each need a handshake of some milliseconds.
+    /// Limits the open connections to the managers' port that have not presented a node certificate yet. The limit
+    /// allows for a thousand nodes reconnecting at once, because each handshake takes only milliseconds.
     static final int UNTRUSTED_CONNECTIONS_MAX = 256;
     /// The TLS handshakes that one address may begin in a burst. A joining node needs two.
     static final int HANDSHAKE_BURST = 100;
 
     /// The time in which an address earns one more TLS handshake. A handshake takes up to 12 ms of CPU time.
     static final Duration HANDSHAKE_REFILL_INTERVAL = Duration.ofSeconds(2);
-    /// The shorter time in which a node's address earns one more handshake, because containers and other hosts
-    /// behind the same router share the address.
+    /// The rate limit for handshakes from a swarm node's IP address, as the time per handshake. The limit is more
+    /// generous than for other addresses, because containers and other hosts behind the same router share the
+    /// node's address.
     static final Duration NODE_HANDSHAKE_REFILL_INTERVAL = Duration.ofMillis(100);
     /// Limits the open connections of one node. An agent has one connection to each manager; a manager has a few
     /// more.
     static final int CONNECTIONS_PER_NODE = 100;
 
+    /// Limits the source addresses whose TLS handshake rate is tracked.
     private static final int TRACKED_SOURCES_MAX = 4096;
 
+    /// The monotonic clock for the handshake rate limits.
     private final InstantSource time;
+    /// Limits the open connections without a node certificate, by evicting from the address with the most.
     private final Budget untrustedBudget = new Budget(UNTRUSTED_CONNECTIONS_MAX);
+    /// The token buckets that rate-limit TLS handshakes, by source address.
     private final Map<String, Allowance> allowances = new AllowanceCache();
     private final Map<String, Integer> connectionCountsByNodeId = new HashMap<>();
 
     /// The token bucket of TLS handshakes that one source address may still begin.
     private static final class Allowance {
+        /// The number of TLS handshakes that the address may still begin.
         private double tokens = HANDSHAKE_BURST;
+        /// The time at which tokens were last added to this bucket.
         private Instant lastRefill;
+        /// Indicates that a swarm node has connected from this address, which raises the handshake rate limit.
         private boolean hasNodes;
 
         Allowance(Instant now) {
             lastRefill = now;
         }
 
+        /// Adds the handshake tokens earned since the last refill, up to the burst size.
         void refill(Instant now) {
             Duration refillInterval = hasNodes ? NODE_HANDSHAKE_REFILL_INTERVAL : HANDSHAKE_REFILL_INTERVAL;
             double more = (double) Duration.between(lastRefill, now).toNanos() / refillInterval.toNanos();
@@ -58,7 +67,7 @@ final class PortClients {
         }
     }
 
-    /// An LRU cache of the handshake allowances by source address.
+    /// An LRU cache of the token buckets that limit the rate of new connections, by source address.
     private static final class AllowanceCache extends LinkedHashMap<String, Allowance> {
         private static final long serialVersionUID = 1L;
 
@@ -104,10 +113,14 @@ final class PortClients {
         return Optional.of(new Client(source, close));
     }
 
-    /// The registration of one open connection, counted either as untrusted or against a node's limit.
+    /// Tracks one open connection to the managers' port. The connection counts against the limit for untrusted
+    /// clients until a node presents a certificate, and then against that node's limit.
     final class Client {
+        /// The client's address, as the key for rate and connection limits.
         private final String source;
+        /// This connection's slot among the limited connections without a certificate.
         private final Budget.Share share;
+        /// The ID of the authenticated node; empty until the client has presented a certificate.
         private Optional<String> node = Optional.empty();
 
         private Client(String source, Runnable close) {
@@ -115,7 +128,9 @@ final class PortClients {
             this.share = untrustedBudget.take(source, 1, close);
         }
 
-        /// Counts this connection for the node that has presented a certificate, and refunds the handshake.
+        /// Moves a connection from the limits for untrusted clients to the limit of the node that has
+        /// authenticated with a certificate. The connection's handshake no longer counts against the rate
+        /// limit.
         ///
         /// @return false if the node has too many connections, or the connection was already evicted
         boolean assignToNode(String nodeId) {

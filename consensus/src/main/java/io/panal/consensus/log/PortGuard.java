@@ -22,21 +22,25 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
-/// Terminates TLS on the managers' port, and limits the connections, calls, time and bytes of clients without a
-/// certificate.
+/// Protects the managers' port from clients without a certificate, by limiting such clients' connections, calls,
+/// time and bytes. Also terminates TLS.
 ///
-/// gRPC's own limits are the same for all callers and apply only after the handshake.
+/// gRPC's own limits are insufficient: the limits are the same for all callers, and apply only after the
+/// handshake.
 final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
     /// Limits the lifetime of a connection without a certificate. A join request may wait 10 s for the commit.
     private static final Duration UNTRUSTED_LIFETIME_MAX = Duration.ofSeconds(20);
     /// Limits the bytes received on a connection without a certificate: enough for the handshake and one join
     /// request with many engine labels.
     private static final int UNTRUSTED_BYTES_MAX = 32 << 10;
-    /// Limits the calls on a connection without a certificate; a joining node makes one call. With compressed
-    /// headers, 15 bytes open a call that takes kilobytes of memory.
+    /// Limits the calls on a connection without a client certificate, to prevent memory exhaustion. With
+    /// compressed headers, an attacker needs only 15 bytes to open a call that takes kilobytes of memory. A
+    /// joining node makes just one call.
     private static final int UNTRUSTED_CALLS_MAX = 8;
 
+    /// The standard gRPC negotiator that performs the TLS handshake.
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
+    /// Limits the connections to the managers' port, by source address and by node.
     private final PortClients clients = new PortClients();
 
     PortGuard(SslContext context) {
@@ -69,13 +73,18 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
 
     /// Enforces the limits of one connection. Runs first in Netty's pipeline, on data that is still encrypted.
     private final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
+        /// This connection's registration with the port's limits; empty before activation, or if rate-limited.
         private Optional<PortClients.Client> client = Optional.empty();
+        /// Indicates that the peer has not presented a node certificate yet.
         private boolean isUntrusted = true;
+        /// The bytes received while the peer had presented no certificate.
         private long bytes;
 
-        /// Counts an untrusted connection's calls ahead of gRPC, and fails the connection above the limit.
-        /// After that error, Netty parses no further data of the connection.
+        /// Limits the number of gRPC calls on a connection without a client certificate. Counts the calls
+        /// before gRPC sees any, and raises a connection error above the limit, so that Netty parses no
+        /// further data.
         private final class CallLimiter extends Http2FrameListenerDecorator {
+            /// The gRPC calls begun on this connection without a certificate.
             private int count;
 
             CallLimiter(Http2FrameListener grpc) {
@@ -124,6 +133,7 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
             var _ = here.close();
         }
 
+        /// Closes the connection if the peer has still presented no node certificate.
         private void closeAfterTimeLimit(ChannelHandlerContext here) {
             if (isUntrusted) {
                 closeConnection(here);

@@ -17,8 +17,9 @@ final class RatisInternals {
 
     private RatisInternals() {}
 
-    /// Clears Ratis's current leader if that leader is the given node, so that Ratis grants pre-votes. The
-    /// leader's next message restores the leader.
+    /// Speeds up an election by making Ratis forget a lost leader, so that this member grants pre-votes. Does
+    /// nothing unless the given node is the current leader. A further message from that leader reverses the
+    /// change.
     static void forgetLeader(RaftServer.Division division, String nodeId) {
         synchronized (division) {
             RaftPeerId leader = division.getInfo().getLeaderId();
@@ -52,12 +53,13 @@ final class RatisInternals {
         }
     }
 
-    /// Reconciles the leader's log appenders with the membership change, because a mismatch blocks all further
-    /// changes in the term.
+    /// Repairs the leader's log appenders after a membership change. Two Ratis bugs would otherwise block all
+    /// further changes in the term:
     ///
-    /// A leader elected during a removal keeps the removed member's sender
-    /// (`findings/ratis-goes-on-sending-to-a-removed-member.sh`). Also, a joining member's failed sender is not
-    /// replaced while Ratis keeps waiting for that member; this method fails the change, which is then retried.
+    /// - A leader elected during a removal keeps the removed member's appender
+    ///   (`findings/ratis-goes-on-sending-to-a-removed-member.sh`).
+    /// - Ratis keeps waiting for a joining member whose appender has failed, without replacing the appender. This
+    ///   method fails that change, which is then retried.
     static void reconcileSenders(RaftServer.Division division) {
         synchronized (division) {
             try {
@@ -72,7 +74,8 @@ final class RatisInternals {
         }
     }
 
-    /// Drops the senders of removed members, or fails a pending addition whose sender has ended.
+    /// Makes Ratis's log appenders, which replicate to the followers, match the Raft membership. Stops the
+    /// appenders of removed members, or aborts adding a member whose appender has ended.
     private static void reconcileSenders(RaftServer.Division division, Object leader)
             throws ReflectiveOperationException {
         Field field = leader.getClass().getDeclaredField("stagingState");
@@ -87,6 +90,7 @@ final class RatisInternals {
         }
     }
 
+    /// Looks up a non-public Ratis method by reflection, and makes the method accessible.
     private static Method method(Object owner, String name, Class<?>... parameters) throws NoSuchMethodException {
         Method method = owner.getClass().getDeclaredMethod(name, parameters);
         method.setAccessible(true);

@@ -8,6 +8,7 @@ import org.apache.ratis.util.ExitUtils;
 final class RatisProcessDefaults {
     private static final System.Logger LOG = System.getLogger(RatisProcessDefaults.class.getName());
     // Kept in a field, because the logging system drops loggers without references.
+    /// The parent of all Ratis loggers, restricted to severe messages.
     private static final Logger RATIS_LOGGER = Logger.getLogger("org.apache.ratis");
 
     static {
@@ -21,6 +22,7 @@ final class RatisProcessDefaults {
     static void ensureInitialized() {}
 
     // Ratis would end the process after an uncaught exception in any thread, even one that is not its own.
+    /// Keeps Ratis from calling `System.exit`, and overrides Ratis's handler for uncaught exceptions.
     private static void disableProcessExit() {
         Thread.UncaughtExceptionHandler others = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();

@@ -14,17 +14,21 @@ import org.apache.ratis.util.TimeDuration;
 
 /// Builds the configuration of the Ratis server. `docs/decisions/consensus.md` gives the measurements and reasons.
 final class RatisSettings {
+    /// The lower bound of Raft's randomized election timeout.
     static final int ELECTION_MILLIS_MIN = 5000;
+    /// The upper bound of Raft's randomized election timeout.
     static final int ELECTION_MILLIS_MAX = 7000;
     /// Ratis's timeout for an unresponsive member that is being added.
     static final int STAGING_SECONDS = 30;
     /// Limits the bytes of entries that the leader sends to a follower in one message.
     static final int BATCH_BYTES = 2 << 20;
 
+    /// The JVM heap threshold that selects the size of Raft log segments: 1 MB for a smaller heap, otherwise 8 MB.
     private static final long LARGE_HEAP_BYTES = 480L << 20;
 
     private RatisSettings() {}
 
+    /// Builds the Ratis server's configuration: storage, timeouts, log sizes and listen address.
     static RaftProperties properties(ConsensusSettings settings) {
         var properties = new RaftProperties();
         SecureRpc.selectAsRpcType(properties);
@@ -47,6 +51,7 @@ final class RatisSettings {
         return properties;
     }
 
+    /// Sets Raft's election timeouts, and the wait after a leader steps down.
     private static void configureElections(RaftProperties properties) {
         // Ratis sends two heartbeats in the shorter time, and each wakes a dozen threads. The end of a leader's
         // process is noticed earlier by other means.
@@ -67,6 +72,7 @@ final class RatisSettings {
         return SizeInBytes.valueOf(heapBytes < LARGE_HEAP_BYTES ? "1MB" : "8MB");
     }
 
+    /// Sets the Raft log's segment, cache and buffer sizes, and disables Ratis's automatic snapshots.
     private static void configureLog(RaftProperties properties) {
         // Snapshots and RatisStateMachine apply the cluster's settings, which may change at any time.
         Snapshot.setAutoTriggerEnabled(properties, false);

@@ -42,17 +42,23 @@ import org.jspecify.annotations.Nullable;
 /// Adapts the [ReplicatedState] to Ratis's state machine: encrypts entries for appending, decrypts and applies
 /// committed entries, handles snapshots, and stops the member after a failure.
 final class RatisStateMachine extends BaseStateMachine {
+    /// The AES-GCM associated data that marks a ciphertext as a Raft log entry.
     static final byte[] ENTRY_ASSOCIATED_DATA = {'e'};
 
     private static final System.Logger LOG = System.getLogger(RatisStateMachine.class.getName());
 
+    /// The application state to which committed entries are applied.
     private final ReplicatedState state;
+    /// The keys that encrypt Raft entries and snapshots.
     private final KeyRing keys;
+    /// Receives this member's leadership, snapshot and failure events.
     private final MemberEvents events;
+    /// Supplies the current snapshot interval, and the number of old snapshots to keep.
     private final Supplier<Retention> retention;
+    /// Locates the snapshot files, and deletes old snapshots.
     private final SnapshotStorage storage = new SnapshotStorage();
-    /// The data keys including keys from unapplied entries. An incoming snapshot may need these keys, and may
-    /// replace the entries that contain the keys.
+    /// The keys for decrypting a snapshot from the leader. Includes the keys in unapplied entries, because the
+    /// snapshot may replace those entries.
     private volatile Optional<DataKeys> keysForIncomingSnapshot = Optional.empty();
 
     /// The lock that makes a change of the state and of the last applied index atomic.
@@ -63,15 +69,15 @@ final class RatisStateMachine extends BaseStateMachine {
     /// The log index of the newest snapshot; 0 if there is no snapshot.
     private long snapshotIndex;
 
-    /// The unpublished snapshot that another thread is writing or has written.
+    /// The Raft snapshot that another thread is writing or has written, and that has not been handed to Ratis yet.
     private final AtomicReference<Optional<SnapshotDraft>> draft = new AtomicReference<>(Optional.empty());
 
     /// Stores Ratis's snapshots, and retains as many as the cluster's current settings specify.
     private final class SnapshotStorage extends SimpleStateMachineStorage {
         /// Indicates that no snapshot exists: none was found at the start, and none has been written since.
         private volatile boolean isEmpty;
-        /// The snapshot that has replaced a damaged snapshot at the same index. Ratis would keep the previous
-        /// checksum.
+        /// The replacement for a damaged Raft snapshot at the same log index. Tracked here because Ratis would
+        /// keep using the damaged snapshot's checksum.
         private volatile Optional<SingleFileSnapshotInfo> rewritten = Optional.empty();
 
         // While there is none, Ratis would search the directory for each message.
@@ -113,6 +119,7 @@ final class RatisStateMachine extends BaseStateMachine {
         getLifeCycle().startAndTransition(this::loadLatestSnapshot);
     }
 
+    /// Returns the receiver of this member's leadership, snapshot and failure events.
     MemberEvents events() {
         return events;
     }
@@ -162,6 +169,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return storage;
     }
 
+    /// Replaces the replicated state with the newest snapshot on disk, if any.
     private void loadLatestSnapshot() throws IOException {
         SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
         storage.isEmpty = snapshot == null;
@@ -182,6 +190,7 @@ final class RatisStateMachine extends BaseStateMachine {
         setLastAppliedTermIndex(snapshot.getTermIndex());
     }
 
+    /// Opens an encrypted snapshot file for reading the plain content.
     private InputStream openDecryptingStream(Path file) throws IOException {
         return new BufferedInputStream(new SealedInput(
                 keysForIncomingSnapshot.orElseGet(keys::keys),
@@ -189,6 +198,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 events::onSnapshotChunkLoaded));
     }
 
+    /// Decrypts a whole snapshot file, and throws if the file is truncated or corrupt.
     private void verify(Path snapshot) throws DamagedLogException {
         try (var in = openDecryptingStream(snapshot)) {
             in.transferTo(OutputStream.nullOutputStream());
@@ -200,6 +210,7 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     // A member that receives a snapshot misses the entries with keys.
+    /// Reads the log encryption keys at the start of a snapshot, and adds the keys to this member's key file.
     private void mergeSnapshotKeys(InputStream in, long index) throws IOException {
         var data = new DataInputStream(in);
         DataKeys snapshotKeys = DataKeys.decode(data.readNBytes(data.readInt()));
@@ -230,7 +241,8 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /// Freezes the current state as the snapshot draft that [#takeSnapshot] publishes next.
+    /// Starts a Raft snapshot by capturing the currently applied state. The next call of [#takeSnapshot] publishes
+    /// this snapshot.
     SnapshotDraft beginSnapshot() throws IOException {
         synchronized (applyLock) {
             SnapshotDraft next = createDraft(getLastAppliedTermIndex());
@@ -239,8 +251,8 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /// Replaces the newest snapshot with a written draft if both have the same index, because Ratis takes no
-    /// snapshot in that case.
+    /// Overwrites the newest Raft snapshot with a newly written snapshot of the same log index. Ratis itself takes
+    /// no snapshot unless the index has advanced.
     void rewriteIfUnchanged(SnapshotDraft written) throws IOException {
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
         if (latest != null && latest.getIndex() == written.index()) {
@@ -249,6 +261,8 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
+    /// Captures the current replicated state in memory, to be written later as a Raft snapshot. `last` is the last
+    /// log entry that the snapshot covers.
     private SnapshotDraft createDraft(TermIndex last) throws IOException {
         return new SnapshotDraft(
                 last,
@@ -303,6 +317,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
+    /// Requests a snapshot once the configured number of entries has been applied since the last snapshot.
     private void requestSnapshotIfDue(long index) {
         if (index - snapshotIndex >= retention.get().snapshotEntries()) {
             events.onSnapshotDue();
@@ -310,6 +325,7 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     // An entry that was submitted in an earlier term changes nothing, on any member.
+    /// Applies one decrypted, committed Raft entry, and returns the response for the submitter.
     private Message apply(long term, long index, ByteBuffer content) throws IOException {
         if (Proposal.isKeyStep(content)) {
             apply(index, Proposal.step(content));
@@ -325,6 +341,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return Proposal.APPLIED;
     }
 
+    /// Applies a committed key rotation step to this member's encryption keys.
     private void apply(long index, KeyStep step) throws IOException {
         keys.update(step::applyTo);
         switch (step) {

@@ -10,6 +10,7 @@ import org.apache.ratis.util.Daemon;
 final class RatisThreadGroup extends ThreadGroup {
     private static final System.Logger LOG = System.getLogger(RatisThreadGroup.class.getName());
 
+    /// The description of an exception that has ended a Ratis thread, if any.
     private volatile Optional<String> failure = Optional.empty();
 
     RatisThreadGroup() {

@@ -16,6 +16,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilt
 /// JDK.
 final class RatisTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
+    /// The ALPN setting that negotiates HTTP/2 for gRPC.
     private static final ApplicationProtocolConfig HTTP_2 = new ApplicationProtocolConfig(
             ApplicationProtocolConfig.Protocol.ALPN,
             ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
@@ -34,6 +35,8 @@ final class RatisTls {
         return context(identity, identity.trustAnyNode(), false);
     }
 
+    /// Creates a TLS 1.3 context with this node's certificate. A server requests, but does not require, a client
+    /// certificate.
     private static SslContext context(Identity identity, TrustManager trust, boolean isClient) {
         return new JdkSslContext(
                 TlsContexts.of(Optional.of(identity.keyManager()), trust),

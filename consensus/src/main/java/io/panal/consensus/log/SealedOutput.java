@@ -9,11 +9,16 @@ import java.nio.ByteBuffer;
 /// Encrypts a stream in chunks. Each chunk's number and a last-chunk flag are authenticated, so that chunks cannot
 /// be reordered or removed.
 final class SealedOutput extends BlockOutput {
+    /// The plain-text size of each separately encrypted chunk.
     static final int CHUNK_BYTES = 1 << 20;
 
+    /// The key set whose active key encrypts the chunks.
     private final DataKeys keys;
+    /// Receives the encrypted chunks.
     private final DataOutputStream out;
+    /// Buffers the plain text that is not encrypted yet.
     private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    /// The sequence number of the next chunk, authenticated to detect reordering.
     private long chunkNumber;
 
     SealedOutput(DataKeys keys, OutputStream out) {
@@ -48,6 +53,7 @@ final class SealedOutput extends BlockOutput {
         out.flush();
     }
 
+    /// Encrypts the buffered bytes, and writes the result after the last-chunk flag and the length.
     private void writeChunk(boolean last) throws IOException {
         chunk.flip();
         var content = new byte[chunk.remaining()];

@@ -19,12 +19,15 @@ import org.apache.ratis.server.leader.LogAppender;
 /// Ratis would set up TLS with Netty's builder, which tests a sample key and so loads all of Bouncy Castle: 0.3 s
 /// of CPU time at each start of a manager.
 final class SecureRpc implements RpcType {
+    /// The key of the node's TLS identity in Ratis's parameter map.
     private static final String IDENTITY_PARAMETER = "panal.identity";
+    /// The key in Ratis's parameter map for [CommitPiggybacking], which creates the log appenders.
     private static final String PIGGYBACKING_PARAMETER = "panal.notes";
 
     /// Creates the RPC type. Ratis calls this constructor by reflection.
     SecureRpc() {}
 
+    /// Configures Ratis to use this mutual TLS transport instead of the default transport.
     static void selectAsRpcType(RaftProperties properties) {
         properties.set("raft.rpc.type", SecureRpc.class.getName());
     }
@@ -53,6 +56,7 @@ final class SecureRpc implements RpcType {
 
     /// Creates Ratis's gRPC transport with the swarm's TLS context and Panal's log appenders.
     private static final class Factory extends GrpcFactory {
+        /// Holds the node's TLS identity, the port's customizer and the factory of log appenders.
         private final Parameters parameters;
 
         Factory(Parameters parameters) {

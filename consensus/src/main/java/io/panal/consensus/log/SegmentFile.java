@@ -25,7 +25,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 /// @param first the index of the first entry
 /// @param last the index of the last entry; empty for the segment that is still being written
 record SegmentFile(Path path, long first, Optional<Long> last) {
+    /// Matches the names of Ratis's log segments: `log_inprogress_FIRST` or `log_FIRST-LAST`.
     private static final Pattern FILE_NAME_PATTERN = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
+    /// The magic bytes at the start of each Raft log segment.
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     /// The size of a disk sector, which a disk writes atomically.
     private static final int SECTOR_BYTES = 512;
@@ -48,6 +50,8 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
     /// The byte offsets of an entry's start, content and end in a segment. The end may lie beyond the end of the
     /// file.
     private record Frame(int start, int content, long end) {
+        /// Reads the length prefix of the log entry at `start`; empty if the length is malformed or not
+        /// positive.
         static Optional<Frame> parseAt(byte[] bytes, int start) {
             try {
                 var in = CodedInputStream.newInstance(bytes, start, bytes.length - start);
@@ -61,10 +65,12 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
             }
         }
 
+        /// Returns the file offset of the log entry's trailing CRC-32C.
         int checksumOffset() {
             return (int) end - Integer.BYTES;
         }
 
+        /// Returns whether the log entry lies completely in `bytes` and matches its checksum.
         boolean isIntact(byte[] bytes) {
             if (end > bytes.length) {
                 return false;
@@ -113,6 +119,7 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
         return newest;
     }
 
+    /// Returns a log entry's term and index, and throws unless the index equals `expected`.
     private TermIndex parseEntry(byte[] bytes, Frame frame, long expected) throws IOException {
         var entry = LogEntryProto.parseFrom(
                 ByteBuffer.wrap(bytes, frame.content(), frame.checksumOffset() - frame.content()));
@@ -143,6 +150,7 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
         return true;
     }
 
+    /// Cuts the segment file to `size` bytes, and fsyncs.
     private void truncate(int size) throws IOException {
         try (var file = FileChannel.open(path, StandardOpenOption.WRITE)) {
             file.truncate(size);

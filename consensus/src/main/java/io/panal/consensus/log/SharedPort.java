@@ -30,7 +30,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 /// port accepts joining nodes that have no certificate yet.
 record SharedPort(Identity identity, PortServices services, RaftCallHooks callers)
         implements GrpcServices.Customizer, ServerInterceptor {
+    /// The gRPC service for Raft messages between members. All other Ratis services are rejected.
     private static final String RAFT_PEER_SERVICE = "ratis.grpc.RaftServerProtocolService";
+    /// The gRPC method by which the leader streams entries and heartbeats.
     private static final String APPEND_ENTRIES_METHOD = "appendEntries";
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -97,6 +99,7 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
     /// Restricts TLS key exchange to fast elliptic curves. The client chooses the group, and the JDK would accept
     /// a slow finite field of 8192 bits.
     private static final class FastKeyExchangeContext extends DelegatingSslContext {
+        /// The elliptic curves allowed for the TLS key exchange.
         private static final String[] GROUPS = {"x25519", "secp256r1", "secp384r1"};
 
         FastKeyExchangeContext(SslContext context) {
@@ -111,15 +114,18 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
         }
     }
 
+    /// Closes a gRPC call with `PERMISSION_DENIED`, and returns a listener that ignores all messages.
     private static <Q, A> ServerCall.Listener<Q> rejectCall(ServerCall<Q, A> call, String reason) {
         call.close(Status.PERMISSION_DENIED.withDescription(reason), new Metadata());
         return new ServerCall.Listener<>() {};
     }
 
+    /// Returns the error text for a Raft call from a node outside the Raft group.
     private static String notMemberMessage(String nodeId) {
         return "node %s is not a member of this swarm's log".formatted(nodeId);
     }
 
+    /// Returns the node ID in the caller's TLS certificate; empty unless the certificate states the manager role.
     private static Optional<String> callingManagerId(ServerCall<?, ?> call) {
         return NodeName.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
                 .filter(peer -> peer.role() == NodeRole.MANAGER)
@@ -147,6 +153,7 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
                     .map("the member %s is no longer at this address"::formatted);
         }
 
+        /// Returns the header that names a Raft request's sender and recipient; empty for other messages.
         private static Optional<RaftRpcRequestProto> requestHeader(Object message) {
             return switch (message) {
                 case AppendEntriesRequestProto entries -> Optional.of(entries.getServerRequest());
@@ -157,6 +164,8 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
             };
         }
 
+        /// Reports an incoming pre-vote, vote request or first snapshot chunk, before Ratis handles the
+        /// message.
         void notifyHooks(Object message) {
             switch (message) {
                 case RequestVoteRequestProto vote when vote.getPreVote() -> callers.onPreVoteRequested(nodeId);
@@ -167,6 +176,7 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
             }
         }
 
+        /// Reports the end of the call if the call was the leader's `appendEntries` stream.
         void onCallEnded() {
             if (isEntryStream) {
                 callers.onStreamEnded(nodeId);
@@ -176,8 +186,11 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
 
     /// Ends a Raft call at the first message that comes from, or is addressed to, a removed member.
     private static final class MessageFilter<Q> extends SimpleForwardingServerCallListener<Q> {
+        /// The Raft gRPC call to close if a message is rejected.
         private final ServerCall<Q, ?> call;
+        /// The calling manager, whose Raft membership is checked for each message.
         private final Caller caller;
+        /// Indicates that a message was rejected and the call closed, so that further events are dropped.
         private boolean refused;
 
         MessageFilter(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, Caller caller) {

@@ -21,14 +21,22 @@ import org.apache.ratis.util.MD5FileUtil;
 /// snapshot, so another thread writes the file first, and Ratis's thread only renames the file.
 final class SnapshotDraft implements AutoCloseable {
 
+    /// The file name suffix of an unfinished snapshot.
     private static final String SUFFIX = ".draft";
 
+    /// The last Raft entry that the snapshot contains.
     private final TermIndex last;
+    /// The immutable cluster state to write.
     private final ReplicatedState.Frozen state;
+    /// The encryption keys, which both encrypt the snapshot and are stored in the snapshot.
     private final DataKeys keys;
+    /// The snapshot's final path, to which the temporary file is renamed.
     private final Path target;
+    /// The temporary file to which the snapshot is written.
     private final Path path;
+    /// The open channel to the temporary snapshot file.
     private final FileChannel file;
+    /// The checksum of the snapshot file; empty until completely written.
     private volatile Optional<MD5Hash> digest = Optional.empty();
 
     /// Creates an empty temporary file for a snapshot of the given state.
@@ -72,8 +80,8 @@ final class SnapshotDraft implements AutoCloseable {
         return last.getIndex();
     }
 
-    /// Returns whether the draft is completely written, newer than the entry at `index`, and encrypted with the
-    /// current keys.
+    /// Returns whether this prepared Raft snapshot may be published. The snapshot must be completely written,
+    /// newer than the log entry at `index`, and encrypted with the current keys.
     boolean isUsable(long index, DataKeys currentKeys) {
         return digest.isPresent() && file.isOpen() && last.getIndex() > index && keys.equals(currentKeys);
     }

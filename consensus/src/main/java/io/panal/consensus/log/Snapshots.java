@@ -18,13 +18,20 @@ final class Snapshots {
     private static final System.Logger LOG = System.getLogger(Snapshots.class.getName());
     private static final long SNAPSHOT_TIMEOUT_MILLIS = 60_000;
 
+    /// The local Ratis server, whose log is compacted.
     private final RaftServer server;
+    /// This member's ID in Ratis.
     private final RaftPeerId self;
+    /// The ID of the swarm's Raft group.
     private final RaftGroupId group;
+    /// The state machine whose content the snapshots capture.
     private final RatisStateMachine state;
+    /// The ID under which snapshot requests are sent to the local Ratis server.
     private final ClientId client = ClientId.randomId();
     /// Allows one snapshot at a time.
     private final Semaphore snapshotPermit = new Semaphore(1);
+    /// Indicates that the next snapshot must replace all older snapshots and entries, regardless of the retention
+    /// settings.
     private volatile boolean isFullPurgePending;
 
     Snapshots(RaftServer server, RaftPeerId self, RaftGroupId group, RatisStateMachine state) {
@@ -34,8 +41,8 @@ final class Snapshots {
         this.group = group;
     }
 
-    /// Returns whether all older snapshots, and all entries in the newest snapshot, must be deleted regardless of
-    /// the retention settings.
+    /// Returns whether a full purge of old Raft data is pending. The purge ignores the retention settings, and
+    /// deletes all older snapshots and all log entries that the newest snapshot covers.
     boolean isFullPurgePending() {
         return isFullPurgePending;
     }
@@ -100,6 +107,8 @@ final class Snapshots {
         });
     }
 
+    /// Writes a captured snapshot to disk, hands the snapshot to Ratis, and purges old log entries. Only logs a
+    /// failure.
     private void writeAndPublish(SnapshotDraft draft, Retention retention) {
         try (draft) {
             boolean purgesAll = isFullPurgePending;
@@ -115,6 +124,7 @@ final class Snapshots {
         }
     }
 
+    /// Makes Ratis take a snapshot, and deletes the covered log entries except the last `entriesToKeep`.
     private void snapshotAndPurge(long entriesToKeep) throws IOException {
         RaftClientReply reply = server.snapshotManagement(SnapshotManagementRequest.newCreate(
                 client, self, group, CallId.getAndIncrement(), SNAPSHOT_TIMEOUT_MILLIS, 1));

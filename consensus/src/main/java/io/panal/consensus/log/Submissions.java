@@ -21,10 +21,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Submits this member's proposals to the local Ratis server, and converts each reply to a [Submission].
 final class Submissions {
+    /// The local Ratis server, which appends the entries.
     private final RaftServer server;
+    /// This member's ID in Ratis.
     private final RaftPeerId self;
+    /// The ID of the swarm's Raft group.
     private final RaftGroupId group;
+    /// The ID under which entries are submitted to the local Ratis server.
     private final ClientId client;
+    /// Supplies the current leader's node ID, for not-leader results.
     private final Supplier<Optional<String>> leader;
 
     Submissions(
@@ -57,6 +62,7 @@ final class Submissions {
         }
     }
 
+    /// Classifies Ratis's reply or exception as committed, not leader, busy, or unknown outcome.
     private Submission toSubmission(Proposal proposal, @Nullable RaftClientReply reply, @Nullable Throwable problem) {
         if (reply != null && reply.isSuccess()) {
             return reply.getMessage().getContent().equals(Proposal.STALE.getContent())
@@ -71,10 +77,12 @@ final class Submissions {
         return isBusy(failure) ? new Submission.Busy(reason) : new Submission.NotLeader(leader.get());
     }
 
+    /// Returns whether the failure or any cause means that Ratis has too many pending requests.
     private static boolean isBusy(@Nullable Throwable failure) {
         return failure instanceof ResourceUnavailableException || (failure != null && isBusy(failure.getCause()));
     }
 
+    /// Blocks for a submitted Raft entry's result. After `limit`, the result is [Submission.Unknown].
     static Submission await(CompletableFuture<Submission> response, Duration limit) throws InterruptedException {
         try {
             return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);

@@ -23,6 +23,7 @@ public final class CdiDevices {
     /// The standard CDI directories, to which vendors' tools write.
     public static final List<Path> DEFAULT_DIRECTORIES = List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
 
+    /// The driver name of a device request that lists fully qualified CDI names.
     private static final String CDI_DRIVER = "cdi";
     /// The supported GPU vendors, each with the instruction for generating the CDI file.
     private static final List<GpuVendor> GPU_VENDORS = List.of(
@@ -35,10 +36,12 @@ public final class CdiDevices {
     private static final Set<String> GPU_CAPABILITIES =
             Set.of("gpu", "nvidia", "amd", "compute", "compat32", "graphics", "utility", "video", "display");
 
+    /// The directories with CDI specification files. Later directories take precedence.
     private final List<Path> directories;
 
     /// A GPU vendor's name, and the advice to show when the vendor's CDI file is missing.
     private record GpuVendor(String vendor, String remedy) {
+        /// Returns the CDI kind of this vendor's GPUs, such as `nvidia.com/gpu`.
         String kind() {
             return vendor + ".com/gpu";
         }
@@ -94,6 +97,7 @@ public final class CdiDevices {
         Set<String> _ = resolveDeviceNames(List.of(request), read());
     }
 
+    /// Returns the fully qualified CDI names for the requests, and throws if no CDI file defines a name.
     private Set<String> resolveDeviceNames(List<CdiRequest> requests, Catalog catalog) throws IOException {
         Set<String> requested = new LinkedHashSet<>();
         for (CdiRequest request : requests) {
@@ -117,6 +121,7 @@ public final class CdiDevices {
         return requested;
     }
 
+    /// Applies a CDI device's edits to a container's OCI runtime specification.
     private static void apply(ContainerEdits edits, ObjectNode specification) throws IOException {
         try {
             edits.apply(specification);
@@ -125,10 +130,12 @@ public final class CdiDevices {
         }
     }
 
+    /// Joins the CDI directories with "or", for error messages.
     private String formatDirectories() {
         return directories.stream().map(Path::toString).collect(Collectors.joining(" or "));
     }
 
+    /// Returns the device names in a request for the `cdi` driver. Rejects a count or options.
     private static List<String> explicitDeviceNames(CdiRequest request) throws IOException {
         if (request.count() != 0) {
             throw new IOException("unexpected count in CDI device request");
@@ -139,6 +146,8 @@ public final class CdiDevices {
         return request.ids();
     }
 
+    /// Converts a `--gpus` request to CDI names such as `nvidia.com/gpu=0`, using the first matching vendor on
+    /// this host.
     private List<String> resolveGpuNames(CdiRequest request, Catalog catalog) throws IOException {
         String refusal = "could not select device driver \"%s\" with capabilities: [%s]"
                 .formatted(
@@ -177,6 +186,7 @@ public final class CdiDevices {
         return which.map(id -> found.get().kind() + "=" + id).toList();
     }
 
+    /// Parses all CDI files of this host into a catalog of devices.
     private Catalog read() throws IOException {
         Catalog known = new Catalog(new TreeMap<>(), new ArrayList<>());
         for (Path directory : directories) {

@@ -25,10 +25,14 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param devices the container edits of each device, by device name
 /// @param common the edits for every container that gets any of the devices
 record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, ContainerEdits common) {
+    /// The supported values of `cdiVersion`, oldest first.
     private static final List<String> VERSIONS =
             List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "1.0.0");
+    /// The keys allowed at the top level of a CDI file.
     private static final Set<String> FIELDS = Set.of("cdiVersion", "kind", "annotations", "devices", "containerEdits");
+    /// The keys allowed in an entry of a CDI file's `devices`.
     private static final Set<String> DEVICE_FIELDS = Set.of("name", "annotations", "containerEdits");
+    /// The regex for a CDI kind, `VENDOR/CLASS`.
     private static final String KIND_PATTERN =
             "[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?/[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?";
     private static final String DEVICE_NAME_PATTERN = "[a-zA-Z0-9]([a-zA-Z0-9_.:-]*[a-zA-Z0-9])?";
@@ -85,6 +89,7 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
         }
     }
 
+    /// Rejects a `cdiVersion` that is unknown, or too old for the features in the file.
     private void validateVersion(JsonNode tree) throws IOException {
         String version = tree.path("cdiVersion").asString("").replaceFirst("^v", "");
         if (!VERSIONS.contains(version)) {

@@ -16,14 +16,20 @@ import tools.jackson.databind.node.ObjectNode;
 /// The validated `containerEdits` of a CDI file: the changes that a device requires in a container's OCI runtime
 /// specification.
 record ContainerEdits(JsonNode tree) {
+    /// The keys allowed in a CDI file's `containerEdits`.
     private static final Set<String> FIELDS =
             Set.of("env", "deviceNodes", "hooks", "mounts", "intelRdt", "additionalGids");
+    /// The keys allowed in an entry of CDI's `deviceNodes`.
     private static final Set<String> NODE_FIELDS =
             Set.of("path", "hostPath", "type", "major", "minor", "fileMode", "permissions", "uid", "gid");
+    /// The keys allowed in an entry of CDI's `hooks`.
     private static final Set<String> HOOK_FIELDS = Set.of("hookName", "path", "args", "env", "timeout");
+    /// The OCI hook names that a CDI file may use.
     private static final Set<String> HOOKS =
             Set.of("prestart", "createRuntime", "createContainer", "startContainer", "poststart", "poststop");
+    /// The keys allowed in an entry of CDI's `mounts`.
     private static final Set<String> MOUNT_FIELDS = Set.of("hostPath", "containerPath", "options", "type");
+    /// The keys allowed in CDI's `intelRdt`, which allocates CPU cache and memory bandwidth.
     private static final Set<String> INTEL_RDT_FIELDS =
             Set.of("closID", "l3CacheSchema", "memBwSchema", "enableCMT", "enableMBM");
 
@@ -69,6 +75,7 @@ record ContainerEdits(JsonNode tree) {
         }
     }
 
+    /// Rejects any item of `env` that lacks the form `NAME=value`.
     private static void validateEnvironment(JsonNode tree) throws IOException {
         for (JsonNode variable : tree.path("env")) {
             rejectIf(
@@ -77,19 +84,22 @@ record ContainerEdits(JsonNode tree) {
         }
     }
 
+    /// Returns a JSON field as a string; an empty string if missing.
     private static String text(JsonNode tree, String field) {
         return tree.path(field).asString("");
     }
 
+    /// Returns whether these CDI edits change nothing in a container.
     boolean isEmpty() {
         return FIELDS.stream().noneMatch(this::has);
     }
 
+    /// Returns whether these CDI edits have a non-empty section such as `mounts`.
     boolean has(String field) {
         return !tree.path(field).isEmpty();
     }
 
-    /// Returns whether any element of the named list in these edits has the given field.
+    /// Returns whether a CDI device's `containerEdits` use a JSON field in any element of the array named `list`.
     boolean has(String list, String field) {
         return tree.path(list).valueStream().anyMatch(element -> element.has(field));
     }
@@ -143,7 +153,8 @@ record ContainerEdits(JsonNode tree) {
     /// Selects the elements of a JSON array that a new element replaces.
     @FunctionalInterface
     private interface DuplicateMatcher {
-        /// Returns whether the existing element is replaced by the new element.
+        /// Returns whether an existing list element of the OCI specification duplicates the element being
+        /// added, and so must be removed.
         boolean matches(JsonNode other);
     }
 
@@ -153,6 +164,7 @@ record ContainerEdits(JsonNode tree) {
         list.add(replacement);
     }
 
+    /// Adds a CDI device node to the OCI runtime specification, with a cgroup rule that allows access.
     private static void addDevice(ObjectNode specification, JsonNode requested) throws IOException {
         ObjectNode device = JsonNodeFactory.instance.objectNode();
         device.put("path", text(requested, "path"));

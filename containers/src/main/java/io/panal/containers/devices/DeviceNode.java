@@ -13,8 +13,11 @@ import java.util.Optional;
 /// @param type the letter `b` for block or `c` for character
 /// @param mode the permission bits
 public record DeviceNode(String path, char type, long major, long minor, int mode, Owner owner) {
+    /// The file type bits of `st_mode` (`S_IFMT`).
     private static final int TYPE_MASK = 0170000;
+    /// The file type of a character device (`S_IFCHR`).
     private static final int CHARACTER = 0020000;
+    /// The file type of a block device (`S_IFBLK`).
     private static final int BLOCK = 0060000;
 
     /// The UID and GID that own a device file.

@@ -29,6 +29,7 @@ public record Freezer(Path directory) {
         writeIfExists("cgroup.freeze", "0");
     }
 
+    /// Writes to a cgroup control file, unless the file is missing, as in the other cgroup version.
     private void writeIfExists(String file, String state) throws IOException {
         if (Files.exists(directory.resolve(file))) {
             Files.writeString(directory.resolve(file), state, StandardOpenOption.WRITE);

@@ -18,14 +18,17 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Controls a shell process that outlives the daemon and kills the cgroups of each fenced task whose lease has
-/// expired.
+/// Controls a shell process that kills a task's cgroups when the task's lease (time-limited permission from the
+/// leader) expires. The process outlives the daemon.
 ///
 /// The first line of `TASK.lease` holds the expiry, in hundredths of a second of `/proc/uptime`, and the fence's
 /// number; each further line holds a cgroup. The watcher creates `TASK.lapsed` when killing.
 final class LeaseWatcher {
+    /// The suffix of the file with a task's kill deadline and cgroups.
     private static final String LEASE_SUFFIX = ".lease";
+    /// The suffix of the marker file for a task that was stopped for lack of a valid lease from the leader.
     private static final String LAPSED_SUFFIX = ".lapsed";
+    /// The suffix of a task's second lease file, which lets a renewal succeed on a full disk.
     private static final String SPARE_SUFFIX = ".spare";
     private static final long MILLIS_PER_CENTISECOND = 10;
 
@@ -47,6 +50,8 @@ final class LeaseWatcher {
             }
             """;
 
+    /// The shell script that checks the lease files twice a second, and kills the cgroups of each task past its
+    /// deadline.
     private static final String WATCH_SCRIPT = KILL_CGROUP_FUNCTION + """
             while [ -d "$1" ]; do
                 read -r now _ < /proc/uptime
@@ -60,11 +65,17 @@ final class LeaseWatcher {
             done
             """;
 
+    /// The directory with the tasks' lease files and the watcher's script.
     private final Path directory;
+    /// The file with the shell script that kills tasks whose lease has expired.
     private final Path script;
+    /// The file with the watcher process's PID, by which a restarted daemon adopts the process.
     private final Path pidFile;
+    /// The time since this object's creation, for estimating the uptime if `/proc/uptime` is unreadable.
     private final Stopwatch age = Stopwatch.start();
+    /// The host's uptime at this object's creation, for estimating the uptime if `/proc/uptime` is unreadable.
     private Duration uptimeAtStart;
+    /// The shell process that kills tasks whose lease has expired; empty if not started.
     private Optional<ProcessHandle> process = Optional.empty();
 
     /// Creates the controller for a directory of lease files, and adopts the previous daemon's watcher process if
@@ -81,6 +92,7 @@ final class LeaseWatcher {
         }
     }
 
+    /// Reads the time since the host's boot from `/proc/uptime`.
     private static Duration uptime() throws IOException {
         String seconds = Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0];
         return Duration.ofMillis(Long.parseLong(seconds.replace(".", "")) * MILLIS_PER_CENTISECOND);
@@ -117,9 +129,10 @@ final class LeaseWatcher {
         }
     }
 
-    /// Writes a task's lease file atomically, so that the watcher kills the given cgroups at the expiry.
+    /// Tells the watcher process to kill a task's cgroups when the task's lease expires, by writing the lease file
+    /// atomically.
     ///
-    /// Two files alternate, so that a renewal needs no space on a full file system.
+    /// Renewals alternate between two existing files, so that a renewal also succeeds on a full file system.
     void watch(Id<Task> task, NodeLeases.Lease lease, Collection<Path> cgroups) throws IOException {
         String lines = cgroups.stream().map(group -> group + "\n").collect(Collectors.joining());
         String text = lease.end().toMillis() / MILLIS_PER_CENTISECOND + " " + lease.fence() + "\n" + lines;
@@ -166,15 +179,18 @@ final class LeaseWatcher {
         writeAtomically(directory.resolve(task + LAPSED_SUFFIX), "");
     }
 
+    /// Returns whether a marker file shows that the task was stopped for lack of a valid lease from the leader.
     boolean hasLapsed(Id<Task> task) {
         return Files.exists(directory.resolve(task + LAPSED_SUFFIX));
     }
 
+    /// Deletes the file that marks the task as stopped by an expired lease.
     void clearLapseMarker(Id<Task> task) throws IOException {
         Files.deleteIfExists(directory.resolve(task + LAPSED_SUFFIX));
     }
 
-    /// Starts the watcher process unless a healthy watcher runs. Replaces a watcher that was killed or stopped.
+    /// Ensures that the watchdog process runs that kills tasks whose lease (permission to run) has expired.
+    /// Replaces a watchdog that was killed or stopped.
     void ensureRunning() throws IOException {
         boolean isWell = process.filter(ProcessHandle::isAlive)
                 .flatMap(known -> ProcessStatus.of((int) known.pid()))
@@ -190,6 +206,7 @@ final class LeaseWatcher {
         }
     }
 
+    /// Kills the watchdog shell process, if any, which would stop tasks once their permission to run has expired.
     void stop() {
         process.ifPresent(ProcessHandle::destroyForcibly);
         process = Optional.empty();
@@ -203,6 +220,7 @@ final class LeaseWatcher {
         }
     }
 
+    /// Starts a program without stdin, and discards the output.
     private static Process launch(String... command) throws IOException {
         return new ProcessBuilder(command)
                 .redirectInput(Path.of("/dev/null").toFile())

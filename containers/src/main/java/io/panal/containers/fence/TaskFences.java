@@ -35,37 +35,58 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Requests leases from the leader for this host's fenced tasks, which may run only while leased, and passes the
-/// leases to the kernel and the [LeaseWatcher]. Thread-safe.
+/// Enforces fencing against split brain: a fenced task may run only while this node holds a time-limited lease
+/// from the leader.
 ///
-/// Without a fenced task, there is neither a thread nor a watcher process.
+/// Requests the leases, and passes the deadlines to the kernel and the [LeaseWatcher]. Thread-safe. Without a
+/// fenced task, there is neither a thread nor a watcher process.
 public final class TaskFences implements AutoCloseable {
     /// The directory of the lease files, below the daemon's exec root.
     static final String DIRECTORY = "fences";
 
     private static final System.Logger LOG = System.getLogger(TaskFences.class.getName());
+    /// The longest wait between two checks of the tasks' leases from the leader.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+    /// Provides each container's cgroup path.
     private final ContainersSettings settings;
+    /// Lists this host's current containers.
     private final Supplier<List<Container>> containers;
+    /// Controls the process that kills tasks with expired leases, even if the daemon is dead.
     private final LeaseWatcher watcher;
+    /// Tracks the expiry of each task's lease, the leader's time-limited permission to run that prevents split
+    /// brain.
     private final NodeLeases leases = new NodeLeases();
+    /// The cgroups to kill and the network to cut when a task's lease from the leader expires, by task.
     private final Map<Id<Task>, Guard> guards = new TreeMap<>();
+    /// Sends lease renewal requests to the leader, without blocking.
     private Consumer<LeaseRequest> requestSender = _ -> {};
+    /// The host uptime at which the leader is next asked to renew the tasks' leases.
     private Duration nextRenewalAt = Duration.ZERO;
+    /// The last logged I/O error, kept so that a repeated error is logged once.
     private String lastFailure = "";
+    /// Indicates that an expired lease has stopped a task since the leader last sent the desired state.
     private volatile boolean hasUnreportedLapse;
+    /// Indicates that the thread that renews and applies leases is active.
     private boolean isRunning;
     private boolean isClosed;
 
-    /// The cgroups to kill and the network to cut when one task's lease expires, and the lease that was last
-    /// applied.
+    /// The state for stopping one task when the task's lease from the leader expires: the cgroups to kill, the
+    /// network to cut, and the last applied lease.
     private static final class Guard {
+        /// The cgroup directories whose processes are killed when the task's lease from the leader expires.
         final Set<Path> cgroups = new TreeSet<>();
+        /// The task's network namespace, which is cut off when the lease from the leader expires.
         Optional<NetworkNamespace> namespace = Optional.empty();
+        /// The packet filter that cuts the task's network once the leader's permission to run expires; empty
+        /// until first needed.
         Optional<NetworkLease> network = Optional.empty();
+        /// The task's lease as last passed to the watcher process, which kills the task at the expiry. Empty
+        /// if the lease must be passed again.
         Optional<NodeLeases.Lease> applied = Optional.empty();
 
+        /// Returns the packet filter that cuts the task's network once the leader's permission to run expires.
+        /// The handle is opened on first use; empty if the task has no network namespace.
         Optional<NetworkLease> openNetwork() throws IOException {
             if (network.isEmpty() && namespace.isPresent() && namespace.get().exists()) {
                 network = Optional.of(new NetworkLease(namespace.get()));
@@ -74,9 +95,10 @@ public final class TaskFences implements AutoCloseable {
         }
     }
 
-    /// An I/O action on a task's fence, whose failure is logged instead of thrown.
+    /// An I/O action that enforces a task's lease, such as writing the lease file. A failure is logged instead of
+    /// thrown.
     private interface Step {
-        /// Performs the I/O action on the fence.
+        /// Performs one I/O action that enforces a task's lease, such as writing the lease file.
         void run() throws IOException;
     }
 
@@ -100,8 +122,8 @@ public final class TaskFences implements AutoCloseable {
         requestSender = sender;
     }
 
-    /// Updates the set of fenced tasks from the leader's orders, and requests new leases at once. Call this before
-    /// the agent receives the orders.
+    /// Updates, from the leader's task assignments, which tasks need a lease to run, and requests new leases at
+    /// once. Call this before the agent receives the assignments.
     public synchronized void onOrders(List<Assignment> orders) {
         hasUnreportedLapse = false;
         if (leases.all().isEmpty() && orders.stream().allMatch(order -> order.fence() == 0)) {
@@ -119,13 +141,13 @@ public final class TaskFences implements AutoCloseable {
         wakeReconciler();
     }
 
-    /// Returns whether this host tracks the lease of any fenced task.
+    /// Returns whether this host has any fenced task, which may run only with a lease from the leader.
     public synchronized boolean hasLeases() {
         return !leases.all().isEmpty();
     }
 
-    /// Requests leases that outlast a planned stop of the daemon, and applies the leases to the kernel and the
-    /// watcher.
+    /// Asks the leader for longer leases, so that the tasks that need a lease survive a planned stop of the
+    /// daemon. Passes the new deadlines to the kernel and the watcher process.
     ///
     /// @return false if no leader has responded in time
     public synchronized boolean extendForStop(Deadline end) throws InterruptedException {
@@ -139,6 +161,7 @@ public final class TaskFences implements AutoCloseable {
         return leases.isReadyToStop();
     }
 
+    /// Wakes the thread that renews and applies the tasks' leases, and starts the thread if needed.
     private void wakeReconciler() {
         if (!isRunning && !leases.all().isEmpty()) {
             isRunning = true;
@@ -147,6 +170,7 @@ public final class TaskFences implements AutoCloseable {
         notifyAll();
     }
 
+    /// Renews and applies the tasks' leases, until closed or no task needs a lease.
     private synchronized void run() throws InterruptedException {
         while (!isClosed && !(leases.all().isEmpty() && guards.isEmpty())) {
             reconcile();
@@ -158,7 +182,9 @@ public final class TaskFences implements AutoCloseable {
         isRunning = false;
     }
 
-    /// Ends abandoned tasks, lifts obsolete fences, applies changed leases, and requests renewals when due.
+    /// Enforces and renews the leases from the leader that protect this node's tasks against split brain. Each
+    /// call ends abandoned tasks, stops enforcing obsolete leases, applies changed deadlines, and requests
+    /// renewals when due.
     private void reconcile() {
         leases.findAbandonedTasks(watcher.now()).forEach(this::onTaskEnded);
         for (Id<Task> task : List.copyOf(guards.keySet())) {
@@ -179,8 +205,9 @@ public final class TaskFences implements AutoCloseable {
         });
     }
 
-    /// Returns the fenced tasks whose process is gone although containerd has reported no exit. These leases are
-    /// not renewed, so the leader detects the end even if containerd hangs.
+    /// Finds the tasks with split-brain protection whose process has died without an exit event from containerd.
+    /// This node stops renewing the leases of these tasks, so that the leader detects the exit even if containerd
+    /// hangs.
     private Set<Id<Task>> findVanishedTasks() {
         Set<Id<Task>> vanished = new TreeSet<>();
         for (Container container : containers.get()) {
@@ -196,15 +223,18 @@ public final class TaskFences implements AutoCloseable {
         return vanished;
     }
 
-    /// Returns whether the watcher would kill the task no later than the current lease's expiry. A lease gets
-    /// shorter after a planned stop.
+    /// Returns whether the watcher process would kill the task in time when the task's current lease expires. The
+    /// kill deadline on disk can be later than that expiry, because leases get shorter after a planned daemon
+    /// stop.
     private boolean isGuarded(Id<Task> task) {
         Duration end = Objects.requireNonNull(leases.all().get(task)).end();
         return guardOf(task).applied.filter(applied -> applied.isExpired(end)).isPresent();
     }
 
-    /// Runs a step, and logs a new kind of failure instead of throwing. The next reconciliation retries, and a
-    /// renewal that is not applied only ends the lease earlier.
+    /// Runs an I/O action of split-brain protection, such as a lease renewal, and logs a failure instead of
+    /// throwing. A repeated failure is logged once.
+    ///
+    /// Ignoring a failure is safe: the next pass retries, and a missed renewal only stops the task earlier.
     private void attempt(Step step) {
         try {
             step.run();
@@ -216,6 +246,8 @@ public final class TaskFences implements AutoCloseable {
         }
     }
 
+    /// Returns the cgroups and network to cut off when the task's lease expires, collected from the containers on
+    /// first use.
     private Guard guardOf(Id<Task> task) {
         return guards.computeIfAbsent(task, _ -> {
             var guard = new Guard();
@@ -229,6 +261,7 @@ public final class TaskFences implements AutoCloseable {
         });
     }
 
+    /// Returns the swarm task to which a container or `pre_start` hook container belongs, if any.
     private Optional<Id<Task>> taskOf(ContainerPlan plan) {
         if (plan.origin().owner() instanceof Owner.PreStart hook) {
             return containers.get().stream()
@@ -239,6 +272,9 @@ public final class TaskFences implements AutoCloseable {
         return plan.origin().task().map(Owner.OfTask::task);
     }
 
+    /// Puts a container under its task's split-brain protection. Registers the container's cgroup and network
+    /// namespace, so that the container can be killed and disconnected when the leader's permission to run
+    /// expires.
     private void addToGuard(ContainerPlan plan, Guard guard) {
         guard.cgroups.add(Freezer.of(settings.cgroup(plan)).directory());
         if (plan.host().network() instanceof NetworkPlan.Joined(String path)) {
@@ -247,6 +283,7 @@ public final class TaskFences implements AutoCloseable {
         guard.applied = Optional.empty();
     }
 
+    /// Passes a task's lease deadline to the watcher process and the kernel's packet filter, unless unchanged.
     private void apply(Id<Task> task, NodeLeases.Lease lease) throws IOException {
         Guard guard = guardOf(task);
         if (guard.applied.equals(Optional.of(lease))) {
@@ -260,6 +297,7 @@ public final class TaskFences implements AutoCloseable {
         }
     }
 
+    /// Removes a task's kill deadline and packet filter, so that the task runs without a lease from the leader.
     private void liftFence(Id<Task> task) throws IOException {
         watcher.unwatch(task);
         Guard guard = guardOf(task);
@@ -272,7 +310,8 @@ public final class TaskFences implements AutoCloseable {
         guards.remove(task);
     }
 
-    /// Blocks until a fenced task has a lease to start. Returns at once for a task without a fence.
+    /// Blocks until the leader has granted the lease (time-limited permission) that a fenced task needs to start.
+    /// Returns at once for other tasks.
     ///
     /// @throws IOException if the lease is refused
     public synchronized void awaitLease(Id<Task> task) throws IOException, InterruptedException {
@@ -284,8 +323,12 @@ public final class TaskFences implements AutoCloseable {
         }
     }
 
-    /// Applies and checks the task's lease as the last step before a container's program runs. The process already
-    /// waits in the cgroup, so the watcher finds the process however long the start takes.
+    /// Enforces split-brain protection just before a container's program starts. Checks that a protected (fenced)
+    /// task has a lease, the leader's time-limited permission to run, and schedules the kill for the lease's
+    /// expiry.
+    ///
+    /// The container's process is already in the cgroup, so the watchdog can kill the process however long the
+    /// start takes.
     ///
     /// @throws IOException if a fenced task has no lease, or the host has no cgroup freezer
     public synchronized void admit(ContainerPlan plan) throws IOException {
@@ -307,14 +350,15 @@ public final class TaskFences implements AutoCloseable {
         }
     }
 
-    /// Marks the task's lease as lapsed, and returns the exception that rejects the start.
+    /// Creates the exception that rejects a task's start for lack of a fencing lease. Also marks the task's lease
+    /// as expired.
     private IOException refusal(Id<Task> task) throws IOException {
         watcher.markLapsed(task);
         return ContainersException.failure("the task has no lease");
     }
 
-    /// Kills the remaining processes of a fenced task, and drops the lease. Call this before reporting the task's
-    /// end, because the successor then starts.
+    /// Kills the remaining processes of a task that runs under a lease from the leader, and drops the lease. Call
+    /// this before reporting the task's end, because the replacement task then starts.
     public synchronized void onTaskEnded(Id<Task> task) {
         NodeLeases.Lease lease = leases.all().get(task);
         if (lease == null) {
@@ -338,7 +382,8 @@ public final class TaskFences implements AutoCloseable {
         });
     }
 
-    /// Returns whether an expired or missing lease has ended the task or prevented the start.
+    /// Returns whether a task was stopped, or not allowed to start, for lack of a valid lease (the leader's
+    /// time-limited permission to run).
     public boolean hasLapsed(Id<Task> task) {
         return watcher.hasLapsed(task);
     }
@@ -356,8 +401,8 @@ public final class TaskFences implements AutoCloseable {
         return new AgentEvent.Lapsed(task);
     }
 
-    /// Returns a node condition explaining that expired leases have stopped tasks, until orders from a leader
-    /// arrive again; otherwise an empty list.
+    /// Returns a health note if tasks were stopped because no leader renewed their leases; otherwise an empty
+    /// list. The note ends when a leader sends the desired state again.
     public List<Condition> conditions() {
         String cause = "its fenced tasks are stopped, because it has had no leader with a quorum for %d s"
                 .formatted(Fences.LEASE.toSeconds());
@@ -367,7 +412,7 @@ public final class TaskFences implements AutoCloseable {
                 : List.of();
     }
 
-    /// Deletes all fence state of a task whose containers have been removed.
+    /// Deletes the lease and the marker file of a task whose containers have been removed.
     public synchronized void onTaskRemoved(Id<Task> task) {
         onTaskEnded(task);
         leases.onTaskRemoved(task);

@@ -12,11 +12,16 @@ import java.util.Map;
 /// Source: Fluentd's Forward Protocol Specification v1, and MessagePack's specification. The field names are
 /// dockerd's.
 final class Fluentd implements Receiver {
+    /// The MessagePack type byte of an array with three elements.
     private static final int ARRAY_OF_3 = 0x93;
+    /// The MessagePack type byte of an unsigned 32-bit integer.
     private static final int UNSIGNED_32 = 0xce;
+    /// The MessagePack type byte of a map with a 16-bit entry count.
     private static final int MAP_16 = 0xde;
+    /// The MessagePack type byte of a string with a 32-bit length.
     private static final int TEXT_32 = 0xdb;
 
+    /// The container's ID, name, tag and attributes, which accompany each log line.
     private final LogSource sender;
     private final ReceiverConnection connection;
 
@@ -47,6 +52,7 @@ final class Fluentd implements Receiver {
         connection.send(bytes.toByteArray());
     }
 
+    /// Writes text as a MessagePack string.
     private static void writeString(DataOutputStream out, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         out.writeByte(TEXT_32);

@@ -16,11 +16,15 @@ import java.util.zip.GZIPOutputStream;
 ///
 /// Source: GELF's payload specification. The names of additional fields are dockerd's.
 final class Gelf implements Receiver {
+    /// The payload size of each UDP datagram of a chunked GELF message.
     private static final int CHUNK_BYTES = 1420;
+    /// GELF's limit on the UDP chunks of one message.
     private static final int CHUNKS_MAX = 128;
     private static final int CHUNK_HEADER_BYTES = 12;
 
+    /// The GELF fields that are equal in all of the container's messages, such as `host`.
     private final Map<String, Object> fields = new TreeMap<>();
+    /// Selects plain messages over TCP instead of compressed messages over UDP.
     private final boolean isTcp;
     private final ReceiverConnection connection;
 
@@ -56,6 +60,7 @@ final class Gelf implements Receiver {
         sendChunked(packed.toByteArray());
     }
 
+    /// Sends a compressed message over UDP, split into GELF chunks if too large for one datagram.
     private void sendChunked(byte[] bytes) throws IOException {
         int count = (bytes.length + CHUNK_BYTES - 1) / CHUNK_BYTES;
         if (count == 1 || count > CHUNKS_MAX) {

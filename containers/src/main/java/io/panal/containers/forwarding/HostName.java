@@ -8,6 +8,7 @@ import java.nio.file.Path;
 final class HostName {
     private HostName() {}
 
+    /// Returns the kernel's current hostname.
     static String read() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();

@@ -10,9 +10,11 @@ import java.util.Map;
 ///
 /// Source: systemd, `docs/JOURNAL_NATIVE_PROTOCOL.md`. The field names are dockerd's.
 final class Journald implements Receiver {
+    /// The Unix datagram socket of systemd's journal.
     static final ReceiverConnection.Address ADDRESS =
             new ReceiverConnection.Address("unixgram", "", 0, "/run/systemd/journal/socket");
 
+    /// The journal fields that are equal for all of the container's lines, such as `CONTAINER_ID`.
     private final Map<String, String> fields = new LinkedHashMap<>();
     private final ReceiverConnection connection;
 

@@ -10,6 +10,7 @@ public record LogSource(
         String id, String name, String image, String imageId, Map<String, String> attributes, String tag) {
     private static final int SHORT_ID_LENGTH = 12;
 
+    /// Returns the first 12 characters of the container's ID.
     String shortId() {
         return id.substring(0, SHORT_ID_LENGTH);
     }

@@ -28,6 +28,7 @@ interface ReceiverConnection extends Closeable {
     /// @param protocol the transport: tcp, udp or unixgram
     /// @param host the host name; empty if there is a path
     record Address(String protocol, String host, int port, String path) {
+        /// The transports that a log receiver's address may name.
         private static final List<String> PROTOCOLS = List.of("tcp", "udp", "unixgram");
 
         /// Parses `tcp://host:port`, `udp://host`, or a `unixgram` URI with a socket path.
@@ -49,6 +50,7 @@ interface ReceiverConnection extends Closeable {
                     uri.getPath() == null ? "" : uri.getPath());
         }
 
+        /// Looks up the log receiver's host name, and throws if the host is unknown.
         InetSocketAddress resolve() throws IOException {
             var address = new InetSocketAddress(host, port);
             if (address.isUnresolved()) {
@@ -80,17 +82,25 @@ interface ReceiverConnection extends Closeable {
     /// Sends log messages over TCP. Receivers acknowledge nothing, but a receiver that exits with unread bytes
     /// resets the connection; the last second's messages are then resent.
     final class Tcp implements ReceiverConnection {
+        /// The timeout for connecting to the log receiver.
         private static final int TIMEOUT_MILLIS = 5000;
+        /// The time for which sent log messages are kept for resending after a connection reset.
         private static final Duration RESEND_WINDOW = Duration.ofSeconds(1);
+        /// Limits the sent log messages that are kept for resending after a connection reset.
         private static final int RESEND_BYTES_MAX = 256 << 10;
 
         /// A recently sent message, kept until the expiry for resending after a connection reset.
         private record SentMessage(ByteBuffer message, Deadline expiry) {}
 
+        /// The log receiver's host and port.
         private final Address address;
+        /// The last second's log messages, oldest first, to resend after a connection reset.
         private final Deque<SentMessage> recent = new ArrayDeque<>();
+        /// The scratch buffer for the read that detects a closed connection.
         private final ByteBuffer discardBuffer = ByteBuffer.allocate(256);
+        /// The total size of the messages kept for resending.
         private int recentBytes;
+        /// The socket to the log receiver, replaced on each reconnect.
         private SocketChannel channel = SocketChannel.open();
 
         Tcp(Address address) throws IOException {
@@ -131,6 +141,7 @@ interface ReceiverConnection extends Closeable {
             return isEnded;
         }
 
+        /// Opens a new connection to the log receiver, and resends the messages that may have been lost.
         private void connect() throws IOException {
             channel.close();
             channel = SocketChannel.open();
@@ -145,6 +156,7 @@ interface ReceiverConnection extends Closeable {
             }
         }
 
+        /// Blocks until the whole message is written to the socket.
         private void write(ByteBuffer message) throws IOException {
             while (message.hasRemaining()) {
                 channel.write(message);
@@ -165,7 +177,9 @@ interface ReceiverConnection extends Closeable {
     /// Sends log messages over UDP, which may lose messages. The socket is connected, so that a closed port is at
     /// least detected.
     final class Udp implements ReceiverConnection {
+        /// The log receiver's host and port, resolved again for each message.
         private final Address address;
+        /// The socket to the log receiver, replaced after a failure or an address change.
         private DatagramChannel channel = DatagramChannel.open();
 
         Udp(Address address) throws IOException {
@@ -203,7 +217,9 @@ interface ReceiverConnection extends Closeable {
 
     /// Sends log messages as datagrams to a Unix socket of this host.
     final class UnixSocket implements ReceiverConnection {
+        /// The log receiver's socket file, such as `/dev/log`.
         private final Path path;
+        /// The local datagram socket from which log messages are sent.
         private final UnixDatagrams socket = UnixDatagrams.open();
 
         UnixSocket(Path path) throws IOException {

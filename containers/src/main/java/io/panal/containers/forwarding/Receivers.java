@@ -56,10 +56,12 @@ public final class Receivers {
         }
     }
 
+    /// Returns an error message if a log receiver's address has no host.
     private static Optional<String> findAddressError(ReceiverConnection.Address address) {
         return address.host().isEmpty() ? Optional.of("%s has no host".formatted(address)) : Optional.empty();
     }
 
+    /// Parses the log option `fluentd-address`; by default `tcp://127.0.0.1:24224`.
     private static ReceiverConnection.Address fluentdAddress(Map<String, String> options) {
         String address = options.getOrDefault("fluentd-address", "127.0.0.1:24224");
         return ReceiverConnection.Address.parse(address.contains("://") ? address : "tcp://" + address, 24224);
@@ -81,10 +83,11 @@ public final class Receivers {
         };
     }
 
-    /// Returns the local ports of TCP connections that have retransmitted a packet six times, which takes 13 s or
-    /// more.
+    /// Detects dead log receivers: returns the local ports of TCP connections that have retransmitted a packet six
+    /// times, which takes 13 s or more.
     ///
-    /// Writes to a host without power succeed for minutes. Source: Linux, `networking/proc_net_tcp.rst`.
+    /// Write errors would come too late, because writes to a host without power succeed for minutes. Source:
+    /// Linux, `networking/proc_net_tcp.rst`.
     public static Set<Integer> findStalledPorts() throws IOException {
         Set<Integer> ports = new HashSet<>();
         Path both = Path.of("/proc/net/tcp6");

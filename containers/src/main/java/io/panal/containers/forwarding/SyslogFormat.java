@@ -12,7 +12,9 @@ import java.util.Optional;
 /// @param format the format's name: rfc3164, rfc5424, rfc5424micro, or empty for the local format
 /// @param facility the syslog facility, 0 to 23
 record SyslogFormat(String format, int facility, String host, String tag) {
+    /// The valid values of the log option `syslog-format`; empty selects the local format.
     private static final List<String> FORMATS = List.of("", "rfc3164", "rfc5424", "rfc5424micro");
+    /// The names of the syslog facilities, indexed by facility number.
     private static final List<String> FACILITIES = List.of(
             "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp");
     private static final int FACILITY_LOCAL0 = 16;
@@ -22,11 +24,14 @@ record SyslogFormat(String format, int facility, String host, String tag) {
 
     private static final DateTimeFormatter RFC_3164_TIMESTAMP =
             DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
+    /// The timestamp format for `rfc5424`, in whole seconds.
     private static final DateTimeFormatter SECONDS =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX").withZone(ZoneId.systemDefault());
+    /// The timestamp format for `rfc5424micro`.
     private static final DateTimeFormatter MICROSECONDS =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSXXX").withZone(ZoneId.systemDefault());
 
+    /// Creates a container's syslog formatter from the options `syslog-format` and `syslog-facility`.
     static SyslogFormat of(Map<String, String> options, LogSource sender) {
         return new SyslogFormat(
                 options.getOrDefault("syslog-format", ""),
@@ -35,10 +40,14 @@ record SyslogFormat(String format, int facility, String host, String tag) {
                 sender.tag());
     }
 
+    /// Parses the log option `syslog-address`; by default `/dev/log`.
     static ReceiverConnection.Address address(Map<String, String> options) {
         return ReceiverConnection.Address.parse(options.getOrDefault("syslog-address", DEFAULT_ADDRESS), 514);
     }
 
+    /// Returns an error message for an invalid syslog format or facility.
+    ///
+    /// @throws IllegalArgumentException if the address is malformed
     static Optional<String> findOptionError(Map<String, String> options) {
         if (!FORMATS.contains(options.getOrDefault("syslog-format", ""))) {
             return Optional.of("Invalid syslog format");
@@ -58,6 +67,8 @@ record SyslogFormat(String format, int facility, String host, String tag) {
         return name.matches("[0-9]|1[0-9]|2[0-3]") ? Integer.parseInt(name) : FACILITIES.indexOf(name);
     }
 
+    /// Formats a container's output line as a syslog message, with the severity `err` for stderr and `info` for
+    /// stdout.
     String formatLine(Receiver.Line line) {
         int priority = 8 * facility + (line.isError() ? SEVERITY_ERROR : SEVERITY_INFORMATIONAL);
         long pid = ProcessHandle.current().pid();

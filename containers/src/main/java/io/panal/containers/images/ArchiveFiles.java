@@ -25,6 +25,7 @@ import java.util.Optional;
 /// A file too large for a JSON document can only be a layer, and is streamed directly into the store, so each byte
 /// is written once. All smaller files are concatenated in one scratch file.
 record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> places) {
+    /// Limits the links that are followed to reach a file in an image archive.
     private static final int LINK_DEPTH_MAX = 8;
 
     /// The location of an archive entry's content.
@@ -33,6 +34,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
     /// @param link the target's name if the entry is a link; otherwise empty
     /// @param stored the blob in the store, for a large file
     record Location(long start, long sizeBytes, String link, Optional<ImageLayer> stored) {
+        /// Describes an archive entry that is a symlink or hard link to the entry `target`.
         static Location linkTo(String target) {
             return new Location(0, 0, target, Optional.empty());
         }
@@ -75,6 +77,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
         return new ArchiveFiles(store, smallFiles, Map.copyOf(places));
     }
 
+    /// Returns a symlink's target as a normalized path from the archive's root.
     private static String resolveSymlinkTarget(TarEntry link) throws IOException {
         Path folder = FileNames.path("/" + link.name()).getParent();
         return folder == null

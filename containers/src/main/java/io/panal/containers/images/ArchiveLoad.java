@@ -35,10 +35,13 @@ import tools.jackson.databind.JsonNode;
 ///
 /// Source: moby's `image/tarexport/load.go`; opencontainers/image-spec, `image-layout.md`.
 public final class ArchiveLoad {
+    /// The buffer size for copying a blob from the archive to the store.
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final ImageStore store;
+    /// The contents of the archive that `docker load` has sent.
     private final ArchiveFiles files;
+    /// The platform to select from a multi-platform image.
     private final Platform platform;
 
     private ArchiveLoad(ImageStore store, ArchiveFiles files, Platform platform) {
@@ -73,6 +76,7 @@ public final class ArchiveLoad {
         }
     }
 
+    /// Detects the archive's format (Docker manifest, OCI layout or legacy), and imports the images.
     private static List<LoadedImage> load(ImageStore store, ArchiveFiles files, Platform platform) throws IOException {
         ArchiveLoad load = new ArchiveLoad(store, files, platform);
         try {
@@ -93,10 +97,12 @@ public final class ArchiveLoad {
         throw new IOException("invalid archive: does not contain a manifest.json");
     }
 
+    /// Parses an untrusted JSON document from the archive, with a size limit.
     private static JsonNode json(byte[] bytes) {
         return LimitedJson.read("manifest.json", bytes, Manifest.LARGEST_BYTES);
     }
 
+    /// Imports each image that the archive's `manifest.json` lists, keeping the original digest where possible.
     private List<LoadedImage> loadDockerManifest(JsonNode list) throws IOException {
         List<LoadedImage> all = new ArrayList<>();
         // Docker's classic store writes `LayerSources`, and new manifests whose digests no registry knows.
@@ -121,6 +127,8 @@ public final class ArchiveLoad {
         return array.valueStream().map(text -> text.asString("")).toList();
     }
 
+    /// Imports an image from the configuration and the layers at `paths`, and generates the manifest that the
+    /// archive lacks.
     private LoadedImage importWithNewManifest(byte[] configuration, List<String> paths, List<Reference> tags)
             throws IOException {
         JsonNode diffIds =
@@ -185,6 +193,7 @@ public final class ArchiveLoad {
         return all;
     }
 
+    /// Parses image references, with `latest` as the default tag.
     private static List<Reference> parseTags(List<String> texts) throws IOException {
         List<Reference> tags = new ArrayList<>();
         for (String text : texts) {
@@ -197,8 +206,8 @@ public final class ArchiveLoad {
         return tags;
     }
 
-    /// Returns the store names to add for an image that gets a new manifest, and so cannot be named by a known
-    /// digest.
+    /// Returns the names to register for a loaded image without an original manifest. Existing images are compared
+    /// by image ID, because no manifest digest is known.
     private List<String> namesToAdd(byte[] configuration, List<Reference> tags) throws IOException {
         String id = Digest.of(configuration).toString();
         return namesToAdd(
@@ -228,6 +237,8 @@ public final class ArchiveLoad {
         return names;
     }
 
+    /// Copies the layer at an archive path into the image store, unless already stored while the archive was
+    /// received.
     private ImageLayer importLayer(ImageImport imageImport, String path, Optional<String> diffId) throws IOException {
         ArchiveFiles.Location place = files.require(path);
         if (place.stored().isPresent()) {
@@ -240,6 +251,7 @@ public final class ArchiveLoad {
         }
     }
 
+    /// Reads up to `left` bytes into `piece`, and returns the count. Throws at the end of the stream.
     private static int readChunk(InputStream in, byte[] piece, long left) throws IOException {
         int count = in.readNBytes(piece, 0, (int) Math.min(piece.length, left));
         if (count == 0) {
@@ -248,6 +260,8 @@ public final class ArchiveLoad {
         return count;
     }
 
+    /// Copies an archive file into the content store under `digest`, skipping the bytes that the store already
+    /// has.
     private void importBlob(ImageImport imageImport, ArchiveFiles.Location place, String digest) throws IOException {
         byte[] piece = new byte[BUFFER_BYTES];
         try (ContentWriter writer = imageImport.write(digest, place.sizeBytes());
@@ -264,6 +278,7 @@ public final class ArchiveLoad {
         }
     }
 
+    /// Imports each image that the archive's `index.json` lists, with the digest unchanged.
     private List<LoadedImage> loadOciLayout() throws IOException {
         List<LoadedImage> all = new ArrayList<>();
         for (Descriptor entry : LayoutImage.entries(files)) {

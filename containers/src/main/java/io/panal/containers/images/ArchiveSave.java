@@ -36,10 +36,15 @@ import tools.jackson.databind.node.ObjectNode;
 /// Source: moby's `image/tarexport/save.go` as of Docker 25.
 public final class ArchiveSave {
     private final ImageStore store;
+    /// Writes the output archive of `docker save`.
     private final TarWriter tar;
+    /// The blobs already in the archive, so that shared layers are written once.
     private final Set<String> writtenDigests = new HashSet<>();
+    /// The descriptors collected for the archive's `index.json`.
     private final ArrayNode manifests = JsonMapper.shared().createArrayNode();
+    /// The entries collected for the archive's `manifest.json`.
     private final ArrayNode dockerManifest = JsonMapper.shared().createArrayNode();
+    /// The content of the legacy `repositories` file: each image's top layer, by name and tag.
     private final ObjectNode repositories = JsonMapper.shared().createObjectNode();
 
     private ArchiveSave(ImageStore store, TarWriter tar) {
@@ -99,6 +104,7 @@ public final class ArchiveSave {
         save.tar.finish();
     }
 
+    /// Copies an image's index, manifest, configuration and layers to the archive unchanged.
     private void writeStoredBlobs(StoredImage image) throws IOException {
         Set<String> blobs = new TreeSet<>(List.of(
                 image.digest(),
@@ -112,22 +118,27 @@ public final class ArchiveSave {
         }
     }
 
+    /// Adds a root-owned directory entry to the tar archive.
     private void writeDirectory(String name) throws IOException {
         tar.add(TarEntry.directory(name, 0755, TarEntry.Owner.ROOT, Instant.EPOCH));
     }
 
+    /// Adds a root-owned file to the tar archive.
     private void writeFile(String name, byte[] content) throws IOException {
         writeFile(name, content.length, new ByteArrayInputStream(content));
     }
 
+    /// Streams a root-owned file into the tar archive.
     private void writeFile(String name, long sizeBytes, InputStream content) throws IOException {
         tar.add(TarEntry.file(name, 0644, TarEntry.Owner.ROOT, Instant.EPOCH, sizeBytes), content);
     }
 
+    /// Returns a blob's path in an OCI layout, such as `blobs/sha256/HEX`.
     private static String blobPath(String digest) {
         return "blobs/" + digest.replace(':', '/');
     }
 
+    /// Writes an image's layers, configuration and a new manifest to the archive, and records the tags.
     private void writeImage(TaggedImage tagged) throws IOException {
         StoredImage image = tagged.image();
         byte[] configuration = store.readConfigurationJson(image);
@@ -179,6 +190,7 @@ public final class ArchiveSave {
         one.set("LayerSources", sources);
     }
 
+    /// Adds a blob to the archive, unless that digest was already written.
     private void writeBlobOnce(String digest, byte[] content, Instant modified) throws IOException {
         if (writtenDigests.add(digest)) {
             tar.add(
@@ -205,6 +217,7 @@ public final class ArchiveSave {
         return plain;
     }
 
+    /// Opens a stored layer for reading, and decompresses gzip if `zipped`.
     private InputStream open(ImageLayer layer, boolean zipped) throws IOException {
         InputStream blob = store.open(layer.digest(), 0);
         return zipped ? new GZIPInputStream(blob, 1 << 16) : blob;
@@ -218,6 +231,10 @@ public final class ArchiveSave {
         }
     }
 
+    /// Builds an OCI image manifest as JSON.
+    ///
+    /// @param configuration the digest of the image's configuration
+    /// @param sizeBytes the configuration's size
     private static byte[] createManifest(String configuration, long sizeBytes, List<ImageLayer> layers) {
         ObjectNode manifest = JsonMapper.shared().createObjectNode();
         manifest.put("schemaVersion", 2);
@@ -228,12 +245,14 @@ public final class ArchiveSave {
         return JsonMapper.shared().writeValueAsBytes(manifest);
     }
 
+    /// Sets the three required fields of an OCI descriptor in `node`.
     private static void fillDescriptor(ObjectNode node, String mediaType, String digest, long sizeBytes) {
         node.put("mediaType", mediaType);
         node.put("digest", digest);
         node.put("size", sizeBytes);
     }
 
+    /// Writes the OCI layout's `index.json`, which lists all saved images.
     private void writeIndex() throws IOException {
         ObjectNode index = JsonMapper.shared().createObjectNode();
         index.put("schemaVersion", 2);
@@ -242,6 +261,7 @@ public final class ArchiveSave {
         writeFile("index.json", JsonMapper.shared().writeValueAsBytes(index));
     }
 
+    /// Writes the archive's metadata files, such as `index.json` and `manifest.json`, and ends the tar stream.
     private void finish() throws IOException {
         writeIndex();
         writeFile("manifest.json", JsonMapper.shared().writeValueAsBytes(dockerManifest));

@@ -18,7 +18,9 @@ public final class EarlyPulls implements ImageSource {
     /// point to another image.
     private static final Duration VALIDITY = Duration.ofMinutes(1);
 
+    /// Performs the actual image pulls.
     private final ImageSource source;
+    /// The images pulled ahead of a service update that no task has used yet.
     private final Map<TaskImage, PrePulledImage> pulled = new ConcurrentHashMap<>();
 
     /// The store name of a pre-pulled image, and the time since the pull.

@@ -20,6 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param hasDockerTypes whether the documents use Docker's media types instead of OCI's
 public record ImageForm(LayerCompression packing, List<Annotation> annotations, boolean hasDockerTypes) {
+    /// The default format for publishing an image: gzip layers, OCI media types and no annotations.
     public static final ImageForm DEFAULT = new ImageForm(LayerCompression.DEFAULT, List.of(), false);
 
     public ImageForm {
@@ -29,9 +30,13 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
     /// The part of an image that holds an annotation: a manifest, an index, or the descriptor that refers to
     /// either.
     public enum AnnotationTarget {
+        /// Annotates one platform's image manifest.
         MANIFEST,
+        /// Annotates the index entry that refers to a manifest.
         MANIFEST_DESCRIPTOR,
+        /// Annotates the multi-platform image index.
         INDEX,
+        /// Annotates the descriptor that refers to the image index.
         INDEX_DESCRIPTOR
     }
 
@@ -80,6 +85,7 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
         }
     }
 
+    /// Adds the requested annotations to a manifest in place, and switches to Docker's media types if requested.
     private void applyToManifest(ObjectNode manifest, Platform platform) {
         annotate(manifest, AnnotationTarget.MANIFEST, Optional.of(platform));
         if (hasDockerTypes) {
@@ -94,6 +100,8 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
         }
     }
 
+    /// Adds the requested annotations to an image index and its entries, and switches to Docker's media type if
+    /// requested.
     private void applyToIndex(ObjectNode index, List<Platform> platforms) {
         annotate(index, AnnotationTarget.INDEX, Optional.empty());
         for (int i = 0; i < platforms.size(); i++) {

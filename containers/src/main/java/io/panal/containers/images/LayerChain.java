@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param paths the paths of the layers in the archive, lowest first
 /// @param top the document of the top layer, which holds the image's settings
 record LayerChain(List<String> paths, ObjectNode top) {
+    /// Collects a legacy image's layers, by following the `parent` links from the top layer.
     static LayerChain read(ArchiveFiles files, String topId) throws IOException {
         ObjectNode top = document(files, topId);
         List<String> paths = new ArrayList<>();
@@ -33,6 +34,7 @@ record LayerChain(List<String> paths, ObjectNode top) {
         return new LayerChain(paths, top);
     }
 
+    /// Parses one layer's metadata file, `ID/json`, in a legacy image archive.
     private static ObjectNode document(ArchiveFiles files, String id) throws IOException {
         JsonNode document = ConfigurationDocument.read(files.readDocument(id + "/json"));
         if (document instanceof ObjectNode object) {

@@ -27,6 +27,7 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
     /// The default compression, gzip, which registries expect.
     public static final LayerCompression DEFAULT = new LayerCompression(Compression.GZIP, Optional.empty(), false);
 
+    /// The size of the gzip compressor's output buffer.
     private static final int BUFFER_BYTES = 1 << 18;
     private static final int DEFAULT_ZSTD_LEVEL = 3;
     /// Limits the zstd level. Higher levels need hundreds of megabytes of memory, also for decompression.
@@ -45,6 +46,7 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
         return packed;
     }
 
+    /// Converts a layer from the `stored` compression to this compression, and adds the new blob to the import.
     private ImageLayer recompress(ImageStore store, ImageImport imageImport, ImageLayer layer, Compression stored)
             throws IOException {
         try (InputStream blob = store.open(layer.digest(), 0);
@@ -68,6 +70,7 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
         return new InterruptedIOException("interrupted while a layer was compressed");
     }
 
+    /// Compresses a layer's tar stream at the configured level, and leaves `out` open.
     private void gzip(InputStream archive, OutputStream out) throws IOException {
         int chosen = Math.clamp(
                 level.orElse(Deflater.DEFAULT_COMPRESSION), Deflater.DEFAULT_COMPRESSION, Deflater.BEST_COMPRESSION);
@@ -105,6 +108,7 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
         }
     }
 
+    /// Starts the host's `zstd` program, compressing stdin to stdout at the configured level.
     private Process startZstd() throws IOException {
         int chosen = Math.clamp(level.orElse(DEFAULT_ZSTD_LEVEL), 1, ZSTD_LEVEL_MAX);
         try {

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 /// @param name the image's full name in the layout, if any
 /// @param root the document that the image's digest names: the manifest, or the index that lists the manifest
 record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest) {
+    /// The config media types that mark a manifest as an image rather than another OCI artifact.
     private static final List<String> IMAGE_CONFIG_MEDIA_TYPES =
             List.of(MediaType.OCI_CONFIG, MediaType.DOCKER_CONFIG, "application/octet-stream", "");
     /// Matches the tag of an index that lists an image's referrers (OCI distribution, "Referrers Tag Schema").
@@ -32,6 +33,7 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
         return images;
     }
 
+    /// Returns whether an `index.json` entry is a signature, attestation or other non-image.
     private static boolean isArtifact(ArchiveFiles files, Descriptor entry) throws IOException {
         if (entry.annotations().containsKey("io.containerd.manifest.subject")) {
             return true;
@@ -53,6 +55,7 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
         };
     }
 
+    /// Returns all descriptors in the archive's `index.json`, including non-images; empty without that file.
     private static List<Descriptor> allEntries(ArchiveFiles files) throws IOException {
         return files.find("index.json").isPresent()
                         && Manifest.parse(files.readDocument("index.json"), MediaType.OCI_INDEX)
@@ -99,6 +102,7 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
         return files.find(blobPath(blob.digest())).isPresent();
     }
 
+    /// Reads a manifest or index from the archive, and verifies the digest.
     private static Manifest read(ArchiveFiles files, Descriptor one) throws IOException {
         byte[] bytes = files.readDocument(blobPath(one.digest()));
         if (!one.digest().matches(one.digest().hasher().digest(bytes))) {
@@ -108,6 +112,7 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
         return Manifest.parse(bytes, one.mediaType());
     }
 
+    /// Returns the full image name from an `index.json` entry's annotations; empty if missing or only a tag.
     private static Optional<String> name(Descriptor entry) {
         return Optional.ofNullable(entry.annotations().get("io.containerd.image.name"))
                 .or(() -> Optional.ofNullable(entry.annotations().get("org.opencontainers.image.ref.name"))
@@ -115,10 +120,12 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
                 .filter(name -> !name.isEmpty());
     }
 
+    /// Returns a blob's path in an OCI layout, such as `blobs/sha256/HEX`.
     static String blobPath(Digest digest) {
         return "blobs/%s/%s".formatted(digest.algorithm(), digest.hex());
     }
 
+    /// Returns the digest of the image's top document: the index, or else the manifest.
     Digest digest() {
         return root.descriptor().digest();
     }

@@ -35,14 +35,17 @@ import java.util.function.Consumer;
 /// Names in the store are fully qualified: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`.
 public final class LocalImages {
     private static final System.Logger LOG = System.getLogger(LocalImages.class.getName());
+    /// The hint appended to a failed pull by digest, if the image may have come from `docker load`.
     private static final String LOADED_IMAGE_ADVICE =
             "if you have loaded this image, its archive did not contain that digest, as "
                     + "those of Docker's classic store never do: give the image a tag, and name it without the digest";
 
     private final ImageStore store;
+    /// Writes pulled blobs to containerd's store.
     private final StoreSink sink;
     private final Puller puller;
     private final Pusher pusher;
+    /// Serializes calls of [#pullAs], which add and remove a temporary image name.
     private final ReentrantLock pullAsLock = new ReentrantLock();
 
     /// Creates the puller and the pusher for an image store.
@@ -81,7 +84,7 @@ public final class LocalImages {
         return pulled;
     }
 
-    /// Returns the origin that stands for an image's registry and mirrors, without sending a request.
+    /// Returns a download source for the image's registry and mirrors, without sending a request.
     public Origin registry(Puller.Order order) {
         return puller.registry(order);
     }
@@ -103,8 +106,8 @@ public final class LocalImages {
         return pulled;
     }
 
-    /// Returns whether an unknown digest reference could mean a local image that came from no registry, as after
-    /// `docker load`.
+    /// Returns whether the user may mean an image from `docker load`, which has no registry digest. Decides
+    /// whether the error for an unknown digest gets advice about such images.
     private boolean mayBeLoaded(Reference name) throws IOException {
         return name.digest().isPresent()
                 && store.nameOf(name.digest().get().toString()).isEmpty()
@@ -137,15 +140,18 @@ public final class LocalImages {
                 name, mustPushUnchanged(name, image) ? image : compressForPush(name, image), credentials, progress);
     }
 
-    /// Returns whether recompressing the image would lose annotations, other platforms, or a digest that the
-    /// registry already has. buildx pushes an image once more after the builder's push.
+    /// Returns whether an image must be pushed without recompression, to keep annotations, other platforms, or a
+    /// digest that the registry already has.
+    ///
+    /// The last case arises because buildx pushes an image again after the builder's push.
     private boolean mustPushUnchanged(Reference name, StoredImage image) throws IOException {
         return image.names().contains(name.name() + "@" + image.digest())
                 || Codec.JSON.parse(store.readAll(image.digest())).has("annotations")
                 || store.platformImages(image).size() > 1;
     }
 
-    /// Pushes an image exactly as stored, and adds the name with the registry's digest if the digests match.
+    /// Pushes an image exactly as stored. If the registry reports the same digest, also gives the local image the
+    /// name `repository@digest`.
     public Descriptor pushUnchanged(
             Reference name, StoredImage packed, RegistryCredentials credentials, Consumer<PullProgress> progress)
             throws IOException {
@@ -157,10 +163,10 @@ public final class LocalImages {
         return pushed;
     }
 
-    /// Returns the image with the compressed layers that registries expect.
+    /// Returns a version of the image with compressed layers, as registries expect.
     ///
-    /// The name moves to the new image, because services are pinned to the digest in the registry. The previous
-    /// image stays available by digest.
+    /// Compression changes the digest, and services are pinned to the registry's digest, so the tag moves to the
+    /// compressed image. The original image stays available by digest.
     private StoredImage compressForPush(Reference name, StoredImage image) throws IOException {
         try (ImageImport imageImport = store.beginImport()) {
             List<ImageLayer> packed = LayerCompression.DEFAULT.convertLayers(store, imageImport, image);

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// refers to the blobs.
 final class StoreSink implements ContentSink {
     private final ImageStore store;
+    /// The containerd lease that protects the blobs of all running pulls from garbage collection; null while
+    /// unused.
     private @Nullable ImageImport sharedLease;
+    /// The number of pulls and blob writers that use the shared containerd lease.
     private int leaseReferenceCount;
 
     StoreSink(ImageStore store) {
@@ -40,12 +43,15 @@ final class StoreSink implements ContentSink {
         return this::releaseLease;
     }
 
-    /// A running pull's reference to the shared containerd lease.
+    /// Keeps a running pull's content from being garbage-collected until closed. Refers to the containerd lease
+    /// that pulls share.
     interface Hold extends AutoCloseable {
         @Override
         void close() throws ContainersException;
     }
 
+    /// Takes a reference to the containerd lease that protects blobs from garbage collection, and creates the
+    /// lease if needed.
     private synchronized ImageImport acquireLease() throws ContainersException {
         ImageImport lease = sharedLease;
         if (lease == null) {
@@ -56,6 +62,7 @@ final class StoreSink implements ContentSink {
         return lease;
     }
 
+    /// Drops a reference to the shared containerd lease, and ends the lease with the last reference.
     private synchronized void releaseLease() throws ContainersException {
         leaseReferenceCount--;
         if (leaseReferenceCount == 0 && sharedLease != null) {
@@ -87,6 +94,7 @@ final class StoreSink implements ContentSink {
                 : Optional.of(digest(stored.get().digest()));
     }
 
+    /// Parses a digest such as `sha256:HEX`.
     private static Digest digest(String text) throws IOException {
         try {
             return Digest.parse(text);
@@ -140,7 +148,9 @@ final class StoreSink implements ContentSink {
 
     /// Writes one downloaded blob to the store, and holds the shared containerd lease until closed.
     private final class BlobWriter implements Writer {
+        /// The file that receives the blob's downloaded bytes.
         private final BlobFile file;
+        /// The blob's expected digest, which is verified on commit.
         private final String digest;
 
         BlobWriter(BlobFile file, String digest) {

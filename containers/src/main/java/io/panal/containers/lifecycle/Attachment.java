@@ -6,7 +6,9 @@ import java.util.Optional;
 
 /// A client's connection to a container's stdin, stdout and stderr for one run, as by `docker attach`.
 public final class Attachment implements AutoCloseable {
+    /// The container to which the client is attached.
     private final TrackedContainer container;
+    /// The container's output that is not yet sent to this client.
     private final OutputBuffer buffer;
 
     Attachment(TrackedContainer container) {

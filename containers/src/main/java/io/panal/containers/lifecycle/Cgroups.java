@@ -11,11 +11,13 @@ import java.util.TreeMap;
 
 /// Prepares the containers' parent cgroup, and reads cgroup data that containerd does not report.
 public final class Cgroups {
+    /// The mount point of the cgroup file system.
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
 
     /// The cgroup into which [#prepareParent] moves the processes of the root cgroup.
     private static final String DAEMON_CGROUP = "panal.daemon";
 
+    /// The cgroup v2 controllers to enable for containers, where available.
     private static final List<String> CONTROLLERS = List.of("cpu", "cpuset", "memory", "pids", "io");
 
     private Cgroups() {}
@@ -79,6 +81,7 @@ public final class Cgroups {
         }
     }
 
+    /// Moves a process into a cgroup. Ignores a process that no longer exists.
     private static void move(String pid, Path group) throws IOException {
         try {
             Files.writeString(group.resolve("cgroup.procs"), pid);
@@ -91,6 +94,7 @@ public final class Cgroups {
         }
     }
 
+    /// Enables the available resource controllers for a cgroup's children, through `cgroup.subtree_control`.
     private static void enableControllers(Path group) throws IOException {
         var available = List.of(
                 Files.readString(group.resolve("cgroup.controllers")).strip().split(" "));

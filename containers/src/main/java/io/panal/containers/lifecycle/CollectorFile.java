@@ -17,6 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// The file has the few fields of dockerd's file that collectors read, under the same names. The daemon never
 /// reads these fields.
 final class CollectorFile {
+    /// The name of dockerd's container metadata file, which log collectors read.
     private static final String NAME = "config.v2.json";
 
     private CollectorFile() {}

@@ -33,12 +33,19 @@ final class ContainerCreator {
     private static final System.Logger LOG = System.getLogger(ContainerCreator.class.getName());
 
     private final ContainersSettings settings;
+    /// The host's kernel features and capabilities, which shape the OCI runtime specification.
     private final HostFeatures host;
+    /// Reads files in an image's layers, such as the user accounts.
     private final LayerFiles layers;
+    /// Stores the containers' metadata in containerd.
     private final ContainerRecords records;
+    /// Creates and removes the containers' writable layers.
     private final ContainerTasks tasks;
+    /// Executes the starts, stops and removals of the created containers.
     private final Lifecycle lifecycle;
+    /// Reads the containers' stdout and stderr.
     private final StreamPump pump;
+    /// Mounts a new container's volumes, so that the image's files can be copied in.
     private final VolumeMounts volumes;
 
     ContainerCreator(
@@ -59,6 +66,8 @@ final class ContainerCreator {
         this.volumes = volumes;
     }
 
+    /// Creates a container without starting a process: host files, containerd record, writable layer and initial
+    /// volume contents. Cleans up on failure.
     TrackedContainer create(ContainerPlan requested, StoredImage image) throws IOException {
         var labels = new TreeMap<String, String>(image.configuration().labels());
         labels.putAll(requested.labels());
@@ -107,8 +116,8 @@ final class ContainerCreator {
         }
     }
 
-    /// Deletes the records of containers whose creation a previous daemon did not finish, and which may lack the
-    /// writable layer or a volume's files. [Leftovers#sweep] then deletes the directories.
+    /// Deletes the containers that a previous daemon left half-created, possibly without the writable layer or a
+    /// volume's files. [Leftovers#sweep] then deletes the directories.
     void undoUnfinished() throws IOException {
         for (String id : new Leftovers(settings).unfinishedCreations()) {
             try {
@@ -130,6 +139,7 @@ final class ContainerCreator {
         return plan.mounts().isEmpty() ? work.run() : SingleUseThread.run(work);
     }
 
+    /// Merges the container's health check over the image's `HEALTHCHECK`; empty if absent or disabled.
     private static Optional<HealthPlan> effectiveHealthCheck(ContainerPlan plan, ImageConfiguration image) {
         return plan.host()
                 .health()
@@ -147,6 +157,8 @@ final class ContainerCreator {
                 found, directory, new ContainerOutput(pump, directory, plan, lifecycle.forwarders), lifecycle);
     }
 
+    /// Builds the OCI settings of the container's main process, with the image's command, environment, directory
+    /// and user as defaults.
     private RuntimeProcess process(ContainerPlan plan, ImageConfiguration.ImageProcess image, Accounts accounts)
             throws ContainersException {
         var requested = plan.process();
@@ -166,6 +178,7 @@ final class ContainerCreator {
                 requested.terminalSize());
     }
 
+    /// Returns the container's full command line, prefixed with the init program for `--init`.
     private static List<String> arguments(ContainerPlan plan, ImageConfiguration.ImageProcess image)
             throws ContainersException {
         var arguments = RuntimeProcess.arguments(plan.process(), image);

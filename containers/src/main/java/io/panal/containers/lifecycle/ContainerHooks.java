@@ -52,6 +52,8 @@ public final class ContainerHooks {
         }
     }
 
+    /// Executes one hook command in the container, and waits. A non-zero exit code is an error unless the
+    /// container has stopped.
     private void runHook(String phase, String id, Hook hook) throws IOException, InterruptedException {
         Execution execution;
         try {
@@ -77,6 +79,7 @@ public final class ContainerHooks {
         return containers.find(id).filter(now -> now.state().isRunning()).isPresent();
     }
 
+    /// Converts a lifecycle hook to the settings of an exec without terminal or stdin.
     private static ExecPlan plan(Hook hook) {
         return new ExecPlan(
                 hook.command(),
@@ -107,6 +110,7 @@ public final class ContainerHooks {
         return end.remaining().compareTo(GRACE_MIN) < 0 ? GRACE_MIN : end.remaining();
     }
 
+    /// Executes the `pre_stop` hooks in order, and only logs failures.
     private void runPreStopCommands(String id, Hooks hooks) {
         for (Hook hook : hooks.preStop()) {
             try {

@@ -39,9 +39,10 @@ import java.util.stream.Stream;
 /// has a rule, this class follows Engine 28; `docs/decisions/container-life.md` lists the invariants and the
 /// differences.
 final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
+    /// The longest wait for the process's exit after SIGKILL, before the stop requests fail.
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(15);
-    /// The grace period from which a stop never escalates to SIGKILL. The largest values that a client can send
-    /// would overflow an `Instant`.
+    /// The grace period at or above which a stop never escalates to SIGKILL. Larger values from a client could
+    /// overflow an `Instant`.
     private static final Duration INFINITE_GRACE = Duration.ofDays(36_500);
 
     private static final Duration RESTART_DELAY_MIN = Duration.ofMillis(100);
@@ -49,18 +50,25 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     /// The run time after which the restart backoff is reset.
     private static final Duration STABLE_RUN = Duration.ofSeconds(10);
 
+    /// The error recorded for a container whose start a previous daemon did not finish.
     private static final String INTERRUPTED_START_MESSAGE = "the daemon ended while it started the container";
+    /// The response to a request that has succeeded.
     private static final Outcome DONE = new Done(true);
+    /// The response if the container was already in the requested state.
     private static final Outcome UNCHANGED = new Done(false);
 
+    /// The container's full ID.
     private final String id;
-    /// The requests without a response yet, by ticket. Between actions, only `Wait` requests and requests that
-    /// await the process's exit remain.
+    /// The container's lifecycle requests that await a response, by request number. While no operation is running,
+    /// only `Wait` requests and other requests that await the process's exit remain.
     private final Map<Long, LifeRequest> pendingRequests = new LinkedHashMap<>();
 
+    /// The side effects collected while the current event is handled.
     private final List<LifeEffect> effects = new ArrayList<>();
 
+    /// The container's current state and restart count, as persisted for the next daemon.
     private LifeRecord record;
+    /// The container's restart policy and `--rm` setting.
     private LifePolicy policy = LifePolicy.NONE;
     /// Indicates that the restart policy and automatic removal are in force.
     private boolean isSupervised;
@@ -68,9 +76,12 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     /// The backoff before the last restart; zero before the first restart.
     private Duration restartDelay = Duration.ZERO;
 
+    /// The time of the next restart by the restart policy; empty if none is scheduled.
     private Optional<Instant> restartAt = Optional.empty();
+    /// The end of a stop's grace period, when SIGKILL is sent.
     private Optional<Instant> killAt = Optional.empty();
-    /// The time at which the requests that await a killed process's exit fail.
+    /// The deadline for the container's process to exit after SIGKILL. Requests that still await the exit then
+    /// fail.
     private Optional<Instant> killDeadline = Optional.empty();
 
     /// Creates the state machine of a container.
@@ -119,6 +130,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
                 .min(Comparator.naturalOrder());
     }
 
+    /// Responds to a start, stop or other request at once if possible. Otherwise records the request as pending,
+    /// and begins the first action.
     private void onRequest(LifeEvent.RequestReceived event, Instant now) {
         long ticket = event.ticket();
         Optional<Outcome> atOnce = immediateOutcome(event.request());
@@ -223,6 +236,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         effects.add(new LifeEffect.Signal(signal, true));
     }
 
+    /// Handles whichever timer is due: a restart, the timeout after SIGKILL, or the end of a grace period.
     private void onTimer(Instant now) {
         if (isDue(restartAt, now)) {
             restartAt = Optional.empty();
@@ -244,6 +258,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         respond(request -> !(request instanceof Wait), new Refused(reason));
     }
 
+    /// Records the main process's exit, publishes the events, cleans up, and schedules a restart if the policy
+    /// requires.
     private void onProcessExited(Running running, LifeEvent.ProcessExit end, Instant now) {
         if (Duration.between(running.startedAt(), end.at()).compareTo(STABLE_RUN) >= 0) {
             restartDelay = Duration.ZERO;
@@ -286,6 +302,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         effects.add(new LifeEffect.DeleteTask(kills));
     }
 
+    /// Emits Docker's `stop` event if a stop or restart request is pending.
     private void publishStoppedIfRequested(Instant at) {
         if (hasPendingRequest(Stop.class) || hasPendingRequest(Restart.class)) {
             effects.add(new LifeEffect.Tell(new ContainerEvent.Stopped(id, at)));
@@ -305,14 +322,15 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         return ended.withRestarts(new RestartCount(count + 1, true));
     }
 
+    /// Returns whether the container has exited without a user's stop, and the restart policy calls for a restart.
     private boolean isRestartDesired(LifeRecord ended) {
         return ended.state() instanceof Exited exited
                 && !exited.asked()
                 && policy.restartsAfter(exited.code(), ended.restarts().count());
     }
 
-    /// Continues once the container has no process: restarts or removes the container as requests and policy
-    /// demand, or completes the requests.
+    /// Decides what happens after the container's process has exited. Restarts or removes the container if a
+    /// pending request or the policy requires that. Otherwise responds to the pending requests.
     private void proceedAfterExit() {
         if (hasPendingRequest(Restart.class)) {
             respond(request -> !(request instanceof Wait || request instanceof Restart), DONE);
@@ -331,7 +349,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         effects.add(new LifeEffect.CreateTask(false));
     }
 
-    /// Activates the policy after the daemon's start, and removes or restarts a stopped container accordingly.
+    /// Activates the restart policy and `--rm` after the daemon's start, and restarts or removes a stopped
+    /// container accordingly.
     private void startSupervision(LifePolicy currentPolicy, Instant now) {
         policy = currentPolicy;
         isSupervised = true;
@@ -357,6 +376,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         store(record.withoutPendingRestart());
     }
 
+    /// Advances the container's state after a step such as start, signal or delete, and responds to the completed
+    /// requests.
     private void onActionSucceeded(LifeEffect.Action action, Instant at) {
         switch (action) {
             case LifeEffect.StartTask(LifeRecord begun) -> {
@@ -384,6 +405,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
+    /// Handles a failed step such as start, signal or delete, and fails the requests that depend on the step.
     private void onActionFailed(LifeEffect.Action action, IOException reason, Instant now) {
         var refused = new Refused(reason);
         switch (action) {
@@ -445,6 +467,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
                 : new Created(code, message);
     }
 
+    /// Records a completed pause or unpause, publishes the event, and responds to the requests.
     private void onPauseChanged(boolean paused, ContainerEvent event) {
         if (record.state() instanceof Running running) {
             store(record.withState(new Running(running.startedAt(), running.pid(), paused)));
@@ -453,6 +476,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         respond(request -> request instanceof Pause || request instanceof Unpause, DONE);
     }
 
+    /// Marks the container as removed. Deletes the anonymous volumes next if requested, and otherwise responds to
+    /// all requests.
     private void onContainerDeleted() {
         isRemoved = true;
         boolean removesVolumes = policy.autoRemoved()
@@ -465,12 +490,15 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
+    /// Completes all pending requests, because the container no longer exists.
     private void respondAfterRemoval() {
         pendingRequests.forEach(
                 (ticket, request) -> effects.add(new LifeEffect.Respond(ticket, outcomeAfterRemoval(request, DONE))));
         pendingRequests.clear();
     }
 
+    /// Adopts a process that containerd reports as running. Kills the process instead if the start was reported as
+    /// failed.
     private void onFoundRunning(LifeEvent.FoundRunning found) {
         if (record.state() instanceof Running running) {
             store(record.withState(new Running(running.startedAt(), found.pid(), found.paused())));
@@ -486,6 +514,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         respond(Check.class::isInstance, DONE);
     }
 
+    /// Handles a task that containerd reports as exited or missing: records a missed exit, or else deletes the
+    /// stale task.
     private void onFoundEnded(LifeEvent.ProcessExit end, Instant now) {
         if (record.state() instanceof Running running) {
             onProcessExited(running, end, now);
@@ -513,6 +543,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         cleanUp(true);
     }
 
+    /// Replaces the container's state, and emits an effect to persist the state if changed.
     private void store(LifeRecord next) {
         if (!next.equals(record)) {
             record = next;
@@ -520,6 +551,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
+    /// Completes all pending requests that match `which` with the same outcome.
     private void respond(Predicate<LifeRequest> which, Outcome outcome) {
         for (var requests = pendingRequests.entrySet().iterator(); requests.hasNext(); ) {
             var request = requests.next();
@@ -538,10 +570,12 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         return record.state() instanceof Running running && running.paused();
     }
 
+    /// Returns whether the container is currently set to be removed on exit, as with `--rm`.
     private boolean isAutoRemoved() {
         return isSupervised && policy.autoRemoved();
     }
 
+    /// Returns the response to `docker wait`, with the stopped container's exit code.
     private Outcome exitCode() {
         return new LifeEffect.Ended(
                 switch (record.state()) {
@@ -551,32 +585,39 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
                 });
     }
 
+    /// Returns whether this is a start or restart request, whose caller gets a response once the container's
+    /// process has started.
     private static boolean waitsForStart(LifeRequest request) {
         return request instanceof Start || request instanceof Restart;
     }
 
-    /// Returns whether a request is complete once the signal is sent. `docker kill` waits for the exit only after
-    /// SIGKILL.
+    /// Returns whether a request is a `docker kill` that completes as soon as the signal is sent. That applies to
+    /// every signal except SIGKILL, after which the request waits for the container's exit.
     private static boolean waitsForSignal(LifeRequest request) {
         return request instanceof Kill kill && kill.signal() != Signals.KILL;
     }
 
+    /// Returns whether the request is a `docker wait` that completes on exit rather than on removal.
     private static boolean waitsForExit(LifeRequest request) {
         return request instanceof Wait wait && wait.condition() != WaitCondition.REMOVED;
     }
 
+    /// Returns the earlier of two times; `other` if no time is planned.
     private static Optional<Instant> earlier(Optional<Instant> planned, Instant other) {
         return planned.filter(time -> time.isBefore(other)).or(() -> Optional.of(other));
     }
 
+    /// Returns whether a timer is set and has expired.
     private static boolean isDue(Optional<Instant> time, Instant now) {
         return time.isPresent() && !now.isBefore(time.get());
     }
 
+    /// Returns the rejection of a request that the container's current state forbids.
     private static Optional<Outcome> conflict(String reason) {
         return Optional.of(rejection(Reason.CONFLICT, reason));
     }
 
+    /// Returns a response that makes the request's caller throw a [ContainersException].
     private static Outcome rejection(Reason reason, String message) {
         return new Refused(new ContainersException(reason, message));
     }

@@ -20,19 +20,27 @@ import java.util.concurrent.TimeUnit;
 
 /// Writes one container's stdout and stderr to the log file and to the attached clients, across all runs.
 final class ContainerOutput {
+    /// The longest wait for each output pipe's EOF after the process has exited.
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     private static final System.Logger LOG = System.getLogger(ContainerOutput.class.getName());
 
+    /// The container's ID, for log messages.
     private final String id;
+    /// Reads the container's stdout and stderr pipes.
     private final StreamPump pump;
+    /// The container's log driver and rotation settings.
     private final LogPlan plan;
+    /// Sends log lines to drivers such as syslog or Fluentd.
     private final Forwarders forwarders;
+    /// The container's `ID-json.log` file.
     private final LogFile log;
+    /// The unsent output of each client of `docker attach`.
     private final List<OutputBuffer> clientBuffers = new CopyOnWriteArrayList<>();
     /// Indicates that the last write to the log failed. Only the pump's thread accesses this field.
     private boolean isLosingLines;
 
+    /// The open stdout and stderr pipes; empty while no process runs.
     private final List<Source> sources = new CopyOnWriteArrayList<>();
 
     ContainerOutput(StreamPump pump, Path directory, ContainerPlan plan, Forwarders forwarders) {
@@ -56,6 +64,7 @@ final class ContainerOutput {
         sources.addAll(opened);
     }
 
+    /// Returns the callback that copies one output pipe's bytes to the attached clients and the log file.
     private StreamPump.Sink sink(LogStream stream) {
         return new StreamPump.Sink() {
             @Override
@@ -94,6 +103,7 @@ final class ContainerOutput {
         }
     }
 
+    /// Returns whether this daemon is reading the container's output pipes.
     boolean isOpen() {
         return !sources.isEmpty();
     }
@@ -121,6 +131,7 @@ final class ContainerOutput {
         detachAllClients();
     }
 
+    /// Signals the end of the output to all attached clients, and unregisters the clients.
     private void detachAllClients() {
         // A client that attaches in this moment stays for the next run.
         var present = List.copyOf(clientBuffers);
@@ -135,6 +146,7 @@ final class ContainerOutput {
         return tap;
     }
 
+    /// Unregisters an attached client, and drops the client's unsent output.
     void detach(OutputBuffer tap) {
         clientBuffers.remove(tap);
         tap.discard();
@@ -152,6 +164,7 @@ final class ContainerOutput {
         forwarders.resume(plan, log);
     }
 
+    /// Streams the log lines that match `query` to the receiver, for `docker logs`.
     void read(LogQuery query, LogReceiver receiver) throws IOException {
         new LogReader(log, query, receiver).read();
     }

@@ -51,14 +51,18 @@ final class ContainerRecords {
     /// create containers in the same namespace.
     static final String EXTENSION = "io.panal.container";
 
+    /// The protobuf type URL by which containerd recognizes an OCI runtime specification.
     static final String SPECIFICATION_TYPE = "types.containerd.io/opencontainers/runtime-spec/1/Spec";
+    /// The protobuf type URL of an OCI process, for an exec.
     static final String PROCESS_TYPE = "types.containerd.io/opencontainers/runtime-spec/1/Process";
+    /// The protobuf type URL of OCI resource limits, for `docker update`.
     static final String RESOURCES_TYPE = "types.containerd.io/opencontainers/runtime-spec/1/LinuxResources";
 
+    /// The protobuf type URL of the runc shim's options.
     private static final String OPTIONS_TYPE = "containerd.runc.v1.Options";
 
-    /// The JSON mapper for stored plans. Delegates [ContainerOrigin] to core's codec, the only codec that can
-    /// serialize the Engine API's records.
+    /// Serializes the container configuration that is stored in containerd's records. Delegates [ContainerOrigin]
+    /// to the `core` module's codec, the only codec that can serialize the Engine API's records.
     static final JsonMapper JSON = JsonMapper.builder()
             .addModule(new SimpleModule()
                     .addSerializer(ContainerOrigin.class, new ValueSerializer<>() {
@@ -82,7 +86,7 @@ final class ContainerRecords {
     /// The content of Panal's extension in a containerd record: the container's plan and the image's digest.
     record StoredPlan(ContainerPlan plan, String image) {}
 
-    /// A container's stored plan and creation time, as read from containerd.
+    /// A container's stored settings and creation time, as read from containerd.
     record LoadedRecord(StoredPlan kept, Instant createdAt) {}
 
     /// The callback for each container record that is loaded from containerd.
@@ -91,7 +95,9 @@ final class ContainerRecords {
         void accept(LoadedRecord found) throws IOException;
     }
 
+    /// Limits the containers whose OCI `process` section is cached. A full cache is cleared.
     private static final int CACHED_PROCESSES_MAX = 256;
+    /// The size of an OCI specification above which the `process` section is not cached.
     private static final int CACHED_SPECIFICATION_BYTES_MAX = 32 << 10;
 
     /// Caches the `process` section of OCI specifications by container ID. The section changes only while the
@@ -106,6 +112,7 @@ final class ContainerRecords {
         this.settings = settings;
     }
 
+    /// Returns the container's OCI runtime, by default runc. Throws for an unknown runtime name.
     private Runtimes.Program runtime(ContainerPlan plan) throws ContainersException {
         var name = plan.host()
                 .isolation()
@@ -123,6 +130,8 @@ final class ContainerRecords {
         return runtimeOptions(runtime(plan));
     }
 
+    /// Returns the shim options with the runtime's binary and state directory; an empty message for a shim other
+    /// than runc's.
     Any runtimeOptions(Runtimes.Program runtime) throws ContainersException {
         if (!runtime.usesRuncShim()) {
             return Any.getDefaultInstance();
@@ -177,6 +186,7 @@ final class ContainerRecords {
         return labels;
     }
 
+    /// Returns the shim's name and options for a container's record in containerd.
     private Runtime.Builder shim(Runtimes.Program runtime) throws ContainersException {
         var shim = Runtime.newBuilder().setName(runtime.shim());
         return runtime.usesRuncShim() ? shim.setOptions(runtimeOptions(runtime)) : shim;
@@ -194,6 +204,7 @@ final class ContainerRecords {
         var _ = Containerd.call(() -> containerd.containers().update(request.build()));
     }
 
+    /// Replaces the container's settings in the containerd record, and leaves the OCI specification unchanged.
     void update(StoredPlan storedPlan) throws ContainersException {
         var record = io.panal.containerd.containers.Container.newBuilder()
                 .setId(storedPlan.plan().id())
@@ -204,17 +215,18 @@ final class ContainerRecords {
         var _ = Containerd.call(() -> containerd.containers().update(request.build()));
     }
 
+    /// Deletes a container's record from containerd. Idempotent.
     void delete(String id) throws ContainersException {
         processCache.remove(id);
         var request = DeleteContainerRequest.newBuilder().setId(id).build();
         Containerd.callIgnoringMissing(() -> containerd.containers().delete(request));
     }
 
-    /// Streams the records of all Panal containers to a callback, one gRPC message each. A record that is
-    /// unreadable, or that the callback rejects, is logged and left untouched.
+    /// Streams the containerd records of all Panal containers to a callback, one gRPC message each. Logs and skips
+    /// an unreadable or rejected record.
     ///
-    /// @param expected the IDs that probably have a record, fetched one by one if unlisted, because one oversized
-    ///     record ends the list
+    /// @param expected the IDs that probably have a record. Unlisted IDs are fetched one by one, because one
+    ///     oversized record ends the list
     /// @return the IDs of all records, including skipped records
     Set<String> readAll(Set<String> expected, RecordConsumer receiver) throws ContainersException {
         var ids = new HashSet<String>();
@@ -260,6 +272,8 @@ final class ContainerRecords {
         return true;
     }
 
+    /// Parses Panal's settings from a containerd record, and passes the result to `receiver`. Skips foreign and
+    /// corrupt records.
     private void read(io.panal.containerd.containers.Container record, RecordConsumer receiver) {
         var extension = record.getExtensionsMap().get(EXTENSION);
         if (extension == null) {
@@ -292,6 +306,7 @@ final class ContainerRecords {
                         .formatted(id, DamagedData.reason(reason)));
     }
 
+    /// Fetches one container's record from containerd.
     private io.panal.containerd.containers.Container get(String id) throws ContainersException {
         var request = GetContainerRequest.newBuilder().setId(id).build();
         return Containerd.call(() -> containerd.containers().get(request)).getContainer();
@@ -319,6 +334,7 @@ final class ContainerRecords {
         return JsonMapper.shared().readTree(get(id).getSpec().getValue().toByteArray());
     }
 
+    /// Converts a protobuf timestamp to Java's type.
     static Instant instant(Timestamp time) {
         return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
     }

@@ -44,6 +44,7 @@ import java.util.stream.Stream;
 /// tasks' streams.
 final class ContainerTasks {
     private static final System.Logger LOG = System.getLogger(ContainerTasks.class.getName());
+    /// Limits the attempts to delete a task while containerd is cleaning up or restarting.
     private static final int DELETE_ATTEMPTS = 10;
     private static final Duration DELETE_RETRY_DELAY = Duration.ofMillis(100);
     /// The time to wait for containerd to remove a previous task's bundle: twice containerd's own 5 s for cleaning
@@ -52,8 +53,11 @@ final class ContainerTasks {
 
     private final Containerd containerd;
     private final ContainersSettings settings;
+    /// Provides each container's runtime options.
     private final ContainerRecords records;
+    /// Transfers data through the containers' stdin, stdout and stderr pipes.
     private final StreamPump pump;
+    /// Rejects the start of a task that needs a lease from the leader and has none.
     private final TaskFences fences;
 
     ContainerTasks(
@@ -89,6 +93,7 @@ final class ContainerTasks {
         Containerd.callIgnoringMissing(() -> containerd.snapshots().remove(request));
     }
 
+    /// Returns the mounts of the container's root file system, fetched from containerd once.
     private List<Mount> mounts(TrackedContainer container) throws ContainersException {
         if (container.mounts().isEmpty()) {
             var request = MountsRequest.newBuilder()
@@ -131,6 +136,8 @@ final class ContainerTasks {
         }
     }
 
+    /// Creates the stdio pipes and an unstarted containerd task with the given runtime options, and returns the
+    /// PID.
     private int create(TrackedContainer container, Any options) throws IOException {
         var streams = streams(container);
         Files.createDirectories(settings.pipes(container.id()));
@@ -181,8 +188,9 @@ final class ContainerTasks {
         LOG.log(Level.INFO, () -> "bundle of a previous task removed id=" + container.id());
     }
 
-    /// Starts a created task after checking the fence's lease. Stores the running state first, so that the next
-    /// daemon finds every process.
+    /// Starts a container's main process (a created containerd task). A container with split-brain protection
+    /// starts only with the leader's time-limited permission (lease). Stores the running state first, so that a
+    /// restarted daemon finds every process.
     void start(TrackedContainer container, LifeRecord running) throws IOException {
         var request = StartRequest.newBuilder().setContainerId(container.id()).build();
         try {
@@ -205,6 +213,7 @@ final class ContainerTasks {
         }
     }
 
+    /// Begins reading the container's stdout and stderr pipes, and opens stdin if configured.
     void openStreams(TrackedContainer container) throws IOException {
         var streams = streams(container);
         container.output.open(streams);
@@ -213,11 +222,13 @@ final class ContainerTasks {
         }
     }
 
+    /// Closes stdin and drains the remaining output, after the container's process has exited.
     void closeStreams(TrackedContainer container) {
         container.closeInput();
         container.output.finish();
     }
 
+    /// Opens the container's stdin pipe. Closing the pipe makes containerd send EOF to the process.
     private InputPipe input(String id, ProcessStreams streams) throws IOException {
         var request =
                 CloseIORequest.newBuilder().setContainerId(id).setStdin(true).build();
@@ -227,6 +238,7 @@ final class ContainerTasks {
                 () -> Containerd.callIgnoringMissing(() -> containerd.tasks().closeIO(request)));
     }
 
+    /// Returns the paths of the main process's stdin, stdout and stderr pipes.
     private ProcessStreams streams(TrackedContainer container) {
         var process = container.plan().process();
         return ProcessStreams.in(settings.pipes(container.id()), "", process.terminal(), process.stdin());
@@ -334,13 +346,16 @@ final class ContainerTasks {
         return KillRequest.newBuilder().setContainerId(id).setSignal(signal).build();
     }
 
+    /// Freezes all of the container's processes through containerd.
     void pause(String id) throws ContainersException {
         var request = PauseTaskRequest.newBuilder().setContainerId(id).build();
         var _ = Containerd.call(() -> containerd.tasks().pause(request));
     }
 
-    /// Unpauses a container, and freezes the cgroup again first if needed: after a [PauseGuard] has thawed a
-    /// container, the shim still reports a pause, and runc refuses to resume.
+    /// Unpauses a container.
+    ///
+    /// If a [PauseGuard] watchdog has already thawed the cgroup, the shim still reports a pause and runc refuses
+    /// to resume. This method then freezes the cgroup again and retries.
     void resume(TrackedContainer container) throws IOException {
         try {
             resume(container.id());
@@ -358,6 +373,7 @@ final class ContainerTasks {
         }
     }
 
+    /// Unpauses the container's processes through containerd.
     private void resume(String id) throws ContainersException {
         var request = ResumeTaskRequest.newBuilder().setContainerId(id).build();
         var _ = Containerd.call(() -> containerd.tasks().resume(request));

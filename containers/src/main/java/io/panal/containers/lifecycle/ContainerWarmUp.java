@@ -32,10 +32,13 @@ import tools.jackson.databind.json.JsonMapper;
 /// several times as long as the work, and should not delay the first container.
 final class ContainerWarmUp {
     private static final System.Logger LOG = System.getLogger(ContainerWarmUp.class.getName());
+    /// The ID of the fictitious container used to preload classes.
     private static final String DUMMY_ID = "0".repeat(64);
 
     private final ContainersSettings settings;
+    /// The reader of containers' output pipes, which a test line warms up.
     private final StreamPump pump;
+    /// The host's kernel features, for building a sample OCI specification.
     private final HostFeatures host;
 
     ContainerWarmUp(ContainersSettings settings, StreamPump pump, HostFeatures host) {
@@ -44,6 +47,7 @@ final class ContainerWarmUp {
         this.host = host;
     }
 
+    /// Preloads the JSON, protobuf and pipe code that the first container start needs. Only logs failures.
     void run() {
         try {
             warmUpSerialization();
@@ -54,6 +58,7 @@ final class ContainerWarmUp {
         }
     }
 
+    /// Serializes a dummy container's specification, settings and state, to preload the JSON classes.
     private void warmUpSerialization() throws IOException {
         var plan = ContainerPlan.of(DUMMY_ID, "nobody", "none").withProcess(ProcessPlan.ofCommand("true"));
         var process = new RuntimeProcess(

@@ -15,11 +15,13 @@ import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.UUID;
 
-/// Subscribes to containerd's exit and OOM events. Requests a check of all containers at the start and after each
-/// reconnection.
+/// Subscribes to containerd's exit and OOM events. Events may be lost while disconnected, so the listener is asked
+/// to resynchronize all containers at the start and after each reconnection.
 final class ContainerdEvents implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerdEvents.class.getName());
+    /// The topic of the test event whose arrival proves that the subscription is active.
     private static final String PROBE_TOPIC = "/panal/here";
+    /// The retry interval for reaching containerd, and for publishing the test event.
     private static final long POLL_MILLIS = 20;
 
     /// Handles containerd's events, on the subscription's thread.
@@ -35,11 +37,15 @@ final class ContainerdEvents implements AutoCloseable {
     }
 
     private final Containerd containerd;
+    /// Receives containerd's exit and OOM events.
     private final Listener listener;
+    /// Reads containerd's event stream, and reconnects after a failure.
     private final Thread thread;
+    /// Signals the event threads to exit.
     private volatile boolean closing;
 
-    /// The token of the last subscription that has received its own probe event, and so is active.
+    /// Identifies the latest containerd event subscription that is known to work. A subscription is confirmed by
+    /// receiving a test event with this token.
     private volatile String confirmedToken = "";
 
     ContainerdEvents(Containerd containerd, Listener listener) {
@@ -48,6 +54,7 @@ final class ContainerdEvents implements AutoCloseable {
         this.thread = LastingThreads.virtual("container-events").start(this::run);
     }
 
+    /// Receives containerd's events until closed, and subscribes again after each failure.
     private void run() {
         while (!closing) {
             try {
@@ -65,6 +72,7 @@ final class ContainerdEvents implements AutoCloseable {
         }
     }
 
+    /// Blocks until containerd responds, or this subscription is closed.
     private void awaitContainerd() {
         while (!closing && !containerd.isResponding()) {
             try {
@@ -75,6 +83,8 @@ final class ContainerdEvents implements AutoCloseable {
         }
     }
 
+    /// Subscribes to containerd, and dispatches events until the stream ends. Rechecks all containers once the
+    /// subscription is active.
     private void listen() throws ContainersException {
         var filters = SubscribeRequest.newBuilder()
                 .addFilters("namespace==" + Containerd.NAMESPACE + ",topic~=\"^/tasks/(exit|oom)\"")
@@ -99,6 +109,7 @@ final class ContainerdEvents implements AutoCloseable {
         }
     }
 
+    /// Publishes a test event repeatedly until the event arrives, which proves that the subscription is active.
     private void publishProbeUntilReceived(String token) {
         var event = Any.newBuilder().setTypeUrl(token).build();
         var request = PublishRequest.newBuilder()
@@ -117,6 +128,7 @@ final class ContainerdEvents implements AutoCloseable {
         }
     }
 
+    /// Decodes an exit or OOM event, and calls the listener.
     private void dispatch(Envelope event) {
         try {
             switch (event.getTopic()) {

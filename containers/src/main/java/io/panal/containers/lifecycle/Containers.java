@@ -57,22 +57,38 @@ import java.util.Optional;
 public final class Containers implements AutoCloseable {
     private final Containerd containerd;
     private final ContainersSettings settings;
+    /// Receives the lifecycle events of all containers, in order.
     private final ContainerListener listener;
     private final ImageStore images;
+    /// Stores the containers' settings and OCI specifications in containerd.
     private final ContainerRecords records;
+    /// Transfers data through all containers' stdin, stdout and stderr pipes.
     private final StreamPump pump;
+    /// Executes the containers' starts, stops and removals.
     private final Lifecycle lifecycle;
+    /// The subscription to containerd's exit and OOM events.
     private final ContainerdEvents containerdEvents;
+    /// Creates a new container's record, files and writable layer.
     private final ContainerCreator creation;
+    /// Gives access to the file systems of containers and images, as for `docker cp`.
     private final RootFiles files;
+    /// Renames containers, and updates their limits and host files.
     private final PlanChanges changes;
+    /// The in-memory state of all containers, by ID and name.
     private final TrackedContainers tracked = new TrackedContainers();
+    /// Starts and tracks `docker exec` processes.
     private final Executions executions;
+    /// Runs the containers' periodic health checks.
     private final HealthChecks health;
+    /// The host's cgroup version, capabilities and AppArmor support.
     private final HostFeatures host;
+    /// Mounts and unmounts the containers' volumes.
     private final VolumeMounts volumes;
+    /// Stops the tasks that must not run after this node has lost the leader.
     private final TaskFences fences;
+    /// The duration metrics of container actions such as create and start.
     private final ActionTimes times = new ActionTimes("changes", "commit", "create", "delete", "start");
+    /// Delivers container events to the listener on one thread, in order.
     private final EventQueue eventQueue = new EventQueue();
 
     private Containers(Containerd containerd, ContainersSettings settings, ContainerListener listener)
@@ -126,6 +142,7 @@ public final class Containers implements AutoCloseable {
         tracked.all().forEach(container -> container.life.post(LifeEvent.Unsupervised::new));
     }
 
+    /// Queues a container event for the health checks and the listener, with the container's current state.
     private void publish(ContainerEvent event) {
         Optional<Container> subject =
                 event instanceof ContainerEvent.Removed removed ? Optional.of(removed.container()) : find(event.id());
@@ -162,7 +179,7 @@ public final class Containers implements AutoCloseable {
         return new RuntimeWatch(containerd, tracked);
     }
 
-    /// Returns the enforcer of leases for this host's fenced tasks.
+    /// Returns the component that stops fenced tasks, which must not run after this node has lost the leader.
     public TaskFences fences() {
         return fences;
     }
@@ -177,8 +194,8 @@ public final class Containers implements AutoCloseable {
         return lifecycle.forwarders;
     }
 
-    /// Chooses the name of the shim group, whose tasks share one containerd shim, for a new task in the given
-    /// stack and slot.
+    /// Chooses the containerd shim that a new task shares with other tasks, and returns the shim group's name. The
+    /// choice depends on the task's stack and slot.
     public String sharedShim(String stack, int slot) {
         return containerd.shims().assignGroup(stack, slot);
     }
@@ -198,7 +215,7 @@ public final class Containers implements AutoCloseable {
         return images;
     }
 
-    /// Opens a named collection of blobs in containerd, which survives restarts.
+    /// Opens a named set of blobs that are protected from containerd's garbage collection, also across restarts.
     public KeptBlobs openKeptBlobs(String name) throws ContainersException {
         return new KeptBlobs(containerd, name, settings.data());
     }
@@ -267,6 +284,7 @@ public final class Containers implements AutoCloseable {
         return started;
     }
 
+    /// Queues a request, such as start or stop, for a container, and returns the future response.
     private Reply submit(String id, LifeRequest request) throws ContainersException {
         return tracked.require(id).life.submit(request);
     }
@@ -292,6 +310,8 @@ public final class Containers implements AutoCloseable {
                 .await();
     }
 
+    /// Returns the number of the requested signal, or else of the container's configured stop signal, or else of
+    /// SIGTERM.
     private int stopSignal(String id, Optional<String> requestedSignal) throws ContainersException {
         return Signals.parse(
                 requestedSignal.isPresent()
@@ -299,6 +319,7 @@ public final class Containers implements AutoCloseable {
                         : configuredStopSignal(id).orElse("TERM"));
     }
 
+    /// Returns the container's `--stop-signal`, or else the image's `STOPSIGNAL`.
     private Optional<String> configuredStopSignal(String id) throws ContainersException {
         ContainerPlan plan = tracked.require(id).plan();
         if (plan.process().stopSignal().isPresent()) {
@@ -318,8 +339,8 @@ public final class Containers implements AutoCloseable {
 
     /// Sends a signal to the container's main process; after SIGKILL, waits for the exit.
     ///
-    /// As in Docker 28, no restart follows the next exit, unless the container has a configured stop signal and
-    /// the given signal is neither that signal nor SIGKILL.
+    /// As in Docker 28, SIGKILL and the configured stop signal suppress the restart after the next exit. Without a
+    /// configured stop signal, every signal does.
     public void kill(String id, int signal) throws IOException {
         boolean stops = signal == Signals.KILL
                 || configuredStopSignal(id).isEmpty()
@@ -347,8 +368,8 @@ public final class Containers implements AutoCloseable {
         boolean _ = submit(id, new LifeRequest.Pause()).await();
     }
 
-    /// Marks the start of an internal pause that no user has requested: until the returned lock is closed, [#exec]
-    /// waits instead of failing.
+    /// Makes [#exec] wait instead of failing while the daemon briefly pauses a container without a user's request.
+    /// The effect lasts until the returned lock is closed.
     ///
     /// @return empty if the container is gone
     public Optional<HeldLock> announceBriefPause(String id) throws InterruptedException {
@@ -369,8 +390,8 @@ public final class Containers implements AutoCloseable {
                 PauseGuard.HEARTBEAT_TIMEOUT);
     }
 
-    /// Waits for the end of a pause from [#announceBriefPause], and returns the container's current state; the
-    /// given state if the container is gone.
+    /// Waits until the daemon has ended any internal pause of a container; see [#announceBriefPause]. Returns the
+    /// container's current state, or the given state if the container is gone.
     public Container awaitBriefPauseEnd(Container container) {
         Optional<TrackedContainer> found = tracked.find(container.id());
         if (found.isEmpty()) {
@@ -400,6 +421,7 @@ public final class Containers implements AutoCloseable {
         remove(id, new LifeRequest.Remove(force, true));
     }
 
+    /// Removes a container, blocks until done, and records the duration metric.
     private void remove(String id, LifeRequest.Remove request) throws IOException {
         Stopwatch begin = Stopwatch.start();
         boolean _ = submit(id, request).await();
@@ -534,6 +556,7 @@ public final class Containers implements AutoCloseable {
         }
     }
 
+    /// Resolves the exec's user in the running container, and starts the process.
     private Execution exec(TrackedContainer container, ExecPlan plan) throws IOException {
         String id = container.id();
         if (!(container.state() instanceof ContainerState.Running running)) {
@@ -591,7 +614,8 @@ public final class Containers implements AutoCloseable {
         return PrivateRoot.run(files.writable(tracked.require(id).id()).upper(), List.of(), work);
     }
 
-    /// Runs work like [#accessFiles], but read-only on an image's files. Without an image the root is empty.
+    /// Runs an action with read-only access to an image's file system, as [#accessFiles] does for a container.
+    /// Without an image, the file system is empty.
     public <T> T accessImageFiles(Optional<StoredImage> image, NetworkNamespace.NamespaceAction<T> work)
             throws IOException {
         FileArchive.loadClasses();
@@ -604,8 +628,8 @@ public final class Containers implements AutoCloseable {
         return files.diffToLayer(id, topChainId(image), imageImport);
     }
 
-    /// Creates a layer like [#diffToLayer] from an exited container that will be removed. The container's files
-    /// become the layer's unpacked files.
+    /// Turns an exited container's file changes into an image layer, like [#diffToLayer]. Reuses the container's
+    /// files as the unpacked layer, so the container must be removed afterwards.
     public ImageLayer takeChanges(String id, ImageImport imageImport) throws IOException {
         var image = images.describe(tracked.require(id).image);
         var layer = files.diffToLayer(id, topChainId(image), imageImport);
@@ -626,6 +650,7 @@ public final class Containers implements AutoCloseable {
         return files.writable(tracked.require(id)).sizeBytes();
     }
 
+    /// Returns the OCI chain ID that names the snapshot of the image's top layer; an empty string without layers.
     private static String topChainId(StoredImage image) {
         var chain = ImageDocuments.chainIds(image.configuration().layers());
         return chain.isEmpty() ? "" : chain.getLast();

@@ -21,7 +21,9 @@ final class DeviceInjection {
     private static final String DEVICE_RULES_POINTER = "/linux/resources/devices";
 
     private final ContainersSettings settings;
+    /// Reads and updates the containers' OCI specifications in containerd.
     private final ContainerRecords records;
+    /// Looks up devices in this host's Container Device Interface files.
     private final CdiDevices devices;
 
     DeviceInjection(ContainersSettings settings, ContainerRecords records) {

@@ -12,9 +12,12 @@ import java.util.concurrent.Semaphore;
 /// slow listener slows state changes down but loses no event.
 final class EventQueue implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(EventQueue.class.getName());
+    /// The number of undelivered container events at which producers block.
     static final int CAPACITY = 1024;
 
+    /// Blocks producers while too many container events are undelivered.
     private final Semaphore freeSlots = new Semaphore(CAPACITY, true);
+    /// The single thread that runs the container listener's callbacks.
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofVirtual().name("container-listener").factory());
 

@@ -29,19 +29,31 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// An exec process in a running container, with the process's streams. A restarted daemon does not recover exec
 /// processes.
 public final class Execution {
+    /// The longest wait for an output pipe's EOF after the exec process has exited.
     private static final int DRAIN_MILLIS = 2000;
 
     private final Containerd containerd;
+    /// Transfers data through the exec process's stdin, stdout and stderr pipes.
     private final StreamPump pump;
+    /// The ID of the container in which the exec process runs.
     private final String container;
+    /// The exec ID: 64 hexadecimal digits.
     private final String id;
+    /// The paths of the exec process's stdin, stdout and stderr pipes.
     private final ProcessStreams streams;
+    /// The stdout and stderr pipes that are being read.
     private final List<Source> sources = new CopyOnWriteArrayList<>();
+    /// The exec process's output that the client has not read yet.
     private final OutputBuffer output = new OutputBuffer(() -> sources().forEach(Source::resume));
+    /// Opens when containerd has responded to the start request.
     private final CountDownLatch startResponded = new CountDownLatch(1);
+    /// Opens when the exec process has exited, or has failed to start.
     private final CountDownLatch ended = new CountDownLatch(1);
+    /// The exec process's stdin; empty if not requested.
     private volatile Optional<InputPipe> input = Optional.empty();
+    /// The exit code; empty while the process runs.
     private volatile OptionalInt code = OptionalInt.empty();
+    /// The exec process's PID on the host; 0 before the start.
     private volatile int pid;
 
     Execution(Containerd containerd, StreamPump pump, String container, String id, ProcessStreams streams) {
@@ -52,6 +64,7 @@ public final class Execution {
         this.streams = streams;
     }
 
+    /// Returns the stdout and stderr pipes that are being read.
     private List<Source> sources() {
         return sources;
     }
@@ -91,6 +104,9 @@ public final class Execution {
         }
     }
 
+    /// Returns the callback that buffers one output pipe's bytes for the client.
+    ///
+    /// @param open the number of pipes still open; the output ends at zero
     private StreamPump.Sink sink(LogStream stream, AtomicInteger open) {
         return new StreamPump.Sink() {
             @Override
@@ -107,6 +123,7 @@ public final class Execution {
         };
     }
 
+    /// Makes containerd send EOF to the exec process's stdin.
     private void closeInput() throws IOException {
         var request = CloseIORequest.newBuilder()
                 .setContainerId(container)

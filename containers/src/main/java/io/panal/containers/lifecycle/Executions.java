@@ -26,15 +26,21 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Starts and tracks the exec processes of all containers.
 final class Executions {
+    /// Generates exec IDs.
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final System.Logger LOG = System.getLogger(Executions.class.getName());
+    /// The interval for detecting an exec process's exit if containerd's event was lost.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final Containerd containerd;
     private final ContainersSettings settings;
+    /// Provides the settings of each container's main process, which an exec inherits.
     private final ContainerRecords records;
+    /// Transfers data through the exec processes' stdin, stdout and stderr pipes.
     private final StreamPump pump;
+    /// Provides the host's capabilities, for privileged execs.
     private final HostFeatures host;
+    /// The exec processes that have not exited yet, by exec ID.
     private final Map<String, Execution> running = new ConcurrentHashMap<>();
 
     Executions(
@@ -121,10 +127,12 @@ final class Executions {
                 execProcess.json().retain("terminal", "consoleSize", "user", "args", "env", "cwd", "capabilities"));
     }
 
+    /// Returns the security settings from which a privileged exec's capabilities are computed.
     private static SecurityPlan privilegedSecurity() {
         return new SecurityPlan(true, false, false, false, List.of(), List.of(), List.of(), Map.of());
     }
 
+    /// Parses the UID, GID and additional groups from an OCI `process.user` object.
     private static Accounts.Identity identity(JsonNode user) {
         var groups = new ArrayList<Long>();
         user.path("additionalGids").forEach(group -> groups.add(group.asLong()));
@@ -136,6 +144,7 @@ final class Executions {
         return array.valueStream().map(JsonNode::asString).toList();
     }
 
+    /// Records an exec process's exit code and cleans up. Ignores an unknown exec ID.
     void onExited(String id, int code) throws IOException {
         var execution = running.remove(id);
         if (execution != null) {

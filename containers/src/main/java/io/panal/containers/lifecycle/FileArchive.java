@@ -24,8 +24,11 @@ import java.util.Optional;
 /// Packs files into tar archives and unpacks archives. The kernel follows symlinks, so call this class only on a
 /// thread whose root is the container's root.
 public final class FileArchive {
+    /// The file type of a named pipe in `st_mode`.
     private static final int S_IFIFO = 0010000;
 
+    /// Indicates that the tar classes were preloaded for use under a container's root, where the class path is
+    /// unreachable.
     private static boolean areClassesLoaded;
 
     private FileArchive() {}
@@ -58,6 +61,9 @@ public final class FileArchive {
         }
     }
 
+    /// Builds the tar header for an open file.
+    ///
+    /// @param name the entry's name in the archive
     private static TarEntry entry(FileHandle file, String path, String name) throws IOException {
         FileHandle.Facts facts = file.facts();
         TarEntry.Kind kind = kind(facts.mode());
@@ -73,10 +79,12 @@ public final class FileArchive {
                 facts.isRegular() ? FileNames.text(FileCapabilities.read(FileNames.bytes(path))) : "");
     }
 
+    /// Returns a path's raw bytes, for system calls.
     private static byte[] bytes(Path file) {
         return FileNames.bytes(FileNames.text(file));
     }
 
+    /// Converts the file type bits of `st_mode` to a tar entry type.
     private static TarEntry.Kind kind(int mode) {
         return switch (mode & 0170000) {
             case 0040000 -> TarEntry.Kind.DIRECTORY;
@@ -95,11 +103,14 @@ public final class FileArchive {
         write(tar, tree, name, false);
     }
 
-    /// Writes a tree like [#write], but stores a file's further names as hard links; busybox has hundreds.
+    /// Writes a directory tree to a tar archive like [#write], but preserves hard links instead of repeating the
+    /// content. A busybox image has hundreds of links to one file.
     public static void writeWithHardLinks(TarWriter tar, Path tree, String name) throws IOException {
         write(tar, tree, name, true);
     }
 
+    /// Writes a directory tree to a tar archive, under the entry name `name`. Skips sockets, and the contents of a
+    /// root's mounted `/proc`, `/sys` and `/dev`.
     private static void write(TarWriter tar, Path tree, String name, boolean preservesHardLinks) throws IOException {
         String top = FileNames.text(tree);
         Map<List<Long>, String> firstNames = new HashMap<>();
@@ -164,6 +175,9 @@ public final class FileArchive {
         unpack(entry, content, directory, replaces, false);
     }
 
+    /// Unpacks one tar entry into a directory, and applies the metadata. Rejects device files.
+    ///
+    /// @param replaces whether a directory may replace a file, and a file a directory
     private static void unpack(
             TarEntry entry, InputStream content, Path directory, boolean replaces, boolean allowsPipes)
             throws IOException {

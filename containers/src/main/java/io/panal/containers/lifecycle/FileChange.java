@@ -10,6 +10,7 @@ public record FileChange(String path, Kind kind) {
         ADDED(1),
         DELETED(2);
 
+        /// The Engine API's code for this type of file change.
         private final int number;
 
         Kind(int number) {

@@ -26,14 +26,20 @@ import java.util.function.Consumer;
 /// check.
 final class HealthChecks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HealthChecks.class.getName());
+    /// Limits the output kept from one health check command, as in Docker.
     private static final int OUTPUT_BYTES_MAX = 4096;
+    /// The longest wait for the remaining output after a health check command has ended.
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
+    /// The in-memory state of all containers on this host.
     private final TrackedContainers tracked;
+    /// Runs the health check commands inside the containers.
     private final Executions executions;
+    /// Receives an event whenever a container's health status changes.
     private final Consumer<ContainerEvent> eventSink;
     /// Counts the health checks that have run.
     private final LongAdder probeCount = new LongAdder();
+    /// Counts the failed health checks of all containers, for metrics.
     private final LongAdder failureCount = new LongAdder();
     /// The latch that ends each running check loop, by container ID.
     private final Map<String, CountDownLatch> stopSignals = new ConcurrentHashMap<>();
@@ -70,6 +76,7 @@ final class HealthChecks implements AutoCloseable {
         tracked.all().forEach(this::startChecks);
     }
 
+    /// Starts the probe thread of a running, unpaused container with a health check, unless already started.
     private void startChecks(TrackedContainer container) {
         var plan = container.plan().host().health();
         if (plan.isEmpty() || !(container.state() instanceof ContainerState.Running running) || running.paused()) {
@@ -89,10 +96,12 @@ final class HealthChecks implements AutoCloseable {
         return probeCount.sum();
     }
 
+    /// Returns the number of failed health checks since the daemon started.
     long failureCount() {
         return failureCount.sum();
     }
 
+    /// Signals a container's probe thread to exit, without waiting.
     private void stopChecks(String id) {
         var over = stopSignals.remove(id);
         if (over != null) {
@@ -100,6 +109,7 @@ final class HealthChecks implements AutoCloseable {
         }
     }
 
+    /// Probes a container at the configured interval and stores each result, until `stopSignal` opens.
     private void runCheckLoop(
             TrackedContainer container, HealthPlan plan, Deadline startPeriod, CountDownLatch stopSignal) {
         try {
@@ -144,8 +154,10 @@ final class HealthChecks implements AutoCloseable {
         }
     }
 
-    /// Waits for the next regular probe. A starting task gets no traffic, so extra probes run meanwhile, of which
-    /// only a success counts.
+    /// Waits for the next regular health check.
+    ///
+    /// Meanwhile, probes a starting swarm task more often, so that the task gets traffic sooner. Failures of these
+    /// extra probes are ignored.
     ///
     /// @return false if the checks have ended
     private boolean awaitNextProbe(TrackedContainer container, HealthPlan plan, Deadline nextProbe, CheckLoop loop)
@@ -175,6 +187,7 @@ final class HealthChecks implements AutoCloseable {
         }
     }
 
+    /// Returns the container's current health; the starting state if no result exists.
     private static Health health(TrackedContainer container) {
         return container.health().orElse(Health.INITIAL);
     }
@@ -198,6 +211,7 @@ final class HealthChecks implements AutoCloseable {
         return true;
     }
 
+    /// Runs the health check command once. The result has exit code -1 after a timeout or a failed exec.
     private Health.Probe probe(TrackedContainer container, HealthPlan plan) throws InterruptedException {
         var start = Instant.now();
         try {
@@ -239,9 +253,12 @@ final class HealthChecks implements AutoCloseable {
 
     /// Collects a health check's output, truncated to the length that Docker keeps.
     private static final class ProbeOutput {
+        /// The first 4 KiB of the health check's stdout and stderr.
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        /// Indicates that output beyond the size limit was dropped.
         private boolean isTruncated;
 
+        /// Collects the health check command's output, and blocks until the output ends.
         void read(Execution execution) {
             try {
                 execution.forward((_, piece) -> append(piece));
@@ -250,12 +267,14 @@ final class HealthChecks implements AutoCloseable {
             }
         }
 
+        /// Adds as much of an output chunk as fits within the size limit.
         private synchronized void append(byte[] piece) {
             int room = Math.min(piece.length, OUTPUT_BYTES_MAX - bytes.size());
             bytes.write(piece, 0, room);
             isTruncated |= room < piece.length;
         }
 
+        /// Returns the output so far, followed by `...` if truncated.
         synchronized String text() {
             return bytes.toString(StandardCharsets.UTF_8) + (isTruncated ? "..." : "");
         }

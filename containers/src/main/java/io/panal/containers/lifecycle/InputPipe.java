@@ -19,9 +19,13 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Writes to a process's stdin through a named pipe. A write blocks while the pipe is full, and fails after the
 /// process has exited.
 final class InputPipe extends BlockOutput {
+    /// Limits the bytes in one write to the stdin pipe.
     private static final int CHUNK_BYTES = 64 << 10;
+    /// The size to which the kernel's pipe buffer is enlarged once the pipe has filled up.
     private static final int BULK_PIPE_BYTES = 1 << 20;
+    /// The interval at which closing checks whether the process has read all input.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+    /// The longest wait for the process to read pending input before EOF is sent.
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
     /// The callback that closes the process's end of the pipe, after the process has read all input.
@@ -30,13 +34,20 @@ final class InputPipe extends BlockOutput {
         void close() throws IOException;
     }
 
+    /// Reports when the full stdin pipe has room again.
     private final StreamPump pump;
+    /// Makes the process read EOF once this stream is closed.
     private final StdinCloser stdinCloser;
+    /// The file descriptor of the stdin pipe's write end.
     private final int descriptor;
+    /// Serializes writing to and closing the pipe.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes a blocked writer when the pipe has room or the process has exited.
     private final Semaphore writable = new Semaphore(0);
+    /// Indicates that the process has exited, so that writes fail.
     private volatile boolean ended;
     private boolean closed;
+    /// Indicates that the kernel's pipe buffer was already grown to 1 MiB.
     private boolean isEnlarged;
 
     InputPipe(StreamPump pump, Path fifo, StdinCloser stdinCloser) throws IOException {
@@ -61,6 +72,7 @@ final class InputPipe extends BlockOutput {
         }
     }
 
+    /// Blocks until the pipe accepts some of the bytes, and returns the count written.
     private int writeSome(MemorySegment piece) throws IOException {
         for (int attempt = 1; ; attempt++) {
             if (ended || closed) {
@@ -81,6 +93,7 @@ final class InputPipe extends BlockOutput {
         }
     }
 
+    /// Blocks until the pipe has room or the process has exited.
     private static void await(Semaphore writable) throws IOException {
         try {
             writable.acquire();
@@ -124,6 +137,7 @@ final class InputPipe extends BlockOutput {
         }
     }
 
+    /// Closes the pipe's file descriptor. Idempotent.
     private void release() {
         if (!closed) {
             closed = true;

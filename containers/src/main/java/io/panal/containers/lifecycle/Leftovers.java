@@ -22,9 +22,11 @@ import java.util.stream.Collectors;
 final class Leftovers {
     private static final System.Logger LOG = System.getLogger(Leftovers.class.getName());
 
+    /// The suffix of the marker file for a container whose creation has not finished.
     private static final String CREATING_SUFFIX = ".creating";
 
     private final ContainersSettings settings;
+    /// The directory with an empty file for each container that is being created or removed.
     private final Path markerDirectory;
 
     Leftovers(ContainersSettings settings) {
@@ -32,8 +34,9 @@ final class Leftovers {
         this.markerDirectory = settings.data().resolve("unfinished");
     }
 
-    /// Writes the marker that lets the next daemon delete a container's directories if the record is missing.
-    /// Never fails, because a removal must work on a full disk.
+    /// Marks a container as being created or removed, so that leftover directories can be deleted after a crash.
+    /// The next daemon deletes the directories if containerd has no record of the container. Errors are only
+    /// logged, because a removal must work on a full disk.
     void mark(String id) {
         try {
             Files.write(Files.createDirectories(markerDirectory).resolve(id), new byte[0]);
@@ -52,6 +55,7 @@ final class Leftovers {
         mark(id + CREATING_SUFFIX);
     }
 
+    /// Removes a container's half-created marker, so that the next daemon keeps the container.
     void finishCreation(String id) throws IOException {
         new DurableFile(markerDirectory.resolve(id + CREATING_SUFFIX)).remove();
     }
@@ -64,12 +68,14 @@ final class Leftovers {
                 .toList();
     }
 
+    /// Deletes the marker files for a container's unfinished removal and creation.
     private void unmark(String id) throws IOException {
         Files.deleteIfExists(markerDirectory.resolve(id));
         finishCreation(id);
     }
 
-    /// Deletes a container's data and pipe directories, and then the markers.
+    /// Deletes a container's data and pipe directories, and then the marker files that record an unfinished
+    /// creation or removal.
     void delete(String id) throws IOException {
         FileTrees.delete(settings.directory(id));
         FileTrees.delete(settings.pipes(id));
@@ -81,10 +87,11 @@ final class Leftovers {
         return names(settings.data().resolve("containers"));
     }
 
-    /// Deletes the marked container directories that have no record, and logs one warning about unmarked
-    /// directories without a record.
+    /// Deletes the directories left by an interrupted creation or removal of a container. Such a directory has a
+    /// marker file, but no container record in containerd. Directories with neither are kept, and reported in one
+    /// warning.
     ///
-    /// @param recorded the IDs of all records in containerd
+    /// @param recorded the IDs of all container records in containerd
     void sweep(Set<String> recorded) throws IOException {
         for (String mark : names(markerDirectory)) {
             String id = mark.replace(CREATING_SUFFIX, "");
@@ -109,6 +116,7 @@ final class Leftovers {
         }
     }
 
+    /// Returns the file names in a directory; empty if the directory is missing.
     private static Set<String> names(Path directory) throws IOException {
         return Directories.listIfPresent(directory).stream()
                 .map(entry -> entry.getFileName().toString())

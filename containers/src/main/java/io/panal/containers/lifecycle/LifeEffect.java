@@ -23,8 +23,9 @@ sealed interface LifeEffect {
     /// Disconnects the container from all networks.
     record Disconnect() implements LifeEffect {}
 
-    /// An effect with a result, always last in a list of effects. The next event is the [LifeEvent.Result]:
-    /// [LifeEvent.Succeeded] unless documented otherwise, or [LifeEvent.Failed].
+    /// An operation on a container whose success or failure is reported back to the state machine. An action is
+    /// always last in a list of effects. The next event is the action's [LifeEvent.Result]: [LifeEvent.Succeeded]
+    /// unless documented otherwise, or [LifeEvent.Failed].
     sealed interface Action extends LifeEffect {}
 
     /// Connects the networks, mounts the volumes and creates the containerd task. The result is

@@ -16,10 +16,12 @@ sealed interface LifeEvent {
     /// Reports the exit of a container's main process. containerd's report may arrive late, or twice.
     record ProcessEnded(int pid, ProcessExit end) implements LifeEvent {}
 
-    /// Supplies a recovered container's policy, once the daemon is ready to restart and remove containers.
+    /// Enables automatic restart and removal for a container that a previous daemon left, by supplying the
+    /// container's policy. Sent once this daemon is ready to apply such policies.
     record Supervised(LifePolicy policy) implements LifeEvent {}
 
-    /// Supplies the policy of a newly created container, which applies at once.
+    /// Reports that a container was created, and supplies the container's restart and removal policy. The policy
+    /// applies at once.
     record Created(LifePolicy policy) implements LifeEvent {}
 
     /// Replaces the container's restart policy, which `docker update` may have changed.

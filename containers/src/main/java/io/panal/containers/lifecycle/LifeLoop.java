@@ -20,16 +20,26 @@ import java.util.function.Supplier;
 /// The virtual thread exists only while an event or a timer is pending. The mailbox needs no limit: each request
 /// has a waiting caller, each process exits once, and checks are not queued twice.
 final class LifeLoop {
+    /// The time source for restart and kill timers, unaffected by changes of the host's clock.
     private static final Stopwatch MONOTONIC_CLOCK = Stopwatch.start();
 
+    /// The container whose lifecycle events this loop processes.
     private final TrackedContainer container;
+    /// The state machine that decides the container's starts, stops and removal.
     private final ContainerLife life;
+    /// Executes the state machine's effects, such as calls to containerd.
     private final Lifecycle lifecycle;
 
+    /// The container's unprocessed events, each built only when dequeued.
     private final Queue<Supplier<LifeEvent>> mailbox = new ArrayDeque<>();
+    /// The future responses to pending requests, by request number.
     private final Map<Long, Reply> replies = new HashMap<>();
+    /// The number given to the most recent request, for matching the response.
     private long lastTicket;
+    /// The pending result of a queued request to compare the container's state with containerd. Later callers
+    /// share this result, so that only one such request is queued.
     private Optional<Reply> queuedCheck = Optional.empty();
+    /// Indicates that a thread is processing this container's events. An idle container has no thread.
     private boolean hasThread;
     private boolean isClosed;
 
@@ -71,10 +81,14 @@ final class LifeLoop {
         return queuedCheck.get();
     }
 
+    /// Records that the queued check of the container's state against containerd has started. Only one check may
+    /// be queued at a time, so this call allows the next check.
     private synchronized void clearQueuedCheck() {
         queuedCheck = Optional.empty();
     }
 
+    /// Cancels a pending request that waits for the container's state, identified by the number `ticket`. Does
+    /// nothing if the request has completed.
     private synchronized void withdraw(long ticket) {
         if (replies.remove(ticket) != null) {
             post(() -> new LifeEvent.Withdrawn(ticket));
@@ -98,6 +112,7 @@ final class LifeLoop {
         }
     }
 
+    /// Processes the container's events until no event or timer remains. An exception closes the loop.
     private void run() {
         try {
             for (var event = awaitNextEvent(); event.isPresent(); event = awaitNextEvent()) {
@@ -149,10 +164,13 @@ final class LifeLoop {
         }
     }
 
+    /// Delivers the outcome of a container request, such as a start or stop, to the waiting caller. `ticket`
+    /// identifies the request. Does nothing if the caller has cancelled.
     private synchronized void respond(long ticket, Outcome outcome) {
         Optional.ofNullable(replies.remove(ticket)).ifPresent(reply -> reply.complete(outcome));
     }
 
+    /// Returns the monotonic time for the container's timers.
     private static Instant now() {
         return Instant.EPOCH.plus(MONOTONIC_CLOCK.elapsed());
     }
@@ -171,6 +189,8 @@ final class LifeLoop {
         notifyAll();
     }
 
+    /// Returns the error for a container request that cannot be processed, because the container's event loop has
+    /// shut down.
     private Outcome closedRejection() {
         return new LifeEffect.Refused(new ContainersException(
                 Reason.UNAVAILABLE,

@@ -10,6 +10,7 @@ import java.util.Objects;
 /// @param stopAsked whether a user has requested that the current process stop
 /// @param ranBefore whether the container had a process before the current process
 record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked, boolean ranBefore) {
+    /// The state of a container that was created and never started.
     static final LifeRecord NEW = new LifeRecord(new ContainerState.Created(0, ""), RestartCount.NONE, false, false);
 
     LifeRecord {
@@ -22,7 +23,7 @@ record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked
         return new LifeRecord(next, restarts, stopAsked, ranBefore);
     }
 
-    /// Returns the record for a newly started process, without a stop request or a pending restart.
+    /// Returns the container's state for a newly started process, without a stop request or a pending restart.
     LifeRecord withNewProcess(ContainerState.Running running) {
         return new LifeRecord(running, withoutPendingRestart().restarts, false, state instanceof ContainerState.Exited);
     }
@@ -38,6 +39,7 @@ record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked
         };
     }
 
+    /// Returns whether the only change between two container states is a pause or an unpause.
     boolean differsOnlyInPause(LifeRecord other) {
         return state instanceof ContainerState.Running running
                 && other.equals(
@@ -48,6 +50,7 @@ record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked
         return new LifeRecord(state, next, stopAsked, ranBefore);
     }
 
+    /// Returns a copy with no restart scheduled, and the same restart count.
     LifeRecord withoutPendingRestart() {
         return withRestarts(new RestartCount(restarts.count(), false));
     }

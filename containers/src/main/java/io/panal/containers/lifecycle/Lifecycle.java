@@ -29,18 +29,29 @@ final class Lifecycle {
     /// The exit code reported for a process whose exit no daemon observed, as in Docker.
     static final int UNKNOWN_EXIT_CODE = 255;
 
+    /// Sends containers' log lines to drivers such as syslog or Fluentd.
     final Forwarders forwarders = new Forwarders();
+    /// Retains the logs of removed swarm tasks.
     final KeptLogs keptLogs;
 
     private final ContainersSettings settings;
+    /// Stores the containers' metadata in containerd.
     private final ContainerRecords records;
+    /// Creates, starts, signals and deletes the containers' processes through containerd.
     final ContainerTasks tasks;
+    /// Mounts a container's volumes before the start, and unmounts the volumes after the exit.
     private final VolumeMounts volumes;
+    /// Adds CDI devices, such as GPUs, to a container before each start.
     private final DeviceInjection devices;
+    /// Adds the environment variables of `--link` before each start.
     private final LinkVariables links;
+    /// The in-memory state of all containers on this host.
     private final TrackedContainers tracked;
+    /// Receives the containers' lifecycle events.
     private final Consumer<ContainerEvent> eventSink;
+    /// Limits how many containers their restart policies start at the same time.
     private final Semaphore restartPermits = new Semaphore(CONCURRENT_RESTARTS_MAX, true);
+    /// Connects containers' networks, and supplies their restart policies.
     private volatile Supervisor supervisor = Supervisor.NONE;
 
     Lifecycle(
@@ -61,10 +72,12 @@ final class Lifecycle {
         this.keptLogs = new KeptLogs(settings, forwarders);
     }
 
+    /// Installs the component that connects containers' networks and supplies their restart policies.
     void useSupervisor(Supervisor next) {
         supervisor = next;
     }
 
+    /// Returns the container's restart policy and `--rm` setting.
     LifePolicy policy(TrackedContainer container) {
         return supervisor.policy(container.view());
     }
@@ -98,6 +111,7 @@ final class Lifecycle {
         }
     }
 
+    /// Logs a failed lifecycle step, and returns a failure event if the container's state machine awaits a result.
     private static Optional<LifeEvent.Result> handleFailure(
             TrackedContainer container, LifeEffect effect, IOException reason) {
         LOG.log(
@@ -118,6 +132,8 @@ final class Lifecycle {
                 || effect instanceof LifeEffect.Thaw;
     }
 
+    /// Executes one lifecycle step, such as start, signal or delete, and returns the result for the container's
+    /// state machine.
     private LifeEvent.Result performAction(TrackedContainer container, LifeEffect.Action action) throws IOException {
         Instant begin = Instant.now();
         switch (action) {
@@ -139,6 +155,7 @@ final class Lifecycle {
         return new LifeEvent.Succeeded(action, begin);
     }
 
+    /// Creates the containerd task for an automatic restart, at most 64 at a time, and returns the PID.
     private int createTaskThrottled(TrackedContainer container) throws IOException {
         restartPermits.acquireUninterruptibly();
         try {
@@ -170,6 +187,7 @@ final class Lifecycle {
         return tasks.create(container);
     }
 
+    /// Returns the host PID of a container's main process; empty unless the container runs.
     private Optional<Integer> pid(String id) {
         return tracked.find(id)
                 .flatMap(other -> other.state() instanceof ContainerState.Running running
@@ -177,6 +195,7 @@ final class Lifecycle {
                         : Optional.empty());
     }
 
+    /// Mounts the container's volumes on the host, on a separate platform thread.
     private void mountVolumes(TrackedContainer container) throws IOException {
         if (!container.plan().mounts().isEmpty()) {
             // An unresponsive network mount would block one of the few carriers of virtual threads.

@@ -27,6 +27,7 @@ final class LinkVariables {
     private static final Set<String> STANDARD_VARIABLES = Set.of("HOME", "HOSTNAME", "PATH");
 
     private final ContainersSettings settings;
+    /// Reads and updates the containers' OCI specifications in containerd.
     private final ContainerRecords records;
 
     LinkVariables(ContainersSettings settings, ContainerRecords records) {

@@ -15,24 +15,30 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Buffers a process's output between the stream pump's thread, which must not block, and one possibly slow
 /// client. A full buffer pauses the pump instead of dropping bytes.
 final class OutputBuffer {
+    /// The maximum output buffered for one client. Reading from the process pauses while the buffer is full.
     private static final int CAPACITY_BYTES = 1 << 20;
 
     /// The buffer's capacity after the process has exited. Exceeds the two pipes of at most 1 MiB each
     /// (`fs.pipe-max-size`), but keeps a child that continues writing from exhausting the memory.
     private static final int DRAIN_CAPACITY_BYTES = 4 * CAPACITY_BYTES;
-    /// The capacity that the buffer keeps even when the [MemoryAccount] is full.
+    /// The amount of process output that can always be buffered, even when the daemon's shared memory budget
+    /// ([MemoryAccount]) is exhausted.
     private static final int GUARANTEED_BYTES = 32 << 10;
-    /// The guaranteed capacity after the process has exited, which also fits two pipes of the default size.
+    /// The buffer memory that is always granted for reading a process's remaining output after the exit. Includes
+    /// room for full stdout and stderr pipes of the default size.
     private static final int GUARANTEED_DRAINED_BYTES = 320 << 10;
     /// The heap overhead counted for each buffered chunk, which may hold a single byte.
     private static final int CHUNK_OVERHEAD_BYTES = 40;
 
+    /// The warning appended to the client's stderr if output may have been lost for lack of memory.
     private static final String TRUNCATION_NOTICE =
             "\npanal: the end of the output may be missing, because the daemon had no memory for it: read faster, or run fewer commands at once\n";
 
     /// A buffered block of bytes from stdout or stderr.
     private static final class Chunk {
+        /// The origin of the bytes: stdout or stderr.
         final LogStream stream;
+        /// The process's raw output. An empty array marks the end.
         final byte[] bytes;
 
         Chunk(LogStream stream, byte[] bytes) {
@@ -41,17 +47,30 @@ final class OutputBuffer {
         }
     }
 
+    /// Guards the queued output and all flags and counters.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes the client's thread when output arrives or ends.
     private final Condition changed = lock.newCondition();
+    /// The process's output that the client has not received yet, oldest first.
     private final Queue<Chunk> chunks = new ArrayDeque<>();
+    /// Resumes reading from the process when the full buffer has room again.
     private final Runnable onSpaceAvailable;
+    /// The user or internal job whose memory quota covers this buffer.
     private final MemoryOwner owner = MemoryOwner.current();
+    /// Counts the buffered output towards the daemon's memory limit.
     private final MemoryAccount.Claim memory = MemoryAccount.OF_DAEMON.open(owner, "the output");
+    /// The size of the buffered output, including an overhead for each chunk.
     private int waitingBytes;
+    /// The fill level below which a full buffer resumes reading from the process.
     private int resumeBelowBytes;
+    /// Indicates that reading from the process is paused until the client catches up.
     private boolean full;
+    /// The current limit on buffered output, which rises after the process has exited.
     private int capacityBytes = CAPACITY_BYTES;
+    /// Indicates that no more output will be added.
     private boolean ended;
+    /// Indicates that the end of the process's output may be lost, because no memory was granted to buffer the
+    /// output after the exit.
     private boolean mayBeCutOff;
 
     /// Creates an empty output buffer.
@@ -80,9 +99,10 @@ final class OutputBuffer {
         }
     }
 
-    /// Returns whether the capacity and the daemon's memory account allow another chunk.
+    /// Returns whether another chunk of output fits within this buffer's capacity and the daemon's memory limit.
     ///
-    /// A running process can simply wait, so such output leaves most of the account to other work.
+    /// The output of a running process may use only a small part of the daemon's memory, because that process can
+    /// simply wait.
     private boolean claimRoom() {
         if (waitingBytes >= capacityBytes) {
             return false;
@@ -97,7 +117,7 @@ final class OutputBuffer {
         return waitingBytes < GUARANTEED_BYTES || account.usedBytes() < account.capacityBytes() / 4;
     }
 
-    /// Raises the capacity, so that the buffer accepts the rest of the pipes even if the client does not read.
+    /// Enlarges the buffer so that all output left in the process's pipes fits, even if the client does not read.
     /// Call this after the process has exited.
     void drain() {
         try (var _ = HeldLock.lock(lock)) {
@@ -118,6 +138,7 @@ final class OutputBuffer {
         }
     }
 
+    /// Returns whether no more output will be added. Buffered output may remain.
     boolean isEnded() {
         try (var _ = HeldLock.lock(lock)) {
             return ended;

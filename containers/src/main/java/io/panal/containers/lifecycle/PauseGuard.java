@@ -10,9 +10,11 @@ import java.util.concurrent.TimeUnit;
 
 /// A watchdog shell process that thaws frozen cgroups if the daemon dies or hangs during a pause.
 public final class PauseGuard implements AutoCloseable {
+    /// The time without a heartbeat from the daemon after which the watchdog unpauses the containers.
     static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final System.Logger LOG = System.getLogger(PauseGuard.class.getName());
+    /// The time between the daemon's heartbeats to the watchdog process.
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
     /// The script that reads heartbeats from stdin, and thaws the cgroups when heartbeats stop. Sleeps before
@@ -29,6 +31,7 @@ public final class PauseGuard implements AutoCloseable {
             exit 1
             """;
 
+    /// The watchdog process that thaws the cgroups if the daemon dies or hangs.
     private final Process shell;
 
     PauseGuard(List<Path> cgroups, Duration heartbeatTimeout) throws IOException {
@@ -42,12 +45,15 @@ public final class PauseGuard implements AutoCloseable {
         Thread.ofVirtual().name("pause-guard").start(() -> Interrupts.runOrReturn(this::sendHeartbeats));
     }
 
+    /// Writes a heartbeat to the watchdog process every second, until the process exits.
     private void sendHeartbeats() throws InterruptedException {
         while (!shell.waitFor(HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
             sendLine("alive");
         }
     }
 
+    /// Sends a heartbeat (`alive`) or the end of the pause (`end`) to the watchdog that unpauses containers if the
+    /// daemon hangs. Ignores a watchdog that has exited.
     private void sendLine(String word) {
         try {
             shell.outputWriter().append(word + "\n").flush();
@@ -56,7 +62,8 @@ public final class PauseGuard implements AutoCloseable {
         }
     }
 
-    /// Ends the watchdog and waits for the exit, so that a later pause cannot be thawed.
+    /// Stops the watchdog process that would unpause the containers if the daemon hung. Waits for the exit, so
+    /// that the watchdog cannot undo a later pause.
     ///
     /// @return true if the watchdog has not thawed the cgroups
     public boolean dismiss() {

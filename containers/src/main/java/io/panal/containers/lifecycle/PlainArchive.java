@@ -22,12 +22,16 @@ import java.util.zip.ZipException;
 /// programs would run.
 public final class PlainArchive extends FilterInputStream {
     private static final System.Logger LOG = System.getLogger(PlainArchive.class.getName());
+    /// The number of leading bytes read to detect the compression format.
     private static final int MAGIC_BYTES_MAX = 6;
+    /// The first two bytes of a gzip stream, in hexadecimal.
     private static final String GZIP_MAGIC = "1f8b";
     private static final int BUFFER_BYTES = 1 << 16;
+    /// Limits the decompression program's stderr that an error message quotes.
     private static final int STDERR_BYTES_MAX = 500;
     private static final String DAMAGED_MESSAGE = "the compressed archive is damaged or incomplete";
 
+    /// The external process that decompresses bzip2, xz or zstd; empty for gzip and plain archives.
     private final Optional<Decompressor> program;
 
     private PlainArchive(InputStream plain, Optional<Decompressor> program) {
@@ -43,8 +47,11 @@ public final class PlainArchive extends FilterInputStream {
         // Files of pzstd begin with a frame that readers skip.
         ZSTD("28b52ffd|5.2a4d18", "zstd", "zstd");
 
+        /// Matches the first bytes of a file in this compression format, in hexadecimal.
         private final Pattern magic;
+        /// The host command that decompresses this format.
         private final String program;
+        /// The package to recommend if the decompression program is missing.
         private final String debianPackage;
 
         ExternalFormat(String magic, String program, String debianPackage) {
@@ -82,6 +89,7 @@ public final class PlainArchive extends FilterInputStream {
         return new PlainArchive(in, Optional.empty());
     }
 
+    /// Launches the host's decompression program, with a thread that copies `in` to the program's stdin.
     private static Decompressor start(ExternalFormat kind, InputStream in) throws IOException {
         Process process;
         try {
@@ -96,6 +104,7 @@ public final class PlainArchive extends FilterInputStream {
         return new Decompressor(kind, process, feeding);
     }
 
+    /// Copies the compressed archive to the decompression process's stdin, and then closes stdin.
     private static void feed(InputStream in, Process process) {
         try (OutputStream out = process.getOutputStream()) {
             in.transferTo(out);

@@ -25,9 +25,13 @@ final class PlanChanges {
     private static final List<String> REPLACED_RESOURCE_SECTIONS = List.of("memory", "cpu", "pids");
 
     private final Containerd containerd;
+    /// Stores the containers' settings and OCI specifications in containerd.
     private final ContainerRecords records;
+    /// The in-memory state of all containers, by ID and name.
     private final TrackedContainers tracked;
+    /// The host's cgroup features, which determine how resource limits are expressed.
     private final HostFeatures host;
+    /// Provides the daemon's default DNS settings for `/etc/resolv.conf`.
     private final ContainerDefaults defaults;
 
     PlanChanges(
@@ -43,6 +47,7 @@ final class PlanChanges {
         this.defaults = defaults;
     }
 
+    /// Renames a container and frees the previous name. Fails if the new name is taken.
     void rename(String id, String name) throws IOException {
         applyLocked(id, container -> {
             String previous = container.plan().name();
@@ -57,6 +62,7 @@ final class PlanChanges {
         });
     }
 
+    /// Applies new resource limits to a running container, and stores the limits for later starts.
     void updateLimits(String id, ContainerLimits limits) throws IOException {
         applyLocked(id, container -> {
             if (container.state().isRunning()) {
@@ -73,7 +79,7 @@ final class PlanChanges {
         });
     }
 
-    /// Stores the limits in the specification, for the next start.
+    /// Writes new resource limits to the container's OCI runtime spec, so that the limits apply at the next start.
     private void storeLimits(String id, ContainerLimits limits) throws IOException {
         var specification = (ObjectNode) records.specification(id);
         var resources = specification.withObjectProperty("linux").withObjectProperty("resources");
@@ -84,6 +90,7 @@ final class PlanChanges {
         records.updateSpecification(id, JsonMapper.shared().writeValueAsBytes(specification));
     }
 
+    /// Rewrites a container's `/etc/hosts`, `/etc/resolv.conf` and `/etc/hostname`, and stores the new settings.
     void updateHostFiles(String id, NamesPlan names) throws IOException {
         applyLocked(id, container -> {
             HostPlan named = container.plan().host().withNames(names);
@@ -92,16 +99,19 @@ final class PlanChanges {
         });
     }
 
+    /// Replaces the Engine API request that is stored with a container.
     void updateOrigin(String id, ContainerOrigin origin) throws IOException {
         applyLocked(id, container -> storePlan(container, container.plan().withOrigin(origin)));
     }
 
-    /// An update of a container's plan, which runs under the lifecycle lock.
+    /// An update of an existing container's stored configuration (plan). The update runs under the container's
+    /// lifecycle lock.
     private interface Change {
-        /// Applies the plan update to the container.
+        /// Changes the settings of an existing container, such as the name or the resource limits.
         void applyTo(TrackedContainer container) throws IOException;
     }
 
+    /// Runs a change of a container's settings under the lifecycle lock, so that no start overlaps.
     private void applyLocked(String id, Change change) throws IOException {
         boolean _ = tracked.require(id).runLocked(() -> {
             // The container may have been removed while this thread waited.
@@ -110,6 +120,7 @@ final class PlanChanges {
         });
     }
 
+    /// Saves a container's new settings in containerd, in memory and in `config.v2.json`.
     private void storePlan(TrackedContainer container, ContainerPlan plan) throws IOException {
         records.update(new ContainerRecords.StoredPlan(plan, container.image));
         container.updatePlan(plan);

@@ -20,6 +20,7 @@ record ProcessStreams(String input, String output, String error) {
                 terminal ? "" : directory.resolve(prefix + "stderr").toString());
     }
 
+    /// Creates the FIFOs for the process's stdin, stdout and stderr, where used.
     void createPipes() throws IOException {
         for (var path : new String[] {input, output, error}) {
             if (!path.isEmpty()) {
@@ -28,6 +29,7 @@ record ProcessStreams(String input, String output, String error) {
         }
     }
 
+    /// Deletes the FIFOs of the process's stdin, stdout and stderr. Idempotent.
     void remove() throws IOException {
         for (var path : new String[] {input, output, error}) {
             if (!path.isEmpty()) {

@@ -23,9 +23,13 @@ final class Reconciliation implements ContainerdEvents.Listener {
     private static final System.Logger LOG = System.getLogger(Reconciliation.class.getName());
 
     private final Containerd containerd;
+    /// Determines whether the OOM killer has ended a container's process.
     private final ContainerTasks tasks;
+    /// The in-memory state of all containers, which must match containerd's tasks.
     private final TrackedContainers tracked;
+    /// Receives the exits of `docker exec` processes.
     private final Executions executions;
+    /// Receives the containers' out-of-memory events.
     private final Consumer<ContainerEvent> eventSink;
 
     Reconciliation(
@@ -41,8 +45,8 @@ final class Reconciliation implements ContainerdEvents.Listener {
         this.eventSink = eventSink;
     }
 
-    /// Loads the containers of previous daemons, cleans up leftovers, and blocks until all states match
-    /// containerd's tasks.
+    /// Recovers the existing containers at the daemon's start. Loads the stored containers, cleans up leftovers,
+    /// and blocks until each container's state matches containerd.
     void recover(ContainersSettings settings, ContainerRecords records, ContainerCreator creation, VolumeMounts volumes)
             throws IOException {
         creation.undoUnfinished();
@@ -83,8 +87,8 @@ final class Reconciliation implements ContainerdEvents.Listener {
 
     /// Returns the IDs of the containers that have a containerd task.
     ///
-    /// containerd sends the list in one message and ignores filters. Each entry has less than 1 KB and needs a
-    /// shim of several megabytes, so a host runs out of memory long before the message is full.
+    /// containerd ignores filters and sends the whole list in one message. The message cannot become too large: an
+    /// entry has less than 1 KB, while a task's shim needs megabytes of the host's memory.
     private Set<String> listTasks() throws ContainersException {
         var request = ListTasksRequest.getDefaultInstance();
         return Containerd.call(() -> containerd.tasks().list(request)).getTasksList().stream()
@@ -131,6 +135,7 @@ final class Reconciliation implements ContainerdEvents.Listener {
         }
     }
 
+    /// Handles containerd's exit event for a `docker exec` process, and only logs a cleanup failure.
     private void endExecution(TaskExit exit) {
         try {
             executions.onExited(exit.getId(), exit.getExitStatus());

@@ -7,9 +7,13 @@ import java.util.concurrent.CountDownLatch;
 
 /// The future response to a lifecycle request about a container.
 public final class Reply implements AutoCloseable {
+    /// The ID of the container that the request concerns, for error messages.
     private final String id;
+    /// The callback that cancels the pending request when this reply is closed.
     private final Runnable withdraw;
+    /// Opens when the response to the container request has arrived.
     private final CountDownLatch completed = new CountDownLatch(1);
+    /// The response to the container request; valid only after completion.
     private volatile Outcome outcome = new LifeEffect.Done(false);
 
     Reply(String id, Runnable withdraw) {
@@ -17,12 +21,13 @@ public final class Reply implements AutoCloseable {
         this.withdraw = withdraw;
     }
 
+    /// Stores the response to the container request, and wakes the waiting callers.
     void complete(Outcome response) {
         outcome = response;
         completed.countDown();
     }
 
-    /// Blocks until the condition of [Containers#watch] is met.
+    /// Waits for the container's exit or removal, as requested with [Containers#watch], and returns the exit code.
     ///
     /// @return the container's exit code
     /// @throws IOException if the awaited removal has failed, or the daemon stops
@@ -65,6 +70,7 @@ public final class Reply implements AutoCloseable {
         }
     }
 
+    /// Returns the response to the container request, or throws the exception of a rejected request.
     private Outcome outcomeOrThrow() throws IOException {
         if (outcome instanceof LifeEffect.Refused(IOException reason)) {
             throw reason;

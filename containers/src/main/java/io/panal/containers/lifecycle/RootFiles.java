@@ -36,10 +36,12 @@ import java.util.stream.Stream;
 /// Runs work on the files of a container or image, on a thread whose root directory is that container's or image's
 /// root.
 final class RootFiles {
+    /// The longest wait for containerd's exit event, if a container's process has vanished before a file access.
     private static final Duration EXIT_EVENT_TIMEOUT = Duration.ofSeconds(15);
 
     private final Containerd containerd;
     private final ContainersSettings settings;
+    /// Locates the directories of an image's unpacked layers.
     private final LayerFiles layers;
 
     RootFiles(Containerd containerd, ContainersSettings settings) {
@@ -195,6 +197,7 @@ final class RootFiles {
         return writable(container.mounts().getFirst());
     }
 
+    /// Extracts the writable directory and the image's layer directories from a container's root mount.
     static WritableLayer writable(Mount mount) {
         String upper = option(mount, "upperdir=");
         if (upper.isEmpty()) {
@@ -204,6 +207,7 @@ final class RootFiles {
         return new WritableLayer(Path.of(upper), Stream.of(lower).map(Path::of).toList());
     }
 
+    /// Queries containerd's snapshotter for the mounts of a container's root file system.
     private List<Mount> fetchRootMounts(String id) throws ContainersException {
         var request = MountsRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)
@@ -229,6 +233,7 @@ final class RootFiles {
                 .toList();
     }
 
+    /// Returns the value of the mount option with a prefix such as `upperdir=`; an empty string if absent.
     private static String option(Mount mount, String key) {
         return mount.getOptionsList().stream()
                 .filter(option -> option.startsWith(key))
@@ -237,6 +242,9 @@ final class RootFiles {
                 .orElse("");
     }
 
+    /// Mounts a root file system and volumes temporarily, and runs `work` on a thread with that root.
+    ///
+    /// @param mountSources the host path of each volume or bind mount
     private <T> T runWithMounts(
             List<Mount> mounts, Map<MountPlan, Path> mountSources, NetworkNamespace.NamespaceAction<T> work)
             throws IOException {
@@ -262,6 +270,7 @@ final class RootFiles {
         }
     }
 
+    /// Converts a containerd snapshot mount to a mount at `/` of a thread's private root.
     private static PrivateRoot.Mount toRootMount(Mount mount) {
         boolean bind = mount.getType().equals("bind");
         var data = bind

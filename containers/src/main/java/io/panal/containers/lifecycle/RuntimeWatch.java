@@ -30,18 +30,21 @@ import java.util.concurrent.TimeUnit;
 public final class RuntimeWatch {
     private static final System.Logger LOG = System.getLogger(RuntimeWatch.class.getName());
 
+    /// The timeout of the state query after which a shim counts as unresponsive.
     private static final int RESPONSE_SECONDS = 3;
-    /// The time before an unresponsive shim of an exited container is killed. Spares a merely slow shim, because
-    /// the exit code is lost with the shim.
+    /// The time for which an exited container's shim may stay unresponsive before being killed. The delay spares a
+    /// merely slow shim, because killing loses the exit code.
     private static final Duration KILL_DELAY = Duration.ofSeconds(12);
 
-    /// The time for which a killed shim is still reported.
+    /// The time for which the report about a hung containerd shim remains after the shim was killed.
     private static final Duration RETENTION = Duration.ofSeconds(15);
 
     private final Containerd containerd;
+    /// The containers whose shims are checked for hangs.
     private final TrackedContainers tracked;
     /// The time for which each shim has been unresponsive, by container ID.
     private final Map<String, Stopwatch> unresponsiveSince = new HashMap<>();
+    /// The warnings about hung shims that were killed, each with the time at which the warning expires.
     private final Map<Condition, Deadline> killedShimReports = new LinkedHashMap<>();
 
     /// A container whose shim may hang, with the kernel's status of the main process.
@@ -79,8 +82,8 @@ public final class RuntimeWatch {
         return found;
     }
 
-    /// Returns a running container as a suspect if the process has exited, or the shim is stopped or was
-    /// unresponsive. Reading `/proc` costs far less than querying each shim.
+    /// Screens a running container for a hung shim: the process has exited unreported, or the shim is stopped or
+    /// was unresponsive before. Reading `/proc` costs far less than querying each shim.
     private Optional<Suspect> findSuspect(Container container) {
         if (!(container.state() instanceof ContainerState.Running running)) {
             return Optional.empty();
@@ -94,6 +97,8 @@ public final class RuntimeWatch {
                 .map(process -> new Suspect(container, process));
     }
 
+    /// Returns the containers among `suspects` whose containerd shim does not respond, by container ID. Queries
+    /// the shims in parallel.
     private Map<String, Suspect> findUnresponsive(List<Suspect> suspects) {
         Map<String, Suspect> hanging = new ConcurrentHashMap<>();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -125,6 +130,8 @@ public final class RuntimeWatch {
         }
     }
 
+    /// Returns a warning about an unresponsive shim. Kills the shim after 12 s if the container's process has
+    /// exited.
     private Condition reportOrKillShim(Suspect suspect) {
         Container container = suspect.container();
         Optional<ProcessHandle> shim = ProcessHandle.of(suspect.process().parent())

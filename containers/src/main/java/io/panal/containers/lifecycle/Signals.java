@@ -7,6 +7,7 @@ import java.util.Map;
 
 /// Parses signal names and numbers, as kill(1) and Docker do.
 public final class Signals {
+    /// The number of SIGKILL.
     public static final int KILL = 9;
 
     /// The signal names, indexed by signal number on x86-64 and ARM. Source: signal(7).
@@ -15,8 +16,11 @@ public final class Signals {
             "ALRM", "TERM", "STKFLT", "CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "XCPU", "XFSZ", "VTALRM",
             "PROF", "WINCH", "IO", "PWR", "SYS");
 
+    /// The standard signal name for each alias, such as `CHLD` for `CLD`.
     private static final Map<String, String> SYNONYMS = Map.of("CLD", "CHLD", "IOT", "ABRT", "POLL", "IO");
+    /// The highest Linux signal number, `SIGRTMAX`.
     private static final int SIGNAL_MAX = 64;
+    /// The number of `SIGRTMIN`.
     private static final int FIRST_REALTIME = 34;
 
     private Signals() {}
@@ -44,6 +48,7 @@ public final class Signals {
         return number;
     }
 
+    /// Creates Docker's error for an unknown signal name.
     private static ContainersException invalid(String text) {
         return ContainersException.invalid("invalid signal: " + text);
     }

@@ -83,6 +83,9 @@ public record Statistics(Instant at, Cpu cpu, Memory memory, long pids, long pid
         }
     }
 
+    /// Decodes containerd's cgroup v1 or v2 metrics for a container.
+    ///
+    /// @param memory the counters of `memory.stat`
     private static Statistics of(Metric metric, Map<String, Long> memory) throws InvalidProtocolBufferException {
         var at = ContainerRecords.instant(metric.getTimestamp());
         var data = metric.getData();
@@ -91,6 +94,7 @@ public record Statistics(Instant at, Cpu cpu, Memory memory, long pids, long pid
                 : of(at, io.panal.containerd.cgroups1.Metrics.parseFrom(data.getValue()), memory);
     }
 
+    /// Converts containerd's cgroup v1 metrics to a container's resource usage.
     private static Statistics of(Instant at, io.panal.containerd.cgroups1.Metrics metrics, Map<String, Long> details) {
         var usage = metrics.getCpu().getUsage();
         var throttling = metrics.getCpu().getThrottling();
@@ -119,6 +123,7 @@ public record Statistics(Instant at, Cpu cpu, Memory memory, long pids, long pid
                 .toList();
     }
 
+    /// Converts containerd's cgroup v2 metrics to a container's resource usage.
     private static Statistics of(Instant at, io.panal.containerd.cgroups2.Metrics metrics, Map<String, Long> details) {
         var cpu = metrics.getCpu();
         var ioCounters = new ArrayList<BlockIoCounter>();

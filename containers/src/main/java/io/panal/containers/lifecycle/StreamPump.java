@@ -27,25 +27,31 @@ import java.util.concurrent.locks.LockSupport;
 /// polls and closes file descriptors, so no descriptor is used after the kernel has reused the number.
 final class StreamPump implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StreamPump.class.getName());
+    /// Limits the bytes in one read from a container's output pipe.
     private static final int CHUNK_BYTES = 64 << 10;
+    /// Limits the consecutive reads from one pipe, before other pipes are served.
     private static final int CHUNKS_PER_POLL = 4;
 
     /// The number of chunks in the largest pipe, which holds 1 MiB (`fs.pipe-max-size`).
     private static final int CHUNKS_PER_PIPE_MAX = (1 << 20) / CHUNK_BYTES;
 
-    /// The read size that identifies a bulk writer. The writer's pipe is then enlarged and may fill briefly before
-    /// the next read, so that not every chunk wakes four threads.
+    /// The threshold for detecting high-volume container output, in bytes per read. A high-volume pipe is enlarged
+    /// and read in batches, because each chunk would otherwise wake four threads.
     private static final int BULK_BYTES = 16 << 10;
 
+    /// The size to which the kernel's buffer is enlarged for a pipe with bulk output.
     private static final int BULK_PIPE_BYTES = CHUNKS_PER_POLL * CHUNK_BYTES;
 
-    /// The output within `BUSY_PERIOD` from which a log gets the largest pipe, because a default pipe would fill
-    /// while the daemon restarts.
+    /// The threshold, in bytes of output per `BUSY_PERIOD`, for enlarging a container's log pipe to 1 MiB. At this
+    /// output rate, a pipe of the default size would fill up during a daemon restart.
     private static final int BUSY_BYTES = 8 << 10;
 
+    /// The window for measuring a container's output rate, which decides whether the pipe is enlarged.
     private static final Duration BUSY_PERIOD = Duration.ofSeconds(5);
-    /// Limits the pipes that are enlarged to 1 MiB. Root in a container shares 64 MiB of pipes with this process,
-    /// and gets tiny pipes beyond that (`fs.pipe-user-pages-soft` in pipe(7)).
+    /// Limits the pipes that are enlarged to 1 MiB.
+    ///
+    /// The daemon and the containers' root processes share a quota of 64 MiB for pipes. Beyond the quota,
+    /// containers get tiny pipes (`fs.pipe-user-pages-soft` in pipe(7)).
     private static final int LARGEST_PIPES_MAX = 24;
 
     /// Receives the bytes read from a pipe. Runs on the pump's thread, and must not block.
@@ -67,14 +73,23 @@ final class StreamPump implements AutoCloseable {
 
     /// The handle of a named pipe that the pump reads and delivers to a [Sink].
     final class Source {
+        /// The file descriptor of the output pipe's read end.
         private final int descriptor;
+        /// The named pipe's path, for error messages.
         private final Path path;
+        /// Receives the bytes read from this pipe.
         private final Sink sink;
+        /// Opens when the pipe has been read to the end and closed.
         private final CountDownLatch ended = new CountDownLatch(1);
+        /// Indicates that reading is suspended, because the consumer's buffer is full.
         private boolean paused;
+        /// Indicates that the kernel's pipe buffer was grown beyond the default size.
         private boolean isEnlarged;
+        /// Indicates that the kernel's pipe buffer was grown to the maximum of 1 MiB.
         private boolean isLargest;
+        /// The bytes read from this pipe in the current five-second window.
         private long recentBytes;
+        /// The end of the current window for measuring this pipe's output rate.
         private Deadline periodEnd = Deadline.after(BUSY_PERIOD);
 
         private Source(int descriptor, Path path, Sink sink) {
@@ -93,8 +108,8 @@ final class StreamPump implements AutoCloseable {
             });
         }
 
-        /// Reads the pipe without waiting for epoll, and ends the source if there is no writer. epoll reports
-        /// no EOF for a pipe that no writer has ever opened.
+        /// Checks the pipe for data or EOF without waiting for epoll. This check is needed because epoll
+        /// reports no EOF for a pipe that no writer has ever opened.
         void poll() {
             enqueue(() -> {
                 if (sources.get(descriptor) == this) {
@@ -121,26 +136,37 @@ final class StreamPump implements AutoCloseable {
 
     /// An operation on file descriptors that is queued for the pump's thread.
     private interface Command {
-        /// Executes the operation on the pump's thread.
+        /// Registers, reads or closes a pipe's file descriptor, on the thread that polls all pipes.
         void perform() throws IOException;
     }
 
+    /// Waits until any container's pipe is readable or writable.
     private final Epoll epoll = new Epoll();
+    /// The output pipes that are being read, by file descriptor.
     private final Map<Integer, Source> sources = new HashMap<>();
+    /// The callbacks to run when a full stdin pipe has room, by file descriptor.
     private final Map<Integer, Runnable> writableCallbacks = new HashMap<>();
+    /// The operations on pipes that other threads have queued for the polling thread.
     private final Queue<Command> commands = new ConcurrentLinkedQueue<>();
+    /// Owns the native read buffer until this pump is closed.
     private final Arena arena = Arena.ofShared();
+    /// The off-heap buffer into which all pipes are read.
     private final MemorySegment nativeBuffer = arena.allocate(CHUNK_BYTES);
+    /// The reused heap copy of the last chunk read, which is passed to the sinks.
     private final byte[] bytes = new byte[CHUNK_BYTES];
+    /// The buffer for encoding JSON log lines, shared by all containers.
     private final LogLines lines = new LogLines();
+    /// The single thread that polls and reads all containers' pipes.
     private final Thread thread;
+    /// Signals the polling thread to exit.
     private volatile boolean closing;
-    /// Indicates that the last pass read bulk data from an enlarged pipe, which should refill briefly before the
-    /// next pass.
+    /// Indicates that the reader thread should pause briefly, so that a busy pipe can refill. Set after reading
+    /// bulk data from a pipe with an enlarged buffer.
     private boolean isFilling;
 
     /// Indicates that the last pass left data in a pipe, so the next pass must not wait.
     private boolean isBehind;
+    /// The number of open pipes that were enlarged to 1 MiB.
     private int largestPipes;
 
     StreamPump() throws KernelException {
@@ -185,6 +211,7 @@ final class StreamPump implements AutoCloseable {
         });
     }
 
+    /// Hands an operation on a pipe to the polling thread. Does nothing after [#close].
     private void enqueue(Command command) {
         if (closing) {
             return;
@@ -193,6 +220,7 @@ final class StreamPump implements AutoCloseable {
         wake();
     }
 
+    /// Makes the polling thread return from `epoll_wait`.
     private void wake() {
         try {
             epoll.wake();
@@ -201,6 +229,7 @@ final class StreamPump implements AutoCloseable {
         }
     }
 
+    /// Executes queued commands and serves ready pipes until closed, and then closes all file descriptors.
     private void run() {
         var ready = new int[128];
         while (!closing) {
@@ -225,6 +254,8 @@ final class StreamPump implements AutoCloseable {
         writableCallbacks.keySet().forEach(NamedPipes::close);
     }
 
+    /// Handles an epoll event: reads up to four chunks from an output pipe, or notifies the writer of a stdin
+    /// pipe.
     private void onReady(int descriptor) throws IOException {
         var source = sources.get(descriptor);
         if (source == null) {
@@ -275,6 +306,8 @@ final class StreamPump implements AutoCloseable {
         return true;
     }
 
+    /// Counts the bytes just read, and grows a busy container's log pipe to 1 MiB, to hold the output during a
+    /// daemon restart.
     private void enlargeIfBusy(Source source, int count) {
         if (source.isLargest || largestPipes >= LARGEST_PIPES_MAX || !source.sink.outlivesDaemon()) {
             return;
@@ -292,6 +325,7 @@ final class StreamPump implements AutoCloseable {
         }
     }
 
+    /// Closes an output pipe, and reports EOF to the sink. Idempotent.
     private void end(Source source) throws KernelException {
         if (sources.remove(source.descriptor, source)) {
             epoll.remove(source.descriptor);

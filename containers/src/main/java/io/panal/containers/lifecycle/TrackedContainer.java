@@ -32,29 +32,46 @@ import tools.jackson.databind.json.JsonMapper;
 /// Only the container's [LifeLoop] changes the state. Lifecycle steps and plan changes hold the lock; reading
 /// needs no lock.
 final class TrackedContainer {
+    /// The longest time for which a pause waits for execs that are still starting.
     private static final int EXEC_START_TIMEOUT_SECONDS = 20;
     private static final System.Logger LOG = System.getLogger(TrackedContainer.class.getName());
+    /// The file in the container's directory that persists the run state and restart count.
     private static final String STATE_FILE = "state.json";
+    /// The file in the container's directory that persists the latest health check results.
     private static final String HEALTH_FILE = "health.json";
 
+    /// Serializes the container's lifecycle steps and changes of settings.
     final ReentrantLock lock = new ReentrantLock(true);
-    /// The lock for the daemon's internal pauses: write-locked during the pause, and read-locked by callers that
-    /// wait for the end.
+    /// Lets callers wait while the daemon has briefly paused the container for internal work. The daemon holds the
+    /// write lock during the pause; waiting callers take the read lock.
     final ReentrantReadWriteLock briefPause = new ReentrantReadWriteLock(true);
 
+    /// The digest of the image from which the container was created.
     final String image;
     final Instant createdAt;
+    /// The host directory with the container's log, state and files such as `resolv.conf`.
     final Path directory;
+    /// Copies the container's stdout and stderr to the log and to attached clients.
     final ContainerOutput output;
+    /// The event loop that processes this container's start, stop and removal requests.
     final LifeLoop life;
 
+    /// Keeps a pause from freezing a starting exec. Exec starts hold the read lock, and a pause holds the write
+    /// lock.
     private final ReentrantReadWriteLock execStartLock = new ReentrantReadWriteLock(true);
+    /// The container's current configuration.
     private volatile ContainerPlan plan;
+    /// The container's current run state and restart count.
     private volatile LifeRecord record;
+    /// Opens when the current process exits. Replaced at each start.
     private volatile CountDownLatch exitLatch = new CountDownLatch(1);
+    /// The latest health check results; empty without a health check, and before the first start.
     private volatile Optional<Health> health;
+    /// Indicates that an OOM event has arrived since the last start.
     private volatile boolean outOfMemory;
+    /// The cached mounts of the root file system; empty until fetched from containerd.
     private volatile List<Mount> mounts = List.of();
+    /// The main process's stdin; null unless the container runs with stdin open.
     private volatile @Nullable InputPipe input;
 
     /// Creates the object for a container record, and loads any state and health that a previous daemon has
@@ -86,10 +103,12 @@ final class TrackedContainer {
         return plan.id();
     }
 
+    /// Returns the container's current configuration.
     ContainerPlan plan() {
         return plan;
     }
 
+    /// Replaces the container's configuration, in memory only.
     void updatePlan(ContainerPlan other) {
         plan = other;
     }
@@ -103,18 +122,22 @@ final class TrackedContainer {
         return mounts;
     }
 
+    /// Caches the root file system's mounts, to save further queries to containerd.
     void cacheMounts(List<Mount> rootMounts) {
         mounts = rootMounts;
     }
 
+    /// Returns the main process's stdin; empty unless the container runs with stdin open.
     Optional<InputPipe> input() {
         return Optional.ofNullable(input);
     }
 
+    /// Sets the pipe through which attached clients write to the container's stdin.
     void attachInput(InputPipe pipe) {
         input = pipe;
     }
 
+    /// Closes the stdin pipe after the process's exit, so that blocked writers fail.
     void closeInput() {
         var open = input;
         input = null;
@@ -128,10 +151,12 @@ final class TrackedContainer {
         return exitLatch;
     }
 
+    /// Returns whether an OOM event has arrived since the last start.
     boolean wasOutOfMemory() {
         return outOfMemory;
     }
 
+    /// Records an OOM event for the container's current run.
     void markOutOfMemory() {
         outOfMemory = true;
     }
@@ -143,15 +168,16 @@ final class TrackedContainer {
         }
     }
 
-    /// Starts an exec process under a lock that makes [#freeze] wait until the start is complete.
+    /// Starts a `docker exec` process, and prevents [#freeze] from pausing the container until the start is
+    /// complete.
     Execution startExec(NetworkNamespace.NamespaceAction<Execution> start) throws IOException {
         try (var _ = HeldLock.lock(execStartLock.readLock())) {
             return start.run();
         }
     }
 
-    /// Pauses the container once no exec is starting. A frozen `runc exec` never returns, and containerd 1.6 thaws
-    /// nothing while waiting for that call.
+    /// Pauses the container, after waiting for any exec that is still starting. The wait prevents a deadlock: a
+    /// frozen `runc exec` never returns, and containerd 1.6 unpauses nothing while waiting for that call.
     void freeze(ContainerTasks tasks) throws IOException {
         try {
             if (!execStartLock.writeLock().tryLock(EXEC_START_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
@@ -193,6 +219,7 @@ final class TrackedContainer {
         }
     }
 
+    /// Returns the latest health check results; empty without a health check, and before the first start.
     Optional<Health> health() {
         return health;
     }

@@ -32,10 +32,15 @@ import java.util.Optional;
 /// volume.
 final class VolumeCopy {
     private static final System.Logger LOG = System.getLogger(VolumeCopy.class.getName());
+    /// The base of the image's and the volume's mount points. The copying thread has a private root directory, so
+    /// this path is not the host's `/`.
     private static final Path ROOT = Path.of("/");
+    /// The directory in the copying thread's private root at which the image is mounted.
     private static final String IMAGE_MOUNT_POINT = "image";
+    /// The directory in the copying thread's private root at which the volume is mounted.
     private static final String VOLUME_MOUNT_POINT = "volume";
-    /// The marker file that exists beside a volume's directory until the copy is durable.
+    /// The name of the marker file beside a volume's directory. The file exists until the image's files are
+    /// durably copied into the volume.
     private static final String UNFINISHED_MARKER = "filling";
 
     /// Supplies the directories of an image's layers lazily, only if a volume needs a copy.
@@ -61,6 +66,7 @@ final class VolumeCopy {
         }
     }
 
+    /// Copies the image's files at the mount target into one empty or partly copied volume, and syncs the disk.
     private static void populate(MountPlan.Volume volume, List<Path> layers, VolumeMounts mounts, Path scratch)
             throws IOException {
         Optional<Path> inside = PrivateRoot.runAfterMounting(
@@ -114,8 +120,8 @@ final class VolumeCopy {
         }
     }
 
-    /// Returns the subpaths of a task's named volumes that replace the anonymous volumes for the image's
-    /// `VOLUME`s.
+    /// Returns the mounts that keep an image's `VOLUME` paths in a task's named volume, where Docker would create
+    /// anonymous volumes. Each path that lies inside a named volume gets a subpath mount of that volume.
     static List<MountPlan.Volume> partsFor(Collection<String> imageVolumes, ContainerPlan plan) {
         List<MountPlan.Volume> parts = new ArrayList<>();
         for (String target : plan.origin().owner().isOfService() ? imageVolumes : List.<String>of()) {
@@ -136,11 +142,13 @@ final class VolumeCopy {
         return parts;
     }
 
+    /// Converts a mount target to an absolute path without `.` and `..`.
     private static Path normalizeTarget(String target) {
         return ROOT.resolve(target.replace('\0', '_')).normalize();
     }
 
-    /// Creates a missing subpath in a volume, with the image's files that Docker's anonymous volume would contain.
+    /// Creates the directory for a volume mount's subpath, if missing. Fills the directory with the image's files
+    /// at the mount target, as Docker does for an anonymous volume.
     static void createPart(MountPlan.Volume part, Layers layers, VolumeMounts mounts, Path scratch) throws IOException {
         var data = Path.of(part.source());
         var inside = ROOT.resolve(part.subpathOrEmpty());
@@ -157,6 +165,7 @@ final class VolumeCopy {
         }
     }
 
+    /// Returns the marker file that exists while the copy of an image's files into the volume is incomplete.
     private static DurableFile unfinishedMarker(MountPlan.Volume volume) {
         return new DurableFile(Path.of(volume.source()).resolveSibling(UNFINISHED_MARKER));
     }
@@ -168,6 +177,7 @@ final class VolumeCopy {
         return Files.isDirectory(path) ? Optional.of(ROOT.relativize(path.toRealPath())) : Optional.empty();
     }
 
+    /// Mounts the image and the volume side by side in a tmpfs at `root`, so that the copy can reach nothing else.
     private static void mountImageAndVolume(List<Path> layers, MountPlan.Volume volume, Path root) throws IOException {
         HostMounts.mount("tmpfs", "tmpfs", root, List.of("size=4k"));
         HostMounts.mountLayers(layers, Files.createDirectory(root.resolve(IMAGE_MOUNT_POINT)));
@@ -198,14 +208,18 @@ final class VolumeCopy {
     /// Copies directories, regular files and links from the image to a volume. Keeps files that another container
     /// has created meanwhile.
     private static final class CopyVisitor implements FileTrees.Visitor {
+        /// The image's directory whose files are copied.
         private final Path from;
+        /// The volume's directory that receives the files.
         private final Path to;
         /// The first copy of each hard-linked file, by device and inode.
         private final Map<List<Long>, Path> hardLinkTargets = new HashMap<>();
         /// Indicates that an interrupted copy may have left truncated files, which are then replaced.
         private final boolean isRepair;
 
+        /// The number of FIFOs, sockets and device nodes that were not copied.
         private long skipped;
+        /// Indicates that the image's directory has any entries, so that the volume needs a sync.
         private boolean hasContent;
 
         CopyVisitor(Path from, Path to, boolean isRepair) {

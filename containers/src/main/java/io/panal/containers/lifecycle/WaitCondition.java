@@ -6,5 +6,6 @@ public enum WaitCondition {
     NOT_RUNNING,
     /// Ends the wait when the process exits, even if a restart follows, or when a user cancels a pending restart.
     NEXT_EXIT,
+    /// Ends the wait only when the container has been removed.
     REMOVED
 }

@@ -23,7 +23,9 @@ import java.util.TreeMap;
 /// @param upper the directory with the container's changes
 /// @param lower the directories of the image's layers, topmost first
 record WritableLayer(Path upper, List<Path> lower) {
+    /// The file type `S_IFCHR`, which overlayfs uses for whiteouts.
     private static final int CHARACTER_DEVICE = 0020000;
+    /// The file type bits of `st_mode` (`S_IFMT`).
     private static final int FILE_TYPE_MASK = 0170000;
     /// The paths that are created for the runtime at each start, and so do not count as changes. dockerd keeps
     /// these paths in a separate layer.
@@ -50,6 +52,9 @@ record WritableLayer(Path upper, List<Path> lower) {
         }
     }
 
+    /// Lists the files that the container has added, modified or deleted.
+    ///
+    /// @param budget the limit on the list's memory
     private List<FileChange> changes(ListBudget budget) throws IOException {
         Map<String, FileChange.Kind> found = new TreeMap<>();
         FileTrees.walk(FileNames.bytes(upper.toString()), (path, file) -> {
@@ -80,8 +85,8 @@ record WritableLayer(Path upper, List<Path> lower) {
         DurableFile.flush(upper.resolveSibling(""));
     }
 
-    /// Hides an image's `/dev` that is no directory behind a new directory, which runc expects. dockerd's own
-    /// layer does the same.
+    /// Creates a `/dev` directory in the writable layer if the image's `/dev` is a file or symlink. runc expects a
+    /// directory; dockerd's own layer does the same.
     void ensureDevDirectory() throws IOException {
         if (findInImage(FileNames.bytes("dev"))
                 .filter(facts -> !facts.isDirectory())
@@ -90,6 +95,7 @@ record WritableLayer(Path upper, List<Path> lower) {
         }
     }
 
+    /// Classifies a file in the writable layer as deleted, modified or added, relative to the image.
     private FileChange.Kind kind(byte[] path, FileHandle.Facts facts) throws IOException {
         if (isWhiteout(facts)) {
             return FileChange.Kind.DELETED;
@@ -114,6 +120,7 @@ record WritableLayer(Path upper, List<Path> lower) {
         return Optional.empty();
     }
 
+    /// Returns whether the file is overlayfs's deletion marker, the character device 0/0.
     private static boolean isWhiteout(FileHandle.Facts facts) {
         return (facts.mode() & FILE_TYPE_MASK) == CHARACTER_DEVICE && facts.major() == 0 && facts.minor() == 0;
     }

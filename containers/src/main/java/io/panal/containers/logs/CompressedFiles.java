@@ -27,6 +27,7 @@ final class CompressedFiles {
 
     private CompressedFiles() {}
 
+    /// Returns a log file's path with `.gz` appended.
     static Path compressedPath(Path plain) {
         return plain.resolveSibling(plain.getFileName() + ".gz");
     }

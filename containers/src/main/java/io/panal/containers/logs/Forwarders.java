@@ -27,12 +27,18 @@ import java.util.stream.Stream;
 /// and lost lines.
 public final class Forwarders implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Forwarders.class.getName());
-    /// The time for which a line may wait before the receiver is reported. Tolerates a receiver's restart.
+    /// The time for which a log line may stay undelivered before the log server is reported as stalled. Tolerates
+    /// a restart of that server.
     private static final Duration STALL_THRESHOLD = Duration.ofSeconds(20);
-    /// The time after the last log line in which an exited container is treated like a running container.
+    /// The grace period for forwarding an exited container's remaining log lines. Undelivered lines cause a
+    /// warning for this long after the last line was written. Forwarding also continues for at most this long
+    /// after the log is deleted.
     private static final Duration RECENT_PERIOD = Duration.ofMinutes(1);
+    /// The time for which a warning about lost log lines stays visible.
     private static final Duration LOSS_REPORT_DURATION = Duration.ofMinutes(10);
+    /// The longest wait for a log forwarding thread to finish.
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+    /// Limits the log forwarding problems that this node reports at a time.
     private static final int CONDITIONS_MAX = 4;
 
     /// One container's log forwarding with the thread that runs the forwarding.
@@ -43,13 +49,17 @@ public final class Forwarders implements AutoCloseable {
     /// A warning about lost log lines, and the time until which the warning is reported.
     private record Loss(Condition condition, Deadline end) {}
 
+    /// The active log forwarders, by container ID.
     private final Map<String, ActiveForwarder> running = new ConcurrentHashMap<>();
+    /// The recent warnings about lost log lines, by log driver and address.
     private final Map<String, Loss> losses = new ConcurrentHashMap<>();
-    /// The lock for each receiver that sends ended logs one at a time, because thousands of logs may be waiting.
+    /// The locks, one per log destination, that make the unsent logs of exited containers go out one at a time.
+    /// Without the locks, thousands of logs could be sent at once.
     private final Map<String, ReentrantLock> backlogLocks = new ConcurrentHashMap<>();
 
-    /// Starts forwarding a running container's log. Without a stored position, begins at the log's end: release
-    /// 0.2.0 stored no position, but has sent the existing lines.
+    /// Starts forwarding a running container's log to the log driver's receiver. If no read position is stored,
+    /// forwarding begins at the log's end. Panal 0.2.0 stored no position, but has already sent the existing
+    /// lines.
     public void begin(LogPlan plan, LogFile log) {
         Path position = LogForwarding.positionFile(log);
         if (plan.forwarding().isPresent() && !Files.exists(position)) {
@@ -77,6 +87,8 @@ public final class Forwarders implements AutoCloseable {
         thread.start();
     }
 
+    /// Forwards one container's log after the previous forwarder has ended, and reports a read failure as lost
+    /// lines.
     private void run(LogForwarding work, Optional<ActiveForwarder> previous) {
         try {
             previous.ifPresent(Forwarders::awaitEnd);
@@ -108,6 +120,7 @@ public final class Forwarders implements AutoCloseable {
         }
     }
 
+    /// Waits up to two seconds for a log forwarder's thread, and then interrupts the thread.
     private static void awaitEnd(ActiveForwarder forwarder) {
         Interrupts.runOrReturn(() -> {
             boolean _ = forwarder.thread().join(DRAIN_TIMEOUT);
@@ -115,6 +128,7 @@ public final class Forwarders implements AutoCloseable {
         forwarder.thread().interrupt();
     }
 
+    /// Returns whether the container's log is still being sent to a log driver's destination.
     boolean isForwarding(String container) {
         return running.containsKey(container);
     }
@@ -143,10 +157,12 @@ public final class Forwarders implements AutoCloseable {
         }
     }
 
+    /// Returns a log destination's driver and address, such as `syslog tcp://host:514`.
     private static String receiverName(LogPlan.Forwarding plan) {
         return (plan.driver() + " " + plan.options().getOrDefault(plan.driver() + "-address", "")).strip();
     }
 
+    /// Raises a ten-minute warning that a container's log lines have not reached the log destination.
     private void reportLoss(LogPlan.Forwarding plan, String reason) {
         String cause = "lines of %s were skipped, and have not reached the log receiver (%s): %s"
                 .formatted(plan.sender().name(), receiverName(plan), reason);
@@ -180,8 +196,10 @@ public final class Forwarders implements AutoCloseable {
                 .toList();
     }
 
-    /// Returns the condition for a receiver that accepts no lines. If only old tasks wait, the condition is just a
-    /// note, because the address may have been corrected since.
+    /// Returns a warning if a log destination accepts no lines from the given forwarders.
+    ///
+    /// If only long-exited containers are affected, returns just a note, because the address may have been
+    /// corrected since.
     private static Optional<Condition> findStallCondition(List<LogForwarding> group) {
         Optional<LogForwarding> stuck = group.stream()
                 .filter(work -> work.isConnectionStalled
@@ -204,6 +222,7 @@ public final class Forwarders implements AutoCloseable {
                 Remedy.START_LOG_RECEIVER.text()));
     }
 
+    /// Returns whether the forwarded log is still open, or was written within the last minute.
     private static boolean isRecent(LogForwarding work) {
         return !work.log.isEnded()
                 || work.log.path().toFile().lastModified()

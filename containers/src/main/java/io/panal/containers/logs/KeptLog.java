@@ -22,8 +22,11 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 /// once the description file exists. The log first consists of hard links to the container's files, and later of
 /// one zip file ([PackedLogs]).
 final class KeptLog implements LogRetention.Log {
+    /// The file with the removed task's metadata and log settings.
     private static final String DESCRIPTION_FILE = "task.json";
+    /// The file with a removed task's log after compression.
     private static final String PACKED_FILE = "log.zip";
+    /// The assumed disk block size, for estimating a log's disk usage.
     private static final int BLOCK_BYTES = 4096;
     /// A placeholder for the append buffer of [LogFile], because nothing appends to a retained log.
     private static final LogLines UNUSED_BUFFER = new LogLines();
@@ -31,11 +34,17 @@ final class KeptLog implements LogRetention.Log {
     /// The content of `task.json`: the removed task, the log's settings and the time of removal.
     record Description(KeptTask task, LogPlan plan, Instant removedAt) {}
 
+    /// The directory with the removed task's log, named by container ID.
     private final Path directory;
+    /// The metadata of the removed task that wrote this log.
     private final KeptTask task;
+    /// The time at which the task's container was removed.
     private final Instant removedAt;
+    /// Keeps the uncompressed log files from being deleted while a reader holds the read lock.
     private final ReentrantReadWriteLock plainFilesLock = new ReentrantReadWriteLock();
+    /// The log's disk usage at the last measurement; 0 before the first.
     private volatile long bytes;
+    /// Indicates that the log is compressed, or needs no compression.
     private volatile boolean isSettled;
 
     KeptLog(Path directory, Description description) {
@@ -53,6 +62,7 @@ final class KeptLog implements LogRetention.Log {
                 .toList();
     }
 
+    /// Preserves a task's log files in a new directory, by hard link or else by copy. Writes the metadata last.
     static void create(Path directory, Description description, List<Path> files) throws IOException {
         FileTrees.delete(directory);
         Files.createDirectories(
@@ -80,14 +90,17 @@ final class KeptLog implements LogRetention.Log {
         }
     }
 
+    /// Returns a handle for reading the `ID-json.log` files in a directory that is named by container ID.
     static LogFile file(Path directory, LogPlan plan) {
         return new LogFile(directory.resolve(directory.getFileName() + "-json.log"), plan, UNUSED_BUFFER);
     }
 
+    /// Returns the ID of the removed container that wrote this log.
     String container() {
         return directory.getFileName().toString();
     }
 
+    /// Returns the metadata of the removed task that wrote this log.
     KeptTask task() {
         return task;
     }
@@ -102,13 +115,14 @@ final class KeptLog implements LogRetention.Log {
         return removedAt;
     }
 
-    /// Returns the log's disk usage. Returns 0 before [#measureDiskUsage], so that a log evicts no other log
-    /// before being packed.
+    /// Returns the disk usage of this removed task's log. Returns 0 until [#measureDiskUsage] has run, so that a
+    /// log that is not yet compressed does not cause other logs to be deleted.
     @Override
     public long bytes() {
         return bytes;
     }
 
+    /// Recomputes the value of [#bytes] from the log's files, in whole disk blocks.
     void measureDiskUsage() throws IOException {
         long blocks = 1;
         for (Path file : Directories.listIfPresent(directory)) {
@@ -122,14 +136,15 @@ final class KeptLog implements LogRetention.Log {
         return isSettled;
     }
 
+    /// Returns whether the log has been compressed into a zip file.
     boolean isPacked() {
         return Files.exists(directory.resolve(PACKED_FILE));
     }
 
-    /// Compresses the log into one zip file, and deletes the plain files unless a reader is active. A log that
-    /// fits into one disk block stays plain.
+    /// Compresses a removed task's log into one zip file, and deletes the uncompressed files unless a reader is
+    /// active. A log that fits into one disk block stays uncompressed.
     ///
-    /// @param bytesMax the size from which older lines are dropped
+    /// @param bytesMax the size limit, beyond which the oldest lines are dropped
     void pack(long bytesMax) throws IOException {
         List<Path> plain = filesIn(directory);
         if (!isPacked()) {
@@ -157,6 +172,7 @@ final class KeptLog implements LogRetention.Log {
         }
     }
 
+    /// Streams the removed task's log lines that match `query`, from the zip file or the plain files.
     void read(LogQuery query, LogReceiver receiver) throws IOException {
         Optional<LogPlan> plan = readDescription(directory).map(Description::plan);
         if (plan.isEmpty()) {
@@ -172,6 +188,7 @@ final class KeptLog implements LogRetention.Log {
         }
     }
 
+    /// Deletes this retained log from disk, beginning with the metadata.
     void delete() throws IOException {
         Files.deleteIfExists(directory.resolve(DESCRIPTION_FILE));
         FileTrees.delete(directory);

@@ -42,24 +42,34 @@ import java.util.stream.Stream;
 /// compresses the logs and enforces the retention limits.
 public final class KeptLogs implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(KeptLogs.class.getName());
+    /// The time between two passes that compress and expire the removed tasks' logs.
     private static final Duration TIDY_INTERVAL = Duration.ofSeconds(15);
-    /// The delay before logs are packed, so that packing does not slow down the removal of a group of tasks.
+    /// The delay before the logs of removed tasks are compressed, so that compression does not slow down the
+    /// removal of further tasks.
     private static final Duration TIDY_DELAY = Duration.ofSeconds(2);
     /// The free space below which retained logs are deleted. On a small disk, a twentieth of the capacity applies
     /// instead.
     private static final long FREE_BYTES_MIN = 1 << 30;
+    /// The number of free inodes below which the removed tasks' logs are deleted.
     private static final long FREE_INODES_MIN = 1000;
 
+    /// The directory `kept-logs`, with one subdirectory for each removed task's log.
     private final Path root;
     private final ContainersSettings settings;
+    /// Sends a removed task's remaining lines to log drivers such as syslog.
     private final Forwarders forwarders;
+    /// The retained logs of removed tasks, by container ID.
     private final Map<String, KeptLog> logs = new ConcurrentHashMap<>();
+    /// Opens when the retained logs on disk have been indexed after the daemon's start.
     private final CountDownLatch loaded = new CountDownLatch(1);
+    /// Serializes adding, loading and clearing retained logs.
     private final ReentrantLock addLock = new ReentrantLock();
+    /// Wakes the cleanup thread after a log was added or the retention limits changed.
     private final Semaphore changed = new Semaphore(0);
+    /// Loads, compresses and expires the removed tasks' logs in the background.
     private final Thread thread = LastingThreads.platform("kept-logs").unstarted(this::run);
-    /// The retention limits. Empty until the leader's first orders, because the default might delete logs that an
-    /// administrator wants to keep.
+    /// The age and size limits for removed tasks' logs. Empty until the leader has sent the settings, because the
+    /// default might delete logs that an administrator wants to keep.
     private volatile Optional<LogRetention> retention = Optional.empty();
 
     /// Creates the store of retained logs in the data root's `kept-logs`. Reads block until [#start] has loaded
@@ -113,6 +123,7 @@ public final class KeptLogs implements AutoCloseable {
         return logs.containsKey(container.id());
     }
 
+    /// Registers a removed task's log, and resumes any unfinished forwarding to the log driver.
     private void add(Path directory, KeptLog.Description description) {
         var log = new KeptLog(directory, description);
         if (description.plan().forwarding().isPresent() && !log.isPacked()) {
@@ -186,6 +197,8 @@ public final class KeptLogs implements AutoCloseable {
     /// A task together with the reader of the task's log.
     private record TaskLog(KeptTask task, TaskLogReader reader) {}
 
+    /// Streams the log of a container that existed when the query began. Uses the retained copy if the container
+    /// was removed since.
     private void readPresent(Container container, LogQuery query, LogReceiver receiver) throws IOException {
         KeptLog meanwhile = logs.get(container.id());
         if (meanwhile != null) {
@@ -225,6 +238,7 @@ public final class KeptLogs implements AutoCloseable {
         }
     }
 
+    /// Loads the retained logs from disk, and then compresses and expires logs periodically until interrupted.
     private void run() {
         attempt(() -> Directories.listIfPresent(root).forEach(directory -> attempt(() -> load(directory))));
         loaded.countDown();
@@ -244,6 +258,7 @@ public final class KeptLogs implements AutoCloseable {
         }
     }
 
+    /// Registers one retained log from disk. Deletes a directory without valid metadata.
     private void load(Path directory) throws IOException {
         try (var _ = HeldLock.lock(addLock)) {
             Optional<KeptLog.Description> description = KeptLog.readDescription(directory);
@@ -255,8 +270,9 @@ public final class KeptLogs implements AutoCloseable {
         }
     }
 
-    /// Compresses new logs, and deletes the logs beyond the retention limits. Compression has a time limit, so
-    /// that the limits also hold while logs arrive faster.
+    /// Compresses the logs of newly removed tasks, and deletes the logs that exceed the retention limits.
+    /// Compression stops after a time limit, so that deletion still runs when logs arrive faster than they can be
+    /// compressed.
     private void packAndEvict() throws IOException {
         Optional<LogRetention> known = retention;
         boolean mayPack = known.isPresent() && bytesToFree() == 0;
@@ -284,6 +300,7 @@ public final class KeptLogs implements AutoCloseable {
         return Math.max(Math.max(0, inodes) << 12, Math.min(FREE_BYTES_MIN, disk.bytes() / 20) - disk.freeBytes());
     }
 
+    /// Stops forwarding a removed task's log, and deletes the log from disk.
     private void delete(KeptLog log) {
         logs.remove(log.container());
         forwarders.abandon(log.container());

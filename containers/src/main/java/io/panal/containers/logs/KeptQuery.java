@@ -17,8 +17,10 @@ public record KeptQuery(List<String> names, List<Id<Task>> except, Optional<LogQ
         except = List.copyOf(except);
     }
 
-    /// Returns whether the query matches a task. Service names match only in a search without lines, because
-    /// anybody may use another service's ID as a name.
+    /// Returns whether this log query matches a removed task, by service ID or task ID.
+    ///
+    /// Matching by service name is allowed only if the query requests no log lines, because anybody may name a
+    /// service after another service's ID.
     public boolean selects(KeptTask task) {
         return names.isEmpty()
                 || names.contains(task.service().value())

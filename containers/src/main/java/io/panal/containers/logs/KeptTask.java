@@ -22,7 +22,9 @@ import java.util.regex.Pattern;
 /// @param slot the task's slot; 0 if there was none
 public record KeptTask(
         Id<Task> id, Id<Service> service, String serviceName, String stack, int slot, Instant endedAt, int exitCode) {
+    /// Matches a well-formed task or service ID, for validating untrusted input.
     private static final Pattern ID = Pattern.compile("[\\w-]{1,64}");
+    /// The length above which a service or stack name from another node is discarded.
     private static final int NAME_CHARACTERS_MAX = 256;
 
     public KeptTask {
@@ -53,6 +55,7 @@ public record KeptTask(
                         end.map(ContainerState.Exited::code).orElse(0)));
     }
 
+    /// Extracts the slot number from a task name such as `web.2.ID`; 0 without a slot.
     private static int parseSlot(String name) {
         String[] parts = name.split("\\.", -1);
         return parts.length == 3 && parts[1].matches("[0-9]{1,9}") ? Integer.parseInt(parts[1]) : 0;

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// One thread appends. Any number of threads may read and follow.
 public final class LogFile implements Closeable {
     private static final System.Logger LOG = System.getLogger(LogFile.class.getName());
+    /// The size of encoded log lines above which the buffer is written to the file early.
     private static final int BUFFERED_BYTES_MAX = 256 << 10;
     private static final Set<StandardOpenOption> OVERWRITE_OPTIONS =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
@@ -47,9 +48,12 @@ public final class LogFile implements Closeable {
 
     /// Buffers the bytes of stdout or stderr that follow the last newline.
     private static final class PartialLine {
+        /// The output since the last newline, valid up to `length`.
         byte[] bytes = new byte[0];
+        /// The number of bytes buffered since the last newline.
         int length;
 
+        /// Appends a range of output bytes to the incomplete line.
         void add(byte[] more, int start, int end) {
             if (bytes.length < length + end - start) {
                 bytes = Arrays.copyOf(bytes, Math.min(LINE_BYTES_MAX, Math.max(256, 2 * (length + end - start))));
@@ -59,16 +63,27 @@ public final class LogFile implements Closeable {
         }
     }
 
+    /// The current log file. Rotated files add the suffixes `.1`, `.2` and so on.
     private final Path path;
+    /// The log's size limit, file count and compression setting.
     private final LogPlan plan;
+    /// The buffer in which JSON lines are encoded before writing. Other logs may share the buffer.
     private final LogLines lines;
+    /// The encoded `attrs` JSON fragment that each log line repeats.
     private final byte[] attributes;
+    /// The output after the last newline, for stdout and for stderr.
     private final Map<LogStream, PartialLine> partialLines = new EnumMap<>(LogStream.class);
+    /// Guards the log's state, and the rotation of the files.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes `docker logs --follow` readers when lines are written or the log is closed.
     private final Condition grown = lock.newCondition();
+    /// The current log file, open for appending; null until the first write, and after closing.
     private @Nullable FileChannel channel;
+    /// The current log file's size in bytes, which triggers the rotation.
     private long size;
+    /// The number of rotations by this instance, which is the current file's sequence number.
     private long generation;
+    /// Indicates that the container is not running, so that readers need not wait for more lines.
     private boolean ended = true;
     /// Indicates that the compression thread may change the log's files.
     private boolean mayCompress;
@@ -144,6 +159,8 @@ public final class LogFile implements Closeable {
         }
     }
 
+    /// Encodes each complete line of an output chunk as JSON, and buffers the incomplete rest. Splits lines at 16
+    /// KiB.
     private void splitIntoLines(LogStream stream, Instant time, byte[] bytes, int length) throws IOException {
         var open = partialLineOf(stream);
         int start = 0;
@@ -162,6 +179,7 @@ public final class LogFile implements Closeable {
         open.add(bytes, start, length);
     }
 
+    /// Encodes one JSON log line from the buffered beginning `open` and a range of new bytes.
     private void encodeLine(LogStream stream, Instant time, PartialLine open, byte[] bytes, int start, int end) {
         if (open.length == 0) {
             lines.add(stream, time, bytes, start, end);
@@ -172,10 +190,12 @@ public final class LogFile implements Closeable {
         }
     }
 
+    /// Returns the buffer for a stream's output after the last newline.
     private PartialLine partialLineOf(LogStream stream) {
         return partialLines.computeIfAbsent(stream, _ -> new PartialLine());
     }
 
+    /// Writes a stream's unterminated last line to the log file, if any.
     private void flushPartialLine(LogStream stream) throws IOException {
         var open = partialLineOf(stream);
         if (open.length > 0) {
@@ -188,6 +208,7 @@ public final class LogFile implements Closeable {
         }
     }
 
+    /// Appends encoded lines to the log file, rotates a full file, and wakes waiting readers.
     private void write(LogLines encodedLines) throws IOException {
         if (encodedLines.length() == 0) {
             return;
@@ -210,6 +231,8 @@ public final class LogFile implements Closeable {
         grown.signalAll();
     }
 
+    /// Returns the current log file, opened for appending on first use. Terminates a last line that a crash left
+    /// incomplete.
     private FileChannel ensureOpen() throws IOException {
         var open = channel;
         if (open == null) {
@@ -236,6 +259,7 @@ public final class LogFile implements Closeable {
         }
     }
 
+    /// Renames each log file to the next suffix, deletes the oldest, and starts a new current file.
     private void rotate(FileChannel full) throws IOException {
         full.close();
         channel = null;
@@ -254,6 +278,7 @@ public final class LogFile implements Closeable {
         queueCompression();
     }
 
+    /// Schedules the gzip compression of rotated files, if enabled and not yet scheduled.
     private void queueCompression() {
         if (mayCompress && !isCompressionQueued) {
             isCompressionQueued = true;
@@ -283,6 +308,8 @@ public final class LogFile implements Closeable {
     /// The input and output files of a rotated log file's compression in progress.
     private record Compression(long generation, FileChannel plain, FileChannel out) {}
 
+    /// Opens the newest uncompressed rotated file, and the temporary output `partial`; empty if nothing needs
+    /// compression.
     private Optional<Compression> beginCompression(Path partial) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             isCompressionQueued = false;
@@ -317,6 +344,7 @@ public final class LogFile implements Closeable {
         }
     }
 
+    /// Returns the `.gz` path of the log file that was rotated `age` times.
     private Path compressedPath(long age) {
         return CompressedFiles.compressedPath(rotatedPath(age));
     }
@@ -349,6 +377,7 @@ public final class LogFile implements Closeable {
         }
     }
 
+    /// Closes the log files that [#openParts] has opened for reading.
     static void close(List<Part> parts) throws IOException {
         for (Part part : parts) {
             part.channel().close();
@@ -376,8 +405,8 @@ public final class LogFile implements Closeable {
         return at;
     }
 
-    /// Opens the plain or else the compressed log file of a generation. After a crash both files may exist, with
-    /// the same lines.
+    /// Opens the log file with a rotation sequence number: the plain file, or else the gzip file. After a crash
+    /// both files may exist, with the same lines.
     private Optional<StoredFile> openStoredFile(long ofGeneration) throws IOException {
         long age = generation - ofGeneration;
         for (Path file : List.of(rotatedPath(age), compressedPath(age))) {
@@ -398,11 +427,11 @@ public final class LogFile implements Closeable {
                         : file.channel());
     }
 
-    /// Blocks until the log has data after a position, or has ended.
+    /// Waits for new log output for a reader that follows the log. Also returns when the log ends.
     ///
-    /// @param part the newest part that the caller has read; empty if there was none
+    /// @param part the newest log file that the caller has read; empty if there was none
     /// @param position the offset up to which the caller has read
-    /// @return the same part if grown, or else the next part; empty at the log's end
+    /// @return the same file if grown, or else the next file; empty at the log's end
     Optional<Part> awaitMore(Optional<Part> part, long position) throws IOException, InterruptedException {
         Optional<StoredFile> following;
         try (var _ = HeldLock.lockInterruptibly(lock)) {
@@ -420,6 +449,7 @@ public final class LogFile implements Closeable {
         return following.isEmpty() ? Optional.empty() : Optional.of(decompressIfNeeded(following.get()));
     }
 
+    /// Opens the oldest remaining log file whose rotation sequence number exceeds `after`.
     private Optional<StoredFile> openNextGeneration(long after) throws IOException {
         for (long next = Math.max(after, generation - plan.maxFiles()) + 1; next <= generation; next++) {
             Optional<StoredFile> file = openStoredFile(next);

@@ -27,21 +27,28 @@ import java.util.function.Consumer;
 final class LogForwarding {
     private static final System.Logger LOG = System.getLogger(LogForwarding.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    /// The number of bytes read from the log file at a time.
     private static final int CHUNK_BYTES = 64 << 10;
+    /// The explanation for log lines that rotation deleted before delivery.
     private static final String ROTATED_REASON = "the log was rotated before they were sent";
 
+    /// The log driver, the driver's options and the container's metadata.
     final LogPlan.Forwarding plan;
+    /// The container's log file, from which the lines to send are read.
     final LogFile log;
 
     /// The time for which the current line has waited for delivery; empty between lines.
     volatile Optional<Stopwatch> lineWaitTime = Optional.empty();
+    /// The error of the last attempt to send a line; empty after a success.
     volatile Optional<String> failure = Optional.empty();
+    /// The local TCP port of the connection to the log server, for detecting stalls; 0 without TCP.
     volatile int localPort;
     /// Indicates that lines were written to a TCP connection whose peer no longer acknowledges packets.
     volatile boolean isConnectionStalled;
     /// Stops the forwarding before the next line, when set by another thread.
     volatile boolean isStopped;
 
+    /// Receives the reason whenever log lines are lost.
     private final Consumer<String> onLinesLost;
     private final LogParser parser = new LogParser();
 
@@ -54,6 +61,7 @@ final class LogForwarding {
         this.onLinesLost = onLinesLost;
     }
 
+    /// Returns the file that records how far the log has been forwarded.
     static Path positionFile(LogFile log) {
         return log.path().resolveSibling(LogPosition.FILE);
     }
@@ -162,6 +170,7 @@ final class LogForwarding {
         }
     }
 
+    /// Decodes a log line as UTF-8 without the trailing newline, for sending to a log driver.
     private static Receiver.Line line(LogStream stream, Instant time, ByteBuffer text) {
         String whole = StandardCharsets.UTF_8.decode(text.duplicate()).toString();
         String withoutNewline = whole.endsWith("\n") ? whole.substring(0, whole.length() - 1) : whole;

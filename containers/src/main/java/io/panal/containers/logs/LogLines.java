@@ -16,23 +16,38 @@ import tools.jackson.databind.json.JsonMapper;
 /// Uses no JSON library, for speed: a container may print hundreds of thousands of lines per second. An instance
 /// is a buffer, and is not thread-safe.
 public final class LogLines {
+    /// The bytes with which each JSON log line begins, up to the message.
     static final byte[] HEAD = ascii("{\"log\":\"");
+    /// The JSON between the message and the timestamp, for a line from stdout.
     static final byte[] STDOUT = ascii("\",\"stream\":\"stdout\",\"time\":\"");
+    /// The JSON between the message and the timestamp, for a line from stderr.
     private static final byte[] STDERR = ascii("\",\"stream\":\"stderr\",\"time\":\"");
+    /// The bytes that end each JSON log line, after the timestamp.
     private static final byte[] TAIL = ascii("\"}\n");
+    /// The digits for escaping control characters in JSON.
     private static final byte[] HEX = ascii("0123456789abcdef");
+    /// The Unicode replacement character in UTF-8, written for each invalid byte.
     private static final byte[] REPLACEMENT = "\ufffd".getBytes(StandardCharsets.UTF_8);
+    /// Formats a log timestamp in UTC, up to the decimal point.
     private static final DateTimeFormatter SECONDS =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.").withZone(ZoneOffset.UTC);
+    /// The length in bytes of a timestamp such as `2026-01-02T03:04:05.000000006Z`.
     static final int TIME_LENGTH = 30;
+    /// The most bytes that one input byte can take after JSON escaping.
     private static final int LONGEST_ESCAPE = 6;
 
+    /// The JSON that directly precedes a log line's timestamp.
     static final byte[] TIME = ascii(",\"time\":\"");
 
+    /// The encoded JSON log lines, valid up to `length`.
     private byte[] buffer = new byte[4 << 10];
+    /// The encoded `attrs` JSON fragment to add to each line; empty for none.
     private byte[] attributes = new byte[0];
+    /// The number of encoded bytes in the buffer.
     private int length;
+    /// The epoch second whose formatted timestamp is cached.
     private long formattedSecond = Long.MIN_VALUE;
+    /// The cached timestamp of the previous line, without the nanoseconds.
     private byte[] formatted = new byte[0];
 
     private static byte[] ascii(String text) {
@@ -55,10 +70,12 @@ public final class LogLines {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
+    /// Returns the size in bytes of the encoded lines.
     int length() {
         return length;
     }
 
+    /// Returns the encoded JSON lines without copying. The result is valid until the next change.
     ByteBuffer bytes() {
         return ByteBuffer.wrap(buffer, 0, length);
     }
@@ -86,11 +103,13 @@ public final class LogLines {
         put(TAIL);
     }
 
+    /// Appends bytes to the buffer unescaped. The caller must have ensured the capacity.
     private void put(byte[] bytes) {
         System.arraycopy(bytes, 0, buffer, length, bytes.length);
         length += bytes.length;
     }
 
+    /// Appends an RFC 3339 timestamp with nanoseconds to the buffer.
     private void putTime(Instant time) {
         if (time.getEpochSecond() != formattedSecond) {
             formattedSecond = time.getEpochSecond();
@@ -106,6 +125,7 @@ public final class LogLines {
         buffer[length++] = 'Z';
     }
 
+    /// Appends a range of output as the content of a JSON string, replacing invalid UTF-8.
     private void escape(byte[] text, int start, int end) {
         int at = start;
         while (at < end) {
@@ -130,6 +150,7 @@ public final class LogLines {
         }
     }
 
+    /// Appends the JSON escape for a quote, backslash or control character.
     private void escape(byte one) {
         buffer[length++] = '\\';
         switch (one) {

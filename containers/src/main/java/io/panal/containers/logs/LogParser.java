@@ -9,10 +9,15 @@ import java.util.Arrays;
 /// Parses the JSON log lines that [LogLines] has written. Not thread-safe, because the last timestamp's second is
 /// cached.
 final class LogParser {
+    /// The length of a timestamp without the fraction, such as `2026-01-02T03:04:05`.
     private static final int SECOND_LENGTH = 19;
+    /// The last two bytes of a complete JSON log line.
     private static final byte[] END = {'"', '}'};
 
+    /// The previous log line's timestamp text, truncated to whole seconds. Lines from the same second reuse the
+    /// parsed value.
     private byte[] second = new byte[SECOND_LENGTH];
+    /// The previous line's parsed time, reused for further lines within the same second.
     private long epochSecond;
 
     /// Parses one JSON log line for a receiver, and skips a line that a crash has left incomplete.
@@ -66,6 +71,7 @@ final class LogParser {
         return Instant.ofEpochSecond(epochSecond, nanos);
     }
 
+    /// Returns the byte that a JSON escape letter stands for, such as a newline for `n`.
     private static byte unescape(byte escaped) {
         return switch (escaped) {
             case 'n' -> '\n';

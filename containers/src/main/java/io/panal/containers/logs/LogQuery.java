@@ -26,10 +26,12 @@ public record LogQuery(
         return new LogQuery(stdout, stderr, since, until, lines, false);
     }
 
+    /// Returns whether a log line is from a selected stream, and lies between `since` and `until`.
     boolean matches(LogStream stream, Instant time) {
         return matches(stream) && !time.isBefore(since.orElse(Instant.MIN)) && time.isBefore(until.orElse(Instant.MAX));
     }
 
+    /// Returns whether the query includes this stream, stdout or stderr.
     private boolean matches(LogStream stream) {
         return switch (stream) {
             case STDOUT -> stdout;

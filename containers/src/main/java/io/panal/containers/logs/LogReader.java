@@ -13,6 +13,7 @@ import java.util.Optional;
 
 /// Streams the lines that a query selects from a container's log files to one receiver. Not thread-safe.
 public final class LogReader {
+    /// The number of bytes read from a log file at a time.
     private static final int CHUNK_BYTES = 64 << 10;
 
     /// Ends the reading at the first line that is not before the query's `until`.
@@ -20,11 +21,16 @@ public final class LogReader {
         private static final long serialVersionUID = 1L;
     }
 
+    /// The container's log, including the rotated files.
     private final LogFile file;
+    /// The options of `docker logs` that select the lines.
     private final LogQuery query;
+    /// Receives the selected log lines.
     private final LogReceiver receiver;
     private final LogParser parser = new LogParser();
+    /// The bytes read from the log file but not parsed yet. Grows for long lines.
     private byte[] buffer = new byte[CHUNK_BYTES];
+    /// The number of unparsed bytes at the start of the read buffer.
     private int bufferedBytes;
 
     /// Creates a reader for one query of a log. No file is opened before [#read].
@@ -96,6 +102,9 @@ public final class LogReader {
         return 0;
     }
 
+    /// Streams new lines across rotations until the container stops, as `docker logs --follow` does.
+    ///
+    /// @param reached the offset already read in `from`
     private void follow(Optional<Part> from, long reached) throws IOException, InterruptedException {
         var part = from;
         long position = reached;
@@ -124,6 +133,7 @@ public final class LogReader {
         }
     }
 
+    /// Closes a log file that was opened for reading, if present.
     private static void close(Optional<Part> part) throws IOException {
         if (part.isPresent()) {
             part.get().channel().close();
@@ -150,6 +160,9 @@ public final class LogReader {
         }
     }
 
+    /// Parses and delivers the complete lines in the read buffer, and keeps the incomplete rest.
+    ///
+    /// @param scanned the number of leading bytes known to contain no newline
     private void parseBufferedLines(int scanned) throws IOException {
         int start = 0;
         for (int at = scanned; at < bufferedBytes; at++) {
@@ -162,6 +175,7 @@ public final class LogReader {
         bufferedBytes -= start;
     }
 
+    /// Passes a line that matches the query to the receiver. Aborts the reading at the query's `until`.
     private void deliverIfSelected(LogStream stream, Instant time, ByteBuffer text) throws IOException {
         if (query.until().isPresent() && !time.isBefore(query.until().get())) {
             throw new UntilReachedException();

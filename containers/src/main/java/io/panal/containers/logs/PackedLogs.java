@@ -15,13 +15,14 @@ import java.util.zip.ZipOutputStream;
 /// Stores a finished log as a zip file of small chunks of whole lines. The newest chunk comes first and is named
 /// `0`, so reading the tail costs the same for any log length.
 final class PackedLogs {
+    /// The approximate uncompressed size of each zip entry of a compressed log.
     private static final int CHUNK_BYTES = 256 << 10;
 
     private PackedLogs() {}
 
-    /// Compresses a log into a zip file, and fsyncs the file.
+    /// Compresses a container's log into a zip file, newest lines first, and fsyncs the file.
     ///
-    /// @param bytesMax the file size from which older chunks are omitted
+    /// @param bytesMax the size limit of the zip file; once the limit is exceeded, older lines are dropped
     static void write(LogFile log, Path target, long bytesMax) throws IOException {
         List<LogFile.Part> parts = log.openParts();
         try (var file = new FileOutputStream(target.toFile());
@@ -47,6 +48,7 @@ final class PackedLogs {
         }
     }
 
+    /// Reads about 256 KiB of whole log lines that end at the offset `end`.
     private static byte[] readChunkBefore(long end, FileChannel file) throws IOException {
         for (long length = CHUNK_BYTES; ; length *= 2) {
             long start = Math.max(0, end - length);
@@ -58,6 +60,8 @@ final class PackedLogs {
         }
     }
 
+    /// Streams the lines that match `query` from a zipped log, oldest first. Decompresses only the chunks that
+    /// `tail` needs.
     static void read(Path packed, LogQuery query, LogReceiver receiver) throws IOException {
         try (var zip = new ZipFile(packed.toFile())) {
             int pieces = query.tail() < 0 ? zip.size() : 0;
@@ -86,6 +90,7 @@ final class PackedLogs {
         }
     }
 
+    /// Decompresses one block of lines from a zipped log. Number 0 is the newest block.
     private static byte[] readChunk(ZipFile zip, int number) throws IOException {
         ZipEntry entry = zip.getEntry(Integer.toString(number));
         if (entry == null) {

@@ -24,6 +24,7 @@ public record ContainerDefaults(
         Path resolvers,
         List<Path> deviceDirectories,
         Runtimes runtimes) {
+    /// The log driver if neither the daemon nor the container names a driver.
     private static final String DEFAULT_DRIVER = "json-file";
 
     /// The daemon's defaults for `--init` and `no-new-privileges`.

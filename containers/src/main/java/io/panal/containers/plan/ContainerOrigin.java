@@ -24,7 +24,7 @@ public record ContainerOrigin(
         HostConfig hostConfig,
         Map<String, EndpointConfig> networks,
         Optional<Map<String, List<HostConfig.PortBinding>>> chosenPorts) {
-    /// The origin of a container that a user has created without any option.
+    /// The owner and create request of a default container: created by a user, with no options set.
     public static final ContainerOrigin PLAIN = new ContainerOrigin(
             new Owner.User(),
             HostRequests.readTrustedPart(JsonNodeFactory.instance.objectNode(), ContainerConfig.class),

@@ -29,6 +29,7 @@ public final class ContainersException extends IOException {
         FAILED
     }
 
+    /// The failure's category, such as missing, conflict or invalid.
     private final Reason reason;
 
     /// Creates an exception with a failure category and a message for users.
@@ -78,6 +79,7 @@ public final class ContainersException extends IOException {
         return reason;
     }
 
+    /// Converts containerd's gRPC error to a message for users, with advice for process limits and timeouts.
     private static String messageOf(Status status) {
         String description = status.getDescription();
         if (description != null && PROCESS_LIMIT_PATTERN.matcher(description).find()) {
@@ -93,6 +95,7 @@ public final class ContainersException extends IOException {
                 : description.replaceAll("^mount callback failed on [^:]*: |: unknown$", "");
     }
 
+    /// Maps a gRPC status code from containerd to a failure category.
     private static Reason reasonOf(Status.Code code) {
         return switch (code) {
             case NOT_FOUND -> Reason.MISSING;

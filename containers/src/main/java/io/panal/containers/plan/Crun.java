@@ -13,19 +13,25 @@ import java.util.regex.Pattern;
 /// Adapts the OCI runtime crun as a replacement for runc. crun starts containers and health checks in about half
 /// the time.
 public final class Crun {
+    /// The name of crun's executable, and the value for `--runtime`.
     static final String NAME = "crun";
 
     /// The oldest minor version of crun 1.x without known container escapes.
     /// `docs/decisions/starting-many-tasks.md` lists the advisories.
     private static final int OLDEST_SAFE_MINOR = 27;
 
+    /// Extracts the major and minor version from the output of `crun --version`.
     private static final Pattern VERSION = Pattern.compile("crun version ([0-9]{1,4})\\.([0-9]{1,4})");
+    /// Matches crun's error for a command that does not exist, and captures the command.
     private static final Pattern MISSING_EXECUTABLE_PATTERN =
             Pattern.compile("executable file `(.*)` not found( in \\$PATH)?: No such file or directory");
+    /// The mount point of cgroup v2 on a host that also uses cgroup v1.
     private static final Path HYBRID_CGROUP_V2_MOUNT = Path.of("/sys/fs/cgroup/unified");
 
-    /// The wrapper script that hides a hybrid host's cgroup v2 mount from crun. Changes to `/`, because a shared
-    /// shim's working directory may be gone, and the shell's warning would appear in a container's output.
+    /// The wrapper script that hides the cgroup v2 mount from crun, on a host with both cgroup versions.
+    ///
+    /// The script runs in `/`. A shared shim's working directory may be deleted, and the shell would then print a
+    /// warning into a container's output.
     private static final String HIDE_CGROUP_V2_SCRIPT = """
             #!/usr/bin/env -S unshare --mount --propagation unchanged --wd / /bin/sh
             mount -n --make-rslave /sys/fs/cgroup && umount -n -l /sys/fs/cgroup/unified && exec 'CRUN' "$@"
@@ -33,6 +39,7 @@ public final class Crun {
 
     private Crun() {}
 
+    /// Returns whether the crun at `path` is version 1.27 or a later 1.x, which has no known container escapes.
     static boolean hasSafeVersion(String path) {
         try (InputStream out = new ProcessBuilder(path, "--version")
                 .redirectErrorStream(true)

@@ -11,8 +11,10 @@ import java.util.stream.Stream;
 /// @param failingStreak the number of consecutive failures, not counting the start period
 /// @param log the last five probes, oldest first
 public record Health(Status status, int failingStreak, List<Probe> log) {
+    /// The number of recent health check results that are kept.
     private static final int PROBES_MAX = 5;
 
+    /// The health of a newly started container, before the first check.
     public static final Health INITIAL = new Health(Status.STARTING, 0, List.of());
 
     /// The health status of a container, as Docker reports the status.
@@ -33,6 +35,7 @@ public record Health(Status status, int failingStreak, List<Probe> log) {
     /// @param code the exit code; -1 if the probe could not run or timed out
     /// @param output the command's output, or the reason for the failure
     public record Probe(Instant start, Instant end, int code, String output) {
+        /// Limits the health check output that a one-line summary quotes.
         private static final int SUMMARY_CHARACTERS_MAX = 500;
 
         /// Returns the probe's output as one line. Keeps the last 500 characters of long output, where

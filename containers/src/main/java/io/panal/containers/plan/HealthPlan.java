@@ -46,6 +46,7 @@ public record HealthPlan(
                 retries == 0 ? other.retries : retries);
     }
 
+    /// Returns `value`, or `defaultValue` if `value` is zero, which means unset.
     private static Duration orDefault(Duration value, Duration defaultValue) {
         return value.isZero() ? defaultValue : value;
     }
@@ -71,6 +72,7 @@ public record HealthPlan(
         return orDefault(timeout, DEFAULT_TIMEOUT);
     }
 
+    /// Returns the number of consecutive failures that make the container unhealthy; 3 if unset.
     int effectiveRetries() {
         return retries == 0 ? DEFAULT_RETRIES : retries;
     }
@@ -85,7 +87,8 @@ public record HealthPlan(
                 : orDefault(interval, DEFAULT_INTERVAL);
     }
 
-    /// Returns the time until a starting task's next extra probe: a fifth of the task's age, from 150 ms to 5 s.
+    /// Returns the delay before the next of the extra health checks that a starting task gets. The delay is a
+    /// fifth of the task's age, clamped to between 150 ms and 5 s.
     public static Duration earlyProbeDelay(Duration age) {
         return Duration.ofMillis(Math.clamp(age.toMillis() / 5, 150, DEFAULT_START_INTERVAL.toMillis()));
     }

@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
 
 /// Validates the device settings of a create request, and converts the settings for the container's plan.
 public final class HostDevices {
+    /// Matches a device cgroup rule such as `c 10:200 rwm`.
     private static final Pattern RULE = Pattern.compile("([acb]) ([0-9]{1,9}|\\*):([0-9]{1,9}|\\*) ([rwm]{1,3})");
+    /// Matches a device's permissions: read, write and mknod, as in `rwm`.
     private static final Pattern ACCESS = Pattern.compile("[rwm]{1,3}");
 
     private HostDevices() {}
@@ -57,6 +59,7 @@ public final class HostDevices {
         return rules;
     }
 
+    /// Parses a major or minor device number; empty for the wildcard `*`.
     private static Optional<Long> parseDeviceNumber(String text) {
         return text.equals("*") ? Optional.empty() : Optional.of(Long.parseLong(text));
     }

@@ -25,8 +25,10 @@ public final class HostFiles {
     private static final List<String> NO_SEARCH = List.of(".");
 
     private static final String RESOLV_CONF = "resolv.conf";
+    /// The host's own hosts file, whose entries a container on the host network gets.
     private static final Path HOST_HOSTS = Path.of("/etc/hosts");
 
+    /// The standard entries at the top of a container's `/etc/hosts`.
     private static final String DEFAULT_HOSTS = """
             127.0.0.1\tlocalhost
             ::1\tlocalhost ip6-localhost ip6-loopback
@@ -73,6 +75,7 @@ public final class HostFiles {
         }
     }
 
+    /// Writes a container's `hostname` and `hosts` files, unless unchanged.
     private static void writeNames(Path directory, HostPlan plan) throws IOException {
         writeIfChanged(directory.resolve("hostname"), plan.names().hostname() + "\n");
         writeIfChanged(directory.resolve("hosts"), renderHosts(plan));
@@ -135,6 +138,7 @@ public final class HostFiles {
         return joinLines(lines);
     }
 
+    /// Returns whether a `resolv.conf` line begins with a directive such as `nameserver`.
     private static boolean hasKeyword(String line, String word) {
         return line.strip().matches(word + "\\s.*");
     }

@@ -86,6 +86,7 @@ public record IsolationPlan(
             Optional<List<CdiRequest>> vendorDevices,
             Optional<String> runtime,
             Optional<Boolean> writableGroups) {
+        /// The default: no annotations, I/O limits, CDI devices or special runtime.
         public static final ExtraSettings NONE =
                 new ExtraSettings(Map.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 ///
 /// @param driver the driver's name: json-file, local, none, or a driver of [Receivers]; empty for the default
 public record LogDriverOptions(String driver, Map<String, String> options) {
+    /// Matches a placeholder such as `{{.Name}}` in the log option `tag`.
     private static final Pattern TEMPLATE_FIELD = Pattern.compile("\\{\\{\\s*\\.([A-Za-z]+)\\s*}}");
     private static final int SHORT_ID_LENGTH = 12;
 
@@ -29,6 +30,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
     private static final List<String> COMMON_OPTIONS =
             List.of("mode", "max-buffer-size", "compress", "labels", "labels-regex", "env", "env-regex", "tag");
 
+    /// The Docker log drivers that Panal lacks, for which the error lists the alternatives.
     private static final List<String> UNSUPPORTED_DOCKER_DRIVERS = List.of("awslogs", "gcplogs", "splunk");
 
     private static final List<String> ROTATION_OPTIONS = List.of("max-size", "max-file");
@@ -80,6 +82,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
                 parseCompress());
     }
 
+    /// Parses the boolean log option `compress`; empty if unset.
     private Optional<Boolean> parseCompress() throws ContainersException {
         String text = optionOrDefault("compress", Map.of());
         Optional<Boolean> requested = Booleans.parse(text);
@@ -89,6 +92,8 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         return requested;
     }
 
+    /// Builds a container's settings for a remote log driver such as syslog. The tag defaults to the short
+    /// container ID.
     private LogPlan.Forwarding forwarding(ContainerMetadata subject, Map<String, String> attributes) {
         Map<String, String> chosen = new TreeMap<>(attributes);
         String tag = chosen.remove("tag");
@@ -110,6 +115,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
                 && String.valueOf(plan.maxFiles()).equals(DEFAULT_ROTATION.get("max-file"));
     }
 
+    /// Rejects a log driver other than `json-file` or `local`, and any option that the driver lacks.
     private void validateFileDriver() throws ContainersException {
         boolean isLocal = driver.equals("local");
         if (!isLocal && !driver.isEmpty() && !driver.equals("json-file")) {
@@ -140,10 +146,12 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         return Integer.parseInt(text);
     }
 
+    /// Creates the error for an invalid log driver or log option.
     private static ContainersException invalid(String reason) {
         return ContainersException.invalid(reason);
     }
 
+    /// Returns the labels, environment variables and tag that the log options add to each log line.
     private Map<String, String> attributes(ContainerMetadata subject) throws ContainersException {
         Map<String, String> variables = new TreeMap<>();
         for (String pair : subject.environment()) {
@@ -162,6 +170,8 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         return attributes;
     }
 
+    /// Copies to `chosen` the entries that the log option `labels` or `env` selects, by name or by the `-regex`
+    /// variant.
     private void copySelectedAttributes(Map<String, String> chosen, Map<String, String> from, String option) {
         List<String> names = List.of(options.getOrDefault(option, "").split(","));
         String pattern = options.getOrDefault(option + "-regex", "");
@@ -174,6 +184,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         });
     }
 
+    /// Fills in placeholders such as `{{.Name}}` in the log option `tag`, and rejects unknown placeholders.
     private static String expandTag(String template, ContainerMetadata subject) throws ContainersException {
         String imageId = subject.imageId().replaceFirst("^sha256:", "");
         var text = new StringBuilder();

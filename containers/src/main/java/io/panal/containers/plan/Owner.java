@@ -12,7 +12,8 @@ import java.util.List;
 /// labels prove nothing, because images and users can set any label.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface Owner {
-    /// Returns whether the container runs a service's program, as a task or as a trial of a backup.
+    /// Returns whether the container runs a service's program, either as a swarm task or to test a restored
+    /// backup.
     default boolean isOfService() {
         return this instanceof OfTask || this instanceof Trial;
     }
@@ -39,7 +40,8 @@ public sealed interface Owner {
     /// @param container the ID of the task's container
     record PreStart(String container, boolean isConfined) implements Owner {}
 
-    /// Marks a container that runs a service's program outside the swarm, on data from a backup.
+    /// Marks a container that tests a backup, by running a service's program on the restored data outside the
+    /// swarm.
     record Trial(boolean isConfined) implements Owner {}
 
     /// Marks a container that runs a swarm task.

@@ -17,6 +17,7 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
     /// The name of the runtime that every host has.
     public static final String RUNC = "runc";
 
+    /// The name of containerd's standard shim, which drives runc and compatible runtimes.
     private static final String RUNC_SHIM = "io.containerd.runc.v2";
     /// The runtimes that accept runc's options and therefore use runc's shim.
     private static final List<String> RUNC_COMPATIBLE = List.of(Crun.NAME, "youki");
@@ -48,6 +49,7 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
     /// @param shim the shim's name in containerd
     /// @param path the executable that runc's shim calls; empty for `runc` on the `PATH`, and for other shims
     public record Program(String shim, String path) {
+        /// The standard runtime: `runc` from the `PATH`, under containerd's runc shim.
         public static final Program OF_RUNC = new Program(RUNC_SHIM, "");
 
         /// Returns whether the runtime is driven by containerd's standard shim, `io.containerd.runc.v2`.
@@ -95,6 +97,7 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
         return name.matches("io\\.containerd\\.[a-zA-Z0-9_-]+\\.v[0-9]+");
     }
 
+    /// Returns the path of the first executable with this name in the directories of `PATH`.
     private static Optional<String> findOnPath(String name) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(directory -> Path.of(directory, name))
@@ -112,6 +115,7 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
         return present;
     }
 
+    /// Returns a runtime's executable for display, or the shim's name if the runtime has a dedicated shim.
     private static String pathOrShimName(Program runtime) {
         if (!runtime.usesRuncShim()) {
             return runtime.shim();

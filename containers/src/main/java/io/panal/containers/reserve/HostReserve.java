@@ -33,10 +33,15 @@ public final class HostReserve {
     /// The time for which a container's OOM kills stay reported.
     private static final Duration KILL_RETENTION = Duration.ofMinutes(10);
 
+    /// Reads the memory and PID usage of cgroups, and sets their limits.
     private final CgroupShares cgroups;
+    /// The path of the parent cgroup of all containers, on which the limits are set.
     private final String parentCgroup;
+    /// The memory to keep for the host; empty for the default, 0 to set no memory limit.
     private final Optional<Long> reservedBytes;
+    /// Lists the running containers, to find OOM kills and the largest consumer of memory or PIDs.
     private final Supplier<List<RunningContainer>> runningContainers;
+    /// The OOM kills of each container at the previous check, by cgroup path.
     private Map<String, OomKills> oomKillsByCgroup = Map.of();
     /// The host's total of OOM kills at the previous check; -1 before the first check.
     private long hostOomKills = -1;
@@ -163,8 +168,9 @@ public final class HostReserve {
         return found;
     }
 
-    /// Adjusts the containers' common PID limit to the PIDs that the rest of the host uses, and returns a critical
-    /// condition if too few PIDs remain to start a container.
+    /// Updates the PID limit that all containers share, so that the host keeps some free PIDs.
+    ///
+    /// @return a critical condition if too few PIDs remain to start a container
     public List<Condition> reconcilePidLimit() throws IOException {
         if (!cgroups.prepare(parentCgroup, "pids")) {
             return List.of(Condition.note(
@@ -196,11 +202,13 @@ public final class HostReserve {
                         .orElse(Remedy.STOP_PROGRAMS.text())));
     }
 
-    /// Returns the desired limit, capped at the current limit if the parent cgroup is not Panal's default cgroup.
+    /// Returns the memory or PID limit to set on the containers' parent cgroup. If the user has supplied that
+    /// cgroup, the current limit is never raised.
     private long capAtOwnerLimit(long desired, Use share) {
         return parentCgroup.equals(ContainersSettings.DEFAULT_CGROUP) ? desired : Math.min(desired, share.limit());
     }
 
+    /// Returns the running container with the highest value of a cgroup statistic, such as memory in use.
     private Optional<RunningContainer> findLargestConsumer(CgroupCounter counter) {
         return runningContainers.get().stream().max(Comparator.comparingLong(container -> read(container, counter)));
     }
@@ -214,16 +222,20 @@ public final class HostReserve {
         }
     }
 
+    /// Returns a message suffix that names the container with the highest usage; an empty string without a
+    /// container.
     private static String describeLargestConsumer(Optional<RunningContainer> largest) {
         return largest.map(tenant -> "; the largest is " + tenant.name()).orElse("");
     }
 
+    /// Returns advice for the user on setting a memory limit for the container, or for a task's service.
     private static String memoryLimitRemedy(RunningContainer container, long mebibytes) {
         return container.service().isEmpty()
                 ? Remedy.LIMIT_CONTAINER_MEMORY.text(mebibytes, container.name())
                 : Remedy.LIMIT_SERVICE_MEMORY.text(mebibytes, container.service());
     }
 
+    /// Returns advice for the user on setting a PID limit for the container, or for a task's service.
     private static String pidLimitRemedy(RunningContainer container, long count) {
         return container.service().isEmpty()
                 ? Remedy.LIMIT_CONTAINER_PROCESSES.text(count, container.name())

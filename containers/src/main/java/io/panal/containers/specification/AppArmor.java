@@ -24,15 +24,21 @@ public final class AppArmor {
     static final String PROFILE = "panal-default";
 
     private static final System.Logger LOG = System.getLogger(AppArmor.class.getName());
+    /// The kernel parameter that reads `Y` if AppArmor is enabled.
     private static final Path ENABLED_FILE = Path.of("/sys/module/apparmor/parameters/enabled");
+    /// The program that loads profiles; its presence shows that the AppArmor package is installed.
     private static final Path PARSER = Path.of("/sbin/apparmor_parser");
+    /// A file whose presence shows that apparmor_parser supports the `abi` statement.
     private static final Path ABI_FILE = Path.of("/etc/apparmor.d/abi/3.0");
+    /// The kernel's list of loaded profiles, one per line.
     private static final Path LOADED_PROFILES_FILE = Path.of("/sys/kernel/security/apparmor/profiles");
 
     /// Records whether this daemon has loaded the profile and can read the kernel's profile list. Static, because
     /// a kernel has a single set of profiles.
     private static volatile boolean wasLoaded;
 
+    /// The reason why the default profile could not be loaded, as reported to the user; empty after a successful
+    /// load.
     private static volatile Optional<Condition> loadFailure = Optional.empty();
 
     private AppArmor() {}
@@ -61,8 +67,8 @@ public final class AppArmor {
         }
     }
 
-    /// Returns a condition if the profile failed to load, or else if running containers that should use the
-    /// profile are unconfined.
+    /// Reports this node's AppArmor problem, if any: a failed load of the default profile, or else containers that
+    /// run unconfined by mistake.
     ///
     /// A host that is itself a container, such as a local machine, cannot load profiles, and reports nothing.
     public static List<Condition> findConditions(List<Container> containers, HostFeatures host) {
@@ -76,6 +82,7 @@ public final class AppArmor {
                 .toList();
     }
 
+    /// Returns a warning if any running container should have the default profile, but is unconfined.
     private static Optional<Condition> findUnconfined(List<Container> containers, HostFeatures host) {
         List<String> names = containers.stream()
                 .filter(container -> RuntimeSpecification.appArmorProfile(
@@ -94,6 +101,7 @@ public final class AppArmor {
                         Remedy.REPLACE_UNCONFINED.text()));
     }
 
+    /// Returns whether a container's main process has neither an active nor a pending AppArmor profile.
     private static boolean isUnconfined(ContainerState.Running running) {
         Path attributes = Path.of("/proc", Integer.toString(running.pid()), "attr/apparmor");
         try {
@@ -104,8 +112,8 @@ public final class AppArmor {
         }
     }
 
-    /// Returns whether the process is still the runtime's init, for which the profile is pending until the
-    /// container's command is executed.
+    /// Returns whether a process will get the default AppArmor profile at its next exec. This is true of runc's
+    /// init before the container's command starts.
     private static boolean awaitsProfile(Path attributes) {
         try {
             return Files.readString(attributes.resolve("exec")).startsWith(PROFILE);

@@ -54,6 +54,7 @@ public final class Capabilities {
             "CAP_BPF",
             "CAP_CHECKPOINT_RESTORE");
 
+    /// The capabilities that Docker grants to an unprivileged container.
     private static final List<String> DEFAULT_CAPABILITIES = List.of(
             "CAP_CHOWN",
             "CAP_DAC_OVERRIDE",

@@ -19,10 +19,13 @@ import java.util.Set;
 /// @param socket the daemon's socket; empty if no socket has a path
 public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
     private static final Path DEFAULT_DOCKER_ROOT = Path.of("/var/lib/docker");
+    /// The standard paths of Docker's socket, whose bind mounts may be redirected to Panal's socket.
     private static final Set<Path> SOCKETS = Set.of(Path.of("/run/docker.sock"), Path.of("/var/run/docker.sock"));
+    /// The subdirectories of Docker's data root whose bind mounts are redirected to Panal's data root.
     private static final List<String> REDIRECTED_DIRECTORIES = List.of("volumes", "containers");
 
-    /// Creates the redirection for Docker's default data root, `/var/lib/docker`.
+    /// Creates the mapping that redirects bind mounts of Docker's paths to Panal's paths. Assumes Docker's default
+    /// data root, `/var/lib/docker`.
     ///
     /// @param panal the daemon's data root
     /// @param socket the daemon's socket
@@ -60,6 +63,7 @@ public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
         return false;
     }
 
+    /// Returns whether the path is an existing directory without entries.
     private static boolean isEmpty(Path directory) throws IOException {
         return Files.isDirectory(directory) && Directories.isEmpty(directory);
     }

@@ -90,6 +90,7 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
                 .orElseThrow(() -> ContainersException.invalid("%s is not a device node".formatted(path)));
     }
 
+    /// Creates dockerd's error for a `--device` path that is missing or is not a device.
     private static ContainersException noDevice(IsolationPlan.Device requested, String reason) {
         return ContainersException.invalid("error gathering device information while adding custom device \"%s\": %s"
                 .formatted(requested.source(), reason));

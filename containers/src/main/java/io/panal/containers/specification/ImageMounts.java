@@ -18,11 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Mounts images read-only on this host, for container mounts of type `image`.
 public final class ImageMounts {
+    /// The subdirectory of a container's state directory that contains the mount points of images.
     private static final String FOLDER = "images";
 
+    /// Locates each container's state directory.
     private final ContainersSettings settings;
+    /// Looks up the host directories of an image's unpacked layers.
     private final LayerFiles layers;
-    /// The holders of a reference to each mounted image, by mount point.
+    /// The references that keep each image mounted (container IDs or callers' tokens), by mount point.
     private final Map<Path, Set<Object>> users = new ConcurrentHashMap<>();
 
     ImageMounts(ContainersSettings settings, LayerFiles layers) {
@@ -62,8 +65,8 @@ public final class ImageMounts {
         }
     }
 
-    /// Drops a reference to each of the plan's image mounts, and unmounts the images that are no longer
-    /// referenced.
+    /// Releases `user`'s references to the images that a container mounts. Unmounts each image that has no
+    /// references left.
     void release(ContainerPlan plan, Object user) throws IOException {
         for (MountPlan.Image image : images(plan)) {
             Path place = mountPoint(image, settings.directory(plan.id()));
@@ -78,6 +81,7 @@ public final class ImageMounts {
         }
     }
 
+    /// Mounts an image's layers, or only the requested subpath, read-only at a host path.
     private void mount(MountPlan.Image image, Path place) throws IOException {
         List<Path> directories = image.chain().isEmpty() ? List.of() : layers.layers(image.chain());
         String part = image.subpath().orElse("");

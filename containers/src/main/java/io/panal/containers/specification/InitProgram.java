@@ -10,6 +10,7 @@ public final class InitProgram {
     /// The path of the init binary inside the container.
     public static final String CONTAINER_PATH = "/sbin/docker-init";
 
+    /// The host paths at which an init binary for `--init` is searched, in order of preference.
     private static final List<String> CANDIDATE_PATHS = List.of(
             "/usr/bin/docker-init",
             "/usr/libexec/docker/docker-init",

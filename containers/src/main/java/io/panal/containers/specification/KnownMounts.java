@@ -19,14 +19,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Records the host mount points below which tasks have kept files, with a marker file per mount point, to detect
-/// a mount that is later missing.
+/// Detects that a disk or network share with tasks' data is no longer mounted. A marker file records each host
+/// mount point that tasks have used.
 ///
 /// The mount point of an unmounted share or disk is an empty directory, in which a database would start from
 /// scratch.
 public record KnownMounts(Volumes volumes) {
-    /// The directories whose mount points are not recorded, because the system mounts and unmounts there at any
-    /// time.
+    /// The directories that are exempt from the check for unmounted disks, because the system mounts and unmounts
+    /// there at any time.
     private static final List<String> UNTRACKED_DIRECTORIES = List.of("/proc", "/sys", "/dev", "/run", "/tmp");
 
     /// The file system types that no other host can mount at the same time. An unknown type counts as shared.
@@ -56,8 +56,10 @@ public record KnownMounts(Volumes volumes) {
         return hasLocalData;
     }
 
-    /// Returns warnings for a service's bind mounts that are on network shares on this host, and so probably on
-    /// the other nodes. Reads only the mount table, and accesses no share.
+    /// Returns warnings about a service's bind mounts of network shares. A share on this host is assumed to exist
+    /// on the other nodes too.
+    ///
+    /// Reads only the mount table, and accesses no share.
     public static List<String> warnings(Optional<ServiceSpec> spec) throws IOException {
         if (spec.isEmpty() || spec.get().mounts().isEmpty()) {
             return List.of();
@@ -111,12 +113,16 @@ public record KnownMounts(Volumes volumes) {
         }
     }
 
+    /// Returns whether a bind mount's source path is checked for lying on a disk or share that is no longer
+    /// mounted. System directories and the daemon's data root are exempt.
     private boolean isTracked(Path source) {
         return UNTRACKED_DIRECTORIES.stream().noneMatch(source::startsWith) && !source.startsWith(volumes.dataRoot());
     }
 
-    /// Throws if a recorded mount point lies between the source and its current mount point, which means that a
-    /// mount is missing.
+    /// Throws if the disk or share that previously held a bind source is no longer mounted.
+    ///
+    /// @param mountPoint the source's current mount point; no recorded mount point may lie between this path and
+    ///     the source
     private void requireMounted(Path source, Path mountPoint) throws IOException {
         for (Path above = source; above != null && !above.equals(mountPoint); above = above.getParent()) {
             if (Files.exists(markerFile(above))) {
@@ -127,7 +133,8 @@ public record KnownMounts(Volumes volumes) {
         }
     }
 
-    /// Checks that no recorded mount above the source is missing, and records the source's current mount point.
+    /// Fails if the disk or network share that previously held the host path `source` is no longer mounted.
+    /// Otherwise records the path's current mount point for later checks.
     private void checkAndRecord(Path source, Path mountPoint) throws IOException {
         if (!isTracked(source)) {
             return;
@@ -148,6 +155,7 @@ public record KnownMounts(Volumes volumes) {
                 : resolveSymlinks(parent).resolve(path.getFileName()).normalize();
     }
 
+    /// Returns the file whose existence records that tasks have used this host mount point.
     private Path markerFile(Path mountPoint) {
         return volumes.dataRoot()
                 .resolve("mount-points")

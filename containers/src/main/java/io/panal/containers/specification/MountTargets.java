@@ -18,22 +18,26 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// Rejects mounts of a deployer's (non-admin user's) container that resolve to `/`, `/dev`, `/proc` or `/sys`,
-/// whose files the runtime trusts.
+/// Prevents a non-admin user's container from mounting over `/`, `/dev`, `/proc` or `/sys`, whose files the
+/// runtime trusts.
 ///
 /// The leader validates only the target string. This class follows symlinks as the runtime will: in the
 /// container's root file system, and in the earlier mounts.
 public final class MountTargets {
     private static final Path ROOT = Path.of("/");
+    /// The only mount target below `/dev` that is allowed for non-admin users.
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    /// The container directories in which a non-admin user must not mount anything.
     private static final List<Path> KERNEL_DIRECTORIES = List.of(Path.of("/dev"), Path.of("/proc"), Path.of("/sys"));
     /// Limits the path components that are visited to resolve one mount target, including the components of
     /// symlinks.
     private static final int RESOLVE_STEPS_MAX = 255;
 
+    /// The root file system and the mounts validated so far, in mount order. Later targets are resolved through
+    /// these mounts.
     private final List<ResolvedMount> resolvedMounts = new ArrayList<>();
 
-    /// A mount whose target has been resolved, and through which later targets may lead.
+    /// An already validated mount, kept because the target path of a later mount may pass through this mount.
     ///
     /// @param place the path in the container, without symlinks
     /// @param source the path on the host; empty if the mount contains no symlinks
@@ -85,17 +89,20 @@ public final class MountTargets {
         }
     }
 
-    /// Returns whether a mount is exempt from the check: `/dev/shm`, or a target that literally names a kernel
-    /// directory.
+    /// Returns whether a mount is exempt from the ban on mounting over `/dev`, `/proc` and `/sys`. Exempts
+    /// `/dev/shm`, and a target that names such a directory directly rather than through a symlink.
     ///
-    /// The leader accepts such a literal target only from an administrator. The image's anonymous volumes are
-    /// still checked, because the leader does not see those volumes.
+    /// A direct target is safe because the leader accepts such a target only from an administrator. The image's
+    /// anonymous volumes are still checked, because the leader does not see those volumes.
     private static boolean isGranted(MountPlan mount) {
         Path target = Path.of(mount.target());
         return target.equals(SHARED_MEMORY)
                 || (isKernelPath(target) && !(mount instanceof MountPlan.Volume volume && volume.anonymous()));
     }
 
+    /// Returns the host path that backs a mount; empty for a tmpfs.
+    ///
+    /// @param directory the container's state directory
     private static Optional<Path> source(MountPlan mount, Path directory) {
         return switch (mount) {
             case MountPlan.Bind bind -> Optional.of(Path.of(bind.source()));
@@ -105,8 +112,8 @@ public final class MountTargets {
         };
     }
 
-    /// Resolves the symlinks in a mount target, rejects a forbidden result, and records the mount for later
-    /// targets.
+    /// Rejects a container's mount target that leads to `/`, `/dev`, `/proc` or `/sys` after resolving symlinks.
+    /// Records an accepted mount for resolving later targets.
     private void add(String target, Optional<Path> source) throws IOException {
         Deque<String> names = new ArrayDeque<>(splitPath(target));
         Path place = ROOT;
@@ -161,6 +168,7 @@ public final class MountTargets {
         }
     }
 
+    /// Creates the error for a mount target that only an administrator's service may use.
     private static ContainersException forbiddenTargetError(String target, String reason) {
         return ContainersException.invalid(
                 "the mount target %.200s %s in the container: only an administrator's service may mount there"

@@ -29,6 +29,7 @@ public record RuntimeProcess(
         boolean terminal,
         boolean noNewPrivileges,
         Optional<TerminalSize> terminalSize) {
+    /// The default `PATH` environment variable of a container's process.
     private static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /// Returns the command line from the entrypoint and command of the plan, with the image's values as defaults.
@@ -77,6 +78,7 @@ public record RuntimeProcess(
                         .toList());
     }
 
+    /// Stores a whole `NAME=value` string in the map under the variable's name.
     private static void put(Map<String, String> variables, String variable) {
         variables.put(variable.substring(0, variable.indexOf('=')), variable);
     }

@@ -37,7 +37,9 @@ public record RuntimeSpecification(
     /// console.
     private static final List<String> DEFAULT_DEVICES = List.of("1:3", "1:5", "1:7", "1:8", "1:9", "5:0", "5:1");
 
+    /// The default CFS period for a container's CPU quota.
     private static final long CPU_PERIOD_MICROS = 100_000;
+    /// The value of Docker's `NanoCpus` that equals one full CPU.
     private static final long NANOS_PER_CORE = 1_000_000_000;
 
     /// Serializes the specification as the `config.json` that runc reads.
@@ -59,18 +61,22 @@ public record RuntimeSpecification(
         return JsonMapper.shared().writeValueAsBytes(root);
     }
 
+    /// Returns the container's privileges, such as capabilities and sysctls.
     private SecurityPlan security() {
         return plan.host().security();
     }
 
+    /// Returns the container's settings for namespaces, devices and security profiles.
     private IsolationPlan isolation() {
         return plan.host().isolation();
     }
 
+    /// Returns the container's optional settings, such as annotations and disk rate limits, or the defaults.
     private IsolationPlan.ExtraSettings extraOptions() {
         return isolation().further().orElse(IsolationPlan.ExtraSettings.NONE);
     }
 
+    /// Adds the per-device IO weights and rate limits to the OCI `resources` section.
     private void addBlockIoLimits(ObjectNode resources) throws IOException {
         for (var requested : extraOptions().rates()) {
             var device = HostFeatures.disk(requested.path());
@@ -84,6 +90,7 @@ public record RuntimeSpecification(
         }
     }
 
+    /// Returns the OCI `process` section, including the OOM score adjustment and the AppArmor profile.
     private ObjectNode mainProcessJson() throws IOException {
         var json = process.json();
         // A container must not inherit the daemon's OOM protection. An unprotected daemon may lack the right to
@@ -110,6 +117,7 @@ public record RuntimeSpecification(
         texts.forEach(array::add);
     }
 
+    /// Fills the OCI `mounts` array with Docker's standard mounts, the user's mounts and the init binary.
     private void addMounts(ArrayNode mounts) {
         var access = security().privileged() ? "rw" : "ro";
         addMount(mounts, "/proc", "proc", "proc", List.of("nosuid", "noexec", "nodev"));
@@ -166,6 +174,7 @@ public record RuntimeSpecification(
         addMount(mounts, "/dev/shm", "tmpfs", "shm", List.of("nosuid", "noexec", "nodev", "mode=1777", size));
     }
 
+    /// Appends the OCI entry for a requested bind, volume, image or tmpfs mount.
     private void addMount(ArrayNode mounts, MountPlan plan) {
         switch (plan) {
             case MountPlan.Bind bind -> {
@@ -219,6 +228,7 @@ public record RuntimeSpecification(
         return array;
     }
 
+    /// Fills the OCI `linux` section: cgroup, namespaces, sysctls, resources, devices, masked paths and seccomp.
     private void writeLinuxSection(ObjectNode linux) throws IOException {
         linux.put("cgroupsPath", cgroup);
         if (Propagation.propagatesToHost(plan)) {
@@ -270,6 +280,7 @@ public record RuntimeSpecification(
         }
     }
 
+    /// Returns the device nodes for the container's `--device` options, with directories expanded.
     private List<DeviceNode> requestedDevices() throws IOException {
         var devices = new ArrayList<DeviceNode>();
         for (var requested : isolation().devices()) {
@@ -278,6 +289,8 @@ public record RuntimeSpecification(
         return devices;
     }
 
+    /// Appends the device nodes to create in the container: the requested devices, and all host devices if
+    /// privileged.
     private void addDevices(ArrayNode devices) throws IOException {
         var all = requestedDevices();
         if (security().privileged()) {
@@ -298,6 +311,7 @@ public record RuntimeSpecification(
         }
     }
 
+    /// Fills the OCI `resources` section with device access rules and cgroup limits.
     private void writeResources(ObjectNode resources) throws IOException {
         var devices = resources.putArray("devices");
         devices.addObject().put("allow", security().privileged()).put("access", "rwm");
@@ -325,6 +339,8 @@ public record RuntimeSpecification(
         addBlockIoLimits(resources);
     }
 
+    /// Appends a device cgroup rule that allows access, and returns the rule so that the caller can add device
+    /// numbers.
     private static ObjectNode addDeviceRule(ArrayNode devices, char type, String access) {
         return devices.addObject()
                 .put("allow", true)
@@ -339,6 +355,7 @@ public record RuntimeSpecification(
         return resources;
     }
 
+    /// Writes the memory, CPU and PID limits and the IO weight to an OCI `resources` section.
     private static void writeLimits(ObjectNode resources, ContainerLimits limits, HostFeatures host) {
         var fine = limits.extraLimits();
         writeMemoryLimits(resources.putObject("memory"), limits, host);
@@ -368,6 +385,7 @@ public record RuntimeSpecification(
                 .ifPresent(weight -> resources.withObjectProperty("blockIO").put("weight", weight));
     }
 
+    /// Fills the OCI `memory` section, omitting the settings that the host's cgroups do not support.
     private static void writeMemoryLimits(ObjectNode memory, ContainerLimits limits, HostFeatures host) {
         var fine = limits.extraLimits();
         if (limits.memoryBytes() > 0) {

@@ -15,10 +15,13 @@ import tools.jackson.databind.node.ObjectNode;
 /// Builds the default seccomp profile. The allowed system calls depend on the container's capabilities, as in the
 /// default profile of Docker Engine 29.10.
 final class SeccompProfile {
+    /// The host's CPU architecture, in Java's naming.
     private static final String ARCHITECTURE = System.getProperty("os.arch");
     /// The allowed system calls from `seccomp.txt`, keyed by `always`, an architecture or a capability.
     private static final Map<String, List<String>> SYSCALLS_BY_CONDITION = readSyscallLists();
+    /// The mask of the `CLONE_NEW*` flags of clone(2), which are denied without `CAP_SYS_ADMIN`.
     private static final long CLONE_NAMESPACE_FLAGS = 0x7E020000L;
+    /// The errno "function not implemented", returned for `clone3` so that libc falls back to `clone`.
     private static final int ENOSYS = 38;
 
     /// The lowest socket address family that is denied. All lower families, from `AF_UNIX` to `AF_ROSE`, are
@@ -39,6 +42,8 @@ final class SeccompProfile {
 
     private SeccompProfile() {}
 
+    /// Parses the allowed system calls from the resource `seccomp.txt`, keyed by `always`, an architecture or a
+    /// capability.
     private static Map<String, List<String>> readSyscallLists() {
         try (var in = SeccompProfile.class.getResourceAsStream("seccomp.txt")) {
             var text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
@@ -53,6 +58,7 @@ final class SeccompProfile {
         }
     }
 
+    /// Builds the default OCI seccomp profile for a container with these capabilities.
     static ObjectNode forCapabilities(List<String> capabilities) {
         var profile = JsonMapper.shared().createObjectNode();
         profile.put("defaultAction", "SCMP_ACT_ERRNO");
@@ -82,10 +88,12 @@ final class SeccompProfile {
         return profile;
     }
 
+    /// Appends an allow rule without system call names, and returns the rule for the caller to complete.
     private static ObjectNode allow(ArrayNode calls) {
         return calls.addObject().put("action", "SCMP_ACT_ALLOW");
     }
 
+    /// Appends a rule that allows a system call if the first argument matches `value` under the seccomp operator.
     private static void allow(ArrayNode calls, String name, long value, String operator) {
         var call = allow(calls);
         call.putArray("names").add(name);

@@ -15,8 +15,8 @@ import java.util.Optional;
 
 /// Mounts the namespaces that a container shares with another container.
 ///
-/// The namespaces are bind-mounted in the container's state directory while the container runs, because the
-/// runtime specification must contain their paths before the other container has a process.
+/// The runtime specification needs the namespaces' paths before the other container has a PID. So the namespaces
+/// are bind-mounted in the container's state directory while the container runs.
 public final class SharedNamespaces {
     /// The name of the mount point for `/dev/shm`, which containers with a common `ipc` namespace also share.
     private static final String SHM_NAME = "shm";

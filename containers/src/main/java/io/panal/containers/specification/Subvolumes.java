@@ -68,10 +68,12 @@ public final class Subvolumes {
         FileTrees.deleteWithSubvolumes(tree);
     }
 
+    /// Returns the last component of a path in UTF-8, for a btrfs ioctl.
     private static byte[] name(Path path) {
         return String.valueOf(path.getFileName()).getBytes(UTF_8);
     }
 
+    /// Encodes a path in UTF-8, for a system call.
     private static byte[] bytes(Path path) {
         return path.toString().getBytes(UTF_8);
     }

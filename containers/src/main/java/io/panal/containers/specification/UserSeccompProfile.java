@@ -17,6 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// (`includes`, `excludes`), and lists of compatible architectures (`archMap`). Source: the profiles of
 /// github.com/moby/profiles.
 final class UserSeccompProfile {
+    /// The host's CPU architecture in Go's naming, as used in the `arches` filter of a seccomp rule.
     private static final String GO_ARCHITECTURE = Architectures.toGoName(System.getProperty("os.arch", ""));
 
     /// The values against which the `includes` and `excludes` of seccomp rules are evaluated.
@@ -24,6 +25,7 @@ final class UserSeccompProfile {
     /// @param kernel the kernel's version in the form of `uname -r`
     record RuleContext(Set<String> capabilities, String kernel) {}
 
+    /// The container's capabilities and the kernel version, which select the applicable seccomp rules.
     private final RuleContext context;
 
     UserSeccompProfile(List<String> capabilities) {
@@ -78,12 +80,14 @@ final class UserSeccompProfile {
         return ContainersException.invalid(reason);
     }
 
+    /// Copies a JSON property, unless the property is missing or null.
     private static void copy(JsonNode from, ObjectNode to, String key) {
         if (!from.path(key).isMissingNode() && !from.path(key).isNull()) {
             to.set(key, from.path(key));
         }
     }
 
+    /// Converts an entry of `syscalls` from Docker's seccomp format to the OCI format.
     private static ObjectNode convertRule(JsonNode rule) throws ContainersException {
         boolean hasSingleName = !rule.path("name").asString("").isEmpty();
         if (hasSingleName == !rule.path("names").isEmpty()) {
@@ -113,6 +117,7 @@ final class UserSeccompProfile {
                 && (excluded.path("minKernel").asString("").isEmpty() || !hasMinKernel(excluded));
     }
 
+    /// Returns the strings of an array, such as `caps`, in a rule's `includes` or `excludes` object.
     private static Set<String> stringSet(JsonNode filter, String key) {
         return filter.path(key).valueStream().map(word -> word.asString("")).collect(Collectors.toSet());
     }

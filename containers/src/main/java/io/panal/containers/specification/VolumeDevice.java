@@ -16,8 +16,10 @@ import java.util.Locale;
 /// @param source the device, directory or server to mount
 /// @param options the options of mount(8)
 record VolumeDevice(String type, String source, List<String> options) {
+    /// The prefix of the mount option that names the NFS or CIFS server.
     private static final String ADDRESS = "addr=";
 
+    /// Reads the mount parameters from a volume's driver options `type`, `device` and `o`.
     static VolumeDevice of(Volumes.Volume volume) {
         var driverOptions = volume.options();
         return new VolumeDevice(
@@ -66,6 +68,7 @@ record VolumeDevice(String type, String source, List<String> options) {
         return resolved;
     }
 
+    /// Resolves a server's hostname, and returns the mount option `addr=IP`.
     private static String resolveAddressOption(String server) throws IOException {
         return ADDRESS + InetAddress.getByName(server.toLowerCase(Locale.ROOT)).getHostAddress();
     }

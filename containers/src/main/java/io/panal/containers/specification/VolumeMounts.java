@@ -23,18 +23,22 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Keeps volume subpaths, and volumes with a separate file system such as NFS, mounted while containers use them.
 public final class VolumeMounts {
     private static final System.Logger LOG = System.getLogger(VolumeMounts.class.getName());
+    /// The subdirectory of a container's state directory that contains the mount points of volume subpaths.
     private static final String SUBPATH_DIRECTORY = "parts";
 
     /// The references that keep a volume mounted: container IDs, and tokens of callers that access the volume's
     /// files.
     private static final class VolumeUsers {
+        /// The container IDs and callers' tokens that currently keep the volume mounted.
         private final Set<Object> users = new HashSet<>();
     }
 
+    /// Locates each container's state directory.
     private final ContainersSettings settings;
+    /// Mounts and unmounts the images for mounts of type `image`.
     private final ImageMounts images;
-    /// The references to each volume, by data directory. No thread waits for a server while holding the lock of a
-    /// [VolumeUsers].
+    /// The references that keep each volume mounted, by data directory. A [VolumeUsers] is never locked during a
+    /// wait for a file server.
     private final Map<Path, VolumeUsers> uses = new ConcurrentHashMap<>();
 
     /// Creates an instance that holds no references to volumes or images yet.
@@ -55,6 +59,7 @@ public final class VolumeMounts {
                         .resolve(Integer.toHexString(volume.target().hashCode()));
     }
 
+    /// Returns a container's mounts of type `volume`.
     private static List<MountPlan.Volume> volumes(ContainerPlan plan) {
         return plan.mounts().stream()
                 .filter(MountPlan.Volume.class::isInstance)
@@ -76,8 +81,8 @@ public final class VolumeMounts {
         }
     }
 
-    /// Returns the host path behind a bind mount or a volume with a separate file system, which may be a network
-    /// share; empty for other mounts.
+    /// Returns a mount's host path if the path could be on a network share. This applies to bind mounts, and to
+    /// volumes with a separate file system.
     public static Optional<Path> possiblyRemotePath(MountPlan mount) throws IOException {
         if (mount instanceof MountPlan.Volume volume) {
             return Volumes.findByDataPath(Path.of(volume.source()))
@@ -99,10 +104,10 @@ public final class VolumeMounts {
         }
     }
 
-    /// Registers a container of a previous daemon as a user of its volumes, so that the volumes stay mounted.
+    /// Restores a container's references to its volumes after a daemon restart, so that the volumes stay mounted.
     ///
-    /// Mounts no volume, because the daemon's start must not wait for a server. A container that is still running
-    /// already has the mounts.
+    /// Mounts no volume, because the daemon's start must not wait for a file server. A container that is still
+    /// running already has the mounts.
     public void retainAll(ContainerPlan plan) throws IOException {
         for (MountPlan.Volume volume : volumes(plan)) {
             var _ = retain(Path.of(volume.source()), plan.id());
@@ -162,6 +167,7 @@ public final class VolumeMounts {
         }
     }
 
+    /// Detaches the host's bind mount of a volume subpath, if any, for the container with this ID.
     private void unmountSubpath(MountPlan.Volume volume, String id) throws IOException {
         if (!volume.subpathOrEmpty().isEmpty()) {
             HostMounts.detach(source(volume, settings.directory(id)));
@@ -221,8 +227,8 @@ public final class VolumeMounts {
         }
     }
 
-    /// Adds a reference to a volume with a separate file system, and returns that file system; empty for a plain
-    /// directory.
+    /// Registers a user of a volume, so that the volume's own file system, such as NFS, stays mounted. Returns
+    /// that file system; empty for a volume that is a plain directory.
     private Optional<VolumeDevice> retain(Path data, Object user) throws IOException {
         Optional<VolumeDevice> device = findDevice(data);
         if (device.isPresent()) {
@@ -249,6 +255,7 @@ public final class VolumeMounts {
         }
     }
 
+    /// Returns the file system to mount on a volume's data directory; empty if the volume is a plain directory.
     private static Optional<VolumeDevice> findDevice(Path data) throws IOException {
         return Volumes.findByDataPath(data)
                 .filter(Volumes.Volume::hasOwnFileSystem)

@@ -36,20 +36,28 @@ import java.util.stream.Stream;
 /// Stores this host's local volumes. Each volume is a directory with the files in `_data` and the metadata in
 /// `about.json`.
 public final class Volumes {
+    /// Matches the generated name of an anonymous volume.
     private static final Pattern UNNAMED = Pattern.compile("[0-9a-f]{64}");
     private static final System.Logger LOG = System.getLogger(Volumes.class.getName());
+    /// Matches the names of anonymous volumes, which get a plain directory instead of a btrfs subvolume.
     private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
+    /// The accepted options of the `local` volume driver.
     private static final List<String> SUPPORTED_OPTIONS = List.of("device", "o", "type");
+    /// The subdirectory of a volume that contains the user's files.
     private static final String DATA_DIRECTORY = "_data";
+    /// The file with a volume's creation time, labels and driver options.
     private static final String METADATA_FILE = "about.json";
 
-    /// The name of the file that records Docker's directory for a volume that was carried (handed over) from or to
-    /// Docker.
+    /// The file that stores a volume's path in Docker's data root, after the volume was moved between Docker and
+    /// Panal.
     private static final String DOCKER_PATH_FILE = "docker";
 
+    /// Generates the names of anonymous volumes.
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /// The parent directory of all volumes.
     private final Path root;
+    /// Redirects bind mounts of Docker's directories and socket to Panal's equivalents.
     private final DockerPaths docker;
 
     /// Creates a volume store whose data root is the parent of `root`, without redirection of Docker's socket.
@@ -173,6 +181,8 @@ public final class Volumes {
                     : findOptionError().map(reason -> "create %s: %s".formatted(name, reason));
         }
 
+        /// Returns dockerd's error message for an unsupported or missing driver option; empty if the options
+        /// are valid.
         private Optional<String> findOptionError() {
             for (String option : new TreeSet<>(options.keySet())) {
                 if (option.equals("size")) {
@@ -256,6 +266,7 @@ public final class Volumes {
         }
     }
 
+    /// Parses a volume's `about.json`; fails with repair advice if the file is corrupt.
     private static VolumeMetadata read(Path file) throws IOException {
         try {
             return Objects.requireNonNull(
@@ -267,6 +278,7 @@ public final class Volumes {
         }
     }
 
+    /// Combines a volume's stored metadata with the path of the data directory.
     private Volume volume(String name, VolumeMetadata metadata) {
         Path data = root.resolve(name).resolve(DATA_DIRECTORY);
         return new Volume(name, metadata.createdAt(), metadata.labels(), metadata.options(), data);
@@ -338,20 +350,21 @@ public final class Volumes {
         return data.resolveSibling("frozen");
     }
 
-    /// Returns the path of the file that records which pinned volume of the swarm is stored at `data`.
+    /// Returns the path of the marker file that links the local directory `data` to the swarm's record of a
+    /// node-bound (pinned) volume.
     public static Path claimMark(Path data) {
         return data.resolveSibling("claim");
     }
 
-    /// Deletes the claim and frozen markers, so that new files are not mistaken for the pinned volume that
-    /// previously had the name.
+    /// Detaches a local data directory from a swarm-managed volume, so that a new volume is not mistaken for an
+    /// older volume of the same name. Deletes the marker file that records the link, and the marker file that
+    /// blocks container starts.
     private static void dropClaim(Path data) throws IOException {
         new DurableFile(claimMark(data)).remove();
         new DurableFile(frozenMark(data)).remove();
     }
 
-    /// Returns Docker's directory for a volume that was carried (handed over) from or to Docker; empty for other
-    /// volumes.
+    /// Returns a volume's directory in Docker's data root, if the volume was moved between Docker and Panal.
     public Optional<Path> pathInDocker(String name) throws IOException {
         return new DurableFile(root.resolve(name).resolve(DOCKER_PATH_FILE))
                 .read()
@@ -364,8 +377,8 @@ public final class Volumes {
         void run(Path data) throws IOException;
     }
 
-    /// Records a volume's directory in Docker, then runs the rename that moves the files from or to Docker. While
-    /// Docker has the files, [#ensure] does not create an empty volume.
+    /// Moves a volume's files from Docker to Panal or back, by running `rename`. First records the volume's
+    /// directory in Docker, so that [#ensure] does not create an empty volume while Docker has the files.
     ///
     /// @param labels the labels to use if the volume does not exist yet
     public synchronized void exchangeWithDocker(String name, Map<String, String> labels, Path inDocker, Rename rename)
@@ -430,6 +443,8 @@ public final class Volumes {
                         && hasFiles(Path.of(volume.source())));
     }
 
+    /// Returns whether a volume's data directory has any entry; false if the volume is missing or has a separate
+    /// file system.
     private static boolean hasFiles(Path data) {
         try (Stream<Path> files =
                 findByDataPath(data).filter(Volume::hasOwnFileSystem).isPresent() ? Stream.empty() : Files.list(data)) {

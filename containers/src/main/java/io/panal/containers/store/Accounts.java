@@ -19,6 +19,7 @@ public record Accounts(String passwd, String group) {
     /// The UID, primary GID and supplementary GIDs with which a process runs.
     public record Identity(long uid, long gid, List<Long> groups) {}
 
+    /// Limits the size of an image's untrusted `/etc/passwd` or `/etc/group`.
     private static final long LARGEST_FILE_BYTES = 1 << 20;
 
     /// Limits the supplementary groups of a process, as Linux does (`NGROUPS_MAX`).
@@ -80,6 +81,7 @@ public record Accounts(String passwd, String group) {
         return new Identity(uid, gid, List.copyOf(groups));
     }
 
+    /// Converts a group name or number to a GID, and rejects a name that is not in `/etc/group`.
     private long resolveGid(String requested) throws ContainersException {
         return parseId(requested)
                 .or(() -> groups().filter(candidate -> candidate.name.equals(requested))
@@ -100,12 +102,14 @@ public record Accounts(String passwd, String group) {
         return Optional.of(Long.parseLong(text));
     }
 
+    /// Parses the valid entries of `/etc/passwd`.
     private Stream<User> users() {
         return parseEntries(passwd, 4)
                 .map(fields ->
                         new User(fields.getFirst(), Long.parseLong(fields.get(2)), Long.parseLong(fields.get(3))));
     }
 
+    /// Parses the valid entries of `/etc/group`.
     private Stream<Group> groups() {
         return parseEntries(group, 3)
                 .map(fields -> new Group(
@@ -114,10 +118,11 @@ public record Accounts(String passwd, String group) {
                         fields.size() > 3 ? "," + fields.get(3) + "," : ""));
     }
 
-    /// Parses the lines of a passwd or group file that have at least `fields` fields, of which all but the first
-    /// two must be IDs.
+    /// Splits the lines of a passwd or group file into fields, and skips invalid lines.
     ///
     /// A line from an untrusted image may have millions of fields, so a line is never split completely.
+    ///
+    /// @param fields the number of required fields; from the third on, these must be numeric IDs
     private static Stream<List<String>> parseEntries(String text, int fields) {
         return text.lines()
                 .map(line -> List.of(line.strip().split(":", 5)))
@@ -125,10 +130,12 @@ public record Accounts(String passwd, String group) {
                 .filter(entry -> entry.subList(2, fields).stream().allMatch(Accounts::isValidId));
     }
 
+    /// Returns whether a string is a decimal number in the range of UIDs and GIDs.
     private static boolean isValidId(String text) {
         return text.matches("[0-9]{1,10}") && Long.parseLong(text) <= LARGEST_ID;
     }
 
+    /// Creates the error for a user or group that cannot be resolved.
     private static ContainersException invalid(String message) {
         return ContainersException.invalid(message);
     }

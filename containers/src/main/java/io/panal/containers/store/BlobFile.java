@@ -25,20 +25,31 @@ import java.util.Optional;
 ///
 /// Not thread-safe, and only a single instance may write to a given path.
 public final class BlobFile implements AutoCloseable {
+    /// The buffer size for hashing or uploading the file's existing content.
     private static final int CHUNK_BYTES = 1 << 20;
     /// The number of new bytes after which a background fsync starts, so that the final fsync has little left to
     /// write.
     private static final int FLUSH_BYTES = 16 << 20;
 
+    /// The import through which the finished blob is registered with containerd.
     private final ImageImport imageImport;
+    /// The store of incomplete downloads, in which this blob's file is reserved until closed.
     private final PartialBlobs partial;
+    /// The temporary file that receives the blob's bytes.
     private final Path file;
+    /// containerd's directory of complete blobs, into which the finished file is hard-linked.
     private final Path blobs;
+    /// The open temporary file that receives the blob's bytes.
     private final FileChannel channel;
+    /// The running SHA-256 of the bytes written so far.
     private final MessageDigest hash = Hashes.sha256();
+    /// The number of bytes in the file, including the bytes of a resumed download.
     private long offset;
+    /// The file's size when the latest background fsync started.
     private long flushedOffset;
+    /// The thread of the latest background fsync, if any.
     private Optional<Thread> flushThread = Optional.empty();
+    /// The error of a background fsync, to be rethrown when the blob is committed.
     private volatile Optional<IOException> flushFailure = Optional.empty();
 
     /// Opens the file and hashes any existing content, so that an interrupted download resumes.
@@ -82,6 +93,7 @@ public final class BlobFile implements AutoCloseable {
         }
     }
 
+    /// Fsyncs the file on the background thread, and saves any error for the commit.
     private void flush() {
         try {
             channel.force(false);
@@ -133,10 +145,13 @@ public final class BlobFile implements AutoCloseable {
         return actual;
     }
 
+    /// Finishes the hash of the written bytes, and returns `sha256:HEX`. Resets the hash.
     private String digest() {
         return "sha256:" + HexFormat.of().formatHex(hash.digest());
     }
 
+    /// Fsyncs the blob, passes the blob to containerd by hard link or else by upload, and deletes the temporary
+    /// file.
     private void moveToContentStore(String digest) throws IOException {
         flushRest();
         try {
@@ -164,6 +179,7 @@ public final class BlobFile implements AutoCloseable {
         }
     }
 
+    /// Sends the file to containerd from the writer's offset on, as the fallback for a hard link.
     private void uploadRemainder(ContentWriter writer) throws IOException {
         try (InputStream in = Channels.newInputStream(channel.position(writer.offset()))) {
             var piece = new byte[CHUNK_BYTES];

@@ -11,8 +11,11 @@ import java.io.InputStream;
 
 /// Streams a blob from containerd in chunks. Closing the stream early cancels the transfer.
 final class BlobInput extends BlockInput {
+    /// The gRPC stream on which containerd sends the blob.
     private final BlockingClientCall<?, ReadContentResponse> chunks;
+    /// The unread bytes of containerd's latest response.
     private InputStream currentChunk = InputStream.nullInputStream();
+    /// Records that the gRPC stream has finished or was cancelled.
     private boolean ended;
 
     BlobInput(BlockingClientCall<?, ReadContentResponse> chunks) {
@@ -29,6 +32,7 @@ final class BlobInput extends BlockInput {
         return count;
     }
 
+    /// Blocks until containerd sends more of the blob, or ends the stream.
     private void readNextChunk() throws IOException {
         try {
             var response = chunks.read();

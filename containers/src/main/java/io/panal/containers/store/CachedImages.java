@@ -17,6 +17,7 @@ import java.util.Map;
 /// Each such image has an empty marker file, whose modification time is the last use. An image without a marker
 /// belongs to the user, so losing a marker never loses an image. Thread-safe.
 public final class CachedImages {
+    /// The directory with a marker file for each image that may be garbage-collected.
     private final Path directory;
 
     /// The times of last use, by the digest of the manifest or index.
@@ -31,6 +32,7 @@ public final class CachedImages {
         }
     }
 
+    /// Returns an image's marker file, whose modification time is the image's last use.
     private Path file(String digest) {
         return directory.resolve(digest.replace(':', '-'));
     }
@@ -64,6 +66,7 @@ public final class CachedImages {
         }
     }
 
+    /// Returns whether an image is still eligible for garbage collection, and has not been used after `lastUse`.
     synchronized boolean isUnusedSince(String digest, Instant lastUse) {
         return lastUse.equals(lastUses.get(digest));
     }

@@ -13,9 +13,12 @@ public enum Compression {
     /// The number of leading bytes of a blob that suffice to detect the compression.
     public static final int MAGIC_BYTES_MAX = 4;
 
+    /// The OCI media type of an uncompressed layer.
     private static final String TAR_MEDIA_TYPE = "application/vnd.oci.image.layer.v1.tar";
 
+    /// The first bytes of a blob in this format, in hexadecimal.
     private final String magicHex;
+    /// The suffix of the layer's OCI media type, such as `+gzip`.
     private final String mediaTypeSuffix;
 
     /// Defines a format by its magic number and media type suffix.

@@ -51,20 +51,30 @@ public final class Containerd implements AutoCloseable {
     /// containerd.
     public static final String NAMESPACE = "panal";
 
+    /// The containerd snapshotter plugin that stores all layers and container file systems.
     public static final String SNAPSHOTTER = "overlayfs";
 
+    /// The gRPC header that selects the containerd namespace of a call.
     private static final Metadata.Key<String> NAMESPACE_HEADER =
             Metadata.Key.of("containerd-namespace", Metadata.ASCII_STRING_MARSHALLER);
+    /// The gRPC header that adds new objects to a containerd lease, which prevents their garbage collection.
     private static final Metadata.Key<String> LEASE_HEADER =
             Metadata.Key.of("containerd-lease", Metadata.ASCII_STRING_MARSHALLER);
+    /// The default deadline of a gRPC call to containerd.
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    /// The deadline of calls to the Content and Diff services, which may process whole layers.
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(30);
+    /// Limits the size of a gRPC response from containerd.
     private static final int LARGEST_MESSAGE_BYTES = 16 << 20;
 
     private final Path socket;
+    /// The single Netty thread that performs the socket's IO.
     private final EventLoopGroup loop;
+    /// Coordinates the containers that share a shim process.
     private final ShimGroups shims = new ShimGroups();
+    /// The underlying gRPC connection, without the namespace header.
     private final ManagedChannel channel;
+    /// The gRPC connection that adds Panal's containerd namespace to each call.
     private final Channel namespacedChannel;
 
     private Containerd(Path socket) {
@@ -100,6 +110,7 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
+    /// Creates Panal's namespace in containerd, if missing.
     private void makeNamespace() throws ContainersException {
         var stub = withDefaultTimeout(NamespacesGrpc.newBlockingStub(namespacedChannel));
         var request = CreateNamespaceRequest.newBuilder()
@@ -181,10 +192,12 @@ public final class Containerd implements AutoCloseable {
         return withDefaultTimeout(SnapshotsGrpc.newBlockingStub(namespacedChannel));
     }
 
+    /// Returns a stub of containerd's Images service, with a deadline 60 seconds from now.
     ImagesBlockingStub images() {
         return withDefaultTimeout(ImagesGrpc.newBlockingStub(namespacedChannel));
     }
 
+    /// Returns a stub of containerd's Leases service, with a deadline 60 seconds from now.
     LeasesBlockingStub leases() {
         return withDefaultTimeout(LeasesGrpc.newBlockingStub(namespacedChannel));
     }
@@ -195,15 +208,19 @@ public final class Containerd implements AutoCloseable {
         return EventsGrpc.newBlockingStub(namespacedChannel);
     }
 
+    /// Returns a stub of containerd's Content service, with a deadline 30 minutes from now.
     ContentBlockingStub content() {
         return withLongTimeout(ContentGrpc.newBlockingStub(namespacedChannel));
     }
 
+    /// Returns a stub for streaming blobs from and to containerd, without a deadline.
     ContentBlockingV2Stub contentStreams() {
         // Without a deadline, because a large blob may take any time.
         return ContentGrpc.newBlockingV2Stub(namespacedChannel).withWaitForReady();
     }
 
+    /// Returns a stub of containerd's Diff service, which unpacks and creates layers, with a deadline 30 minutes
+    /// from now.
     DiffBlockingStub diff() {
         return withLongTimeout(DiffGrpc.newBlockingStub(namespacedChannel));
     }
@@ -216,10 +233,12 @@ public final class Containerd implements AutoCloseable {
         return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
+    /// Returns a copy of a stub that waits for a connection, with a deadline 60 seconds from now.
     private static <S extends AbstractStub<S>> S withDefaultTimeout(S stub) {
         return stub.withWaitForReady().withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
+    /// Returns a copy of a stub that waits for a connection, with a deadline 30 minutes from now.
     private static <S extends AbstractStub<S>> S withLongTimeout(S stub) {
         return stub.withWaitForReady().withDeadlineAfter(LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }

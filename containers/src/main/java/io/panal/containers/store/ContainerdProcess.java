@@ -33,19 +33,30 @@ import java.util.regex.Pattern;
 /// PID file. After a crash, containerd is restarted; the containers keep running under their shims.
 public final class ContainerdProcess implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerdProcess.class.getName());
+    /// The environment variables that systemd sets for the daemon, which containerd and runc must not inherit.
     private static final Set<String> SYSTEMD_VARIABLES =
             Set.of("NOTIFY_SOCKET", "LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES", "WATCHDOG_PID", "WATCHDOG_USEC");
+    /// The time for which a starting containerd may use neither CPU nor disk before the start fails.
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+    /// The wait between SIGTERM and SIGKILL when containerd is stopped.
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+    /// The pause between connection attempts while containerd starts.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
+    /// The backoff after a failed restart of containerd.
     private static final Duration PAUSE_BETWEEN_STARTS = Duration.ofSeconds(1);
+    /// The ID of containerd's metadata plugin, which also names the directory of the database.
     private static final String DATABASE_PLUGIN = "io.containerd.metadata.v1.bolt";
+    /// Matches containerd's log line about a database that failed to open; group 1 is the cause.
     private static final Pattern DATABASE_FAILURE =
             Pattern.compile("failed to load plugin " + Pattern.quote(DATABASE_PLUGIN) + "\" error=\"?([^\"]*)");
 
+    /// containerd's persistent directory, with images and snapshots.
     private final Path rootDirectory;
+    /// containerd's runtime directory, with the socket, configuration, log and PID file.
     private final Path stateDirectory;
+    /// The current containerd process, replaced at each restart.
     private volatile ProcessHandle process;
+    /// Records that supervision has ended, so that containerd is not restarted after an exit.
     private volatile boolean stopping;
 
     private ContainerdProcess(Path root, Path state) throws IOException {
@@ -79,8 +90,10 @@ public final class ContainerdProcess implements AutoCloseable {
 
     /// Opens a gRPC connection to this containerd.
     ///
-    /// @throws IOException if containerd could not open its database. containerd is then stopped, because
-    ///     containerd never retries, and the next daemon would adopt the broken process after the repair
+    /// If containerd could not open its database, the process is stopped. containerd never retries, so the next
+    /// daemon would otherwise adopt a broken process even after a repair.
+    ///
+    /// @throws IOException if containerd could not open its database
     public Containerd connect() throws IOException {
         try {
             return Containerd.connect(socket());
@@ -154,10 +167,12 @@ public final class ContainerdProcess implements AutoCloseable {
         return stateDirectory.resolve("containerd.pid");
     }
 
+    /// Returns the path of containerd's generated `config.toml`.
     private Path configuration() {
         return stateDirectory.resolve("config.toml");
     }
 
+    /// Finds a containerd that a previous daemon has left running, by the PID file.
     private Optional<ProcessHandle> findRunningProcess() throws IOException {
         if (!Files.exists(pidFile())) {
             return Optional.empty();
@@ -174,6 +189,8 @@ public final class ContainerdProcess implements AutoCloseable {
         return CommandLines.of(candidate).contains(configuration().toString());
     }
 
+    /// Writes the configuration, starts containerd in a new session, and records the PID. Does not wait for
+    /// readiness.
     private ProcessHandle launch() throws IOException {
         Files.writeString(configuration(), ContainerdSettings.toml(rootDirectory, stateDirectory, socket()));
         Files.deleteIfExists(socket());
@@ -198,6 +215,7 @@ public final class ContainerdProcess implements AutoCloseable {
         }
     }
 
+    /// Blocks until containerd accepts connections; fails if the process exits or stalls.
     private void awaitReady() throws IOException {
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         while (!isListening()) {
@@ -229,6 +247,7 @@ public final class ContainerdProcess implements AutoCloseable {
         }
     }
 
+    /// Runs the supervisor loop, which restarts containerd after each unexpected exit.
     private void restartOnExit() {
         while (!stopping) {
             var watched = process;
@@ -240,6 +259,7 @@ public final class ContainerdProcess implements AutoCloseable {
         }
     }
 
+    /// Makes one attempt to restart containerd. After a failure, logs the error and pauses.
     private void relaunch() {
         try {
             process = launch();

@@ -28,6 +28,7 @@ final class ContainerdSettings {
 
     private ContainerdSettings() {}
 
+    /// Returns the content of containerd's `config.toml` for these directories and this socket.
     static String toml(Path root, Path state, Path socket) {
         var disabled = DISABLED_PLUGINS.stream().map("\"%s\""::formatted).collect(Collectors.joining(", "));
         return """

@@ -15,16 +15,26 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not thread-safe. If the writer is closed before [#commit], the written bytes remain for the next attempt.
 public final class ContentWriter implements AutoCloseable {
+    /// The first retry delay while another writer has locked the blob.
     private static final long BACKOFF_MILLIS_MIN = 5;
+    /// The longest retry delay while another writer has locked the blob.
     private static final long BACKOFF_MILLIS_MAX = 200;
+    /// Limits the blob data in one gRPC message.
     private static final int CHUNK_BYTES = 1 << 20;
 
+    /// The client of containerd's Content service, which opens the upload stream.
     private final ContentBlockingV2Stub stub;
+    /// The upload's ID in containerd, derived from the digest so that a later attempt can resume.
     private final String reference;
+    /// The blob's expected digest, which containerd verifies at the commit.
     private final String digest;
+    /// The expected size of the whole blob.
     private final long sizeBytes;
+    /// The current gRPC upload stream, reopened at each attempt to lock the blob.
     private BlockingClientCall<WriteContentRequest, WriteContentResponse> call;
+    /// The number of bytes that containerd has acknowledged.
     private long offset;
+    /// Records that the whole blob is in containerd's content store.
     private boolean finished;
 
     private ContentWriter(ContentBlockingV2Stub stub, String reference, String digest, long sizeBytes)
@@ -130,6 +140,7 @@ public final class ContentWriter implements AutoCloseable {
         finished = true;
     }
 
+    /// Sends a status, write or commit request to containerd, at the upload's current offset.
     private void send(WriteAction action, ByteString data) throws ContainersException {
         var request = WriteContentRequest.newBuilder()
                 .setAction(action)
@@ -148,6 +159,7 @@ public final class ContentWriter implements AutoCloseable {
         }
     }
 
+    /// Waits for containerd's next response; fails if the upload stream has ended.
     private WriteContentResponse receive() throws ContainersException {
         var response = readResponse();
         if (response == null) {

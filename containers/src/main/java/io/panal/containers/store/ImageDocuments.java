@@ -60,10 +60,12 @@ public final class ImageDocuments {
                 .toList();
     }
 
+    /// Parses a manifest or index, subject to the size limit.
     private static JsonNode parseJson(byte[] json) {
         return LimitedJson.read("the manifest", json, LARGEST_BYTES);
     }
 
+    /// Parses an OCI descriptor: media type, digest and size.
     private static Blob blob(JsonNode node) {
         return new Blob(
                 node.path("mediaType").asString(""),
@@ -71,6 +73,7 @@ public final class ImageDocuments {
                 node.path("size").asLong(0));
     }
 
+    /// Parses an image's configuration blob, whose digest becomes the image ID.
     static ImageConfiguration parseConfiguration(String digest, byte[] json) {
         var tree = ConfigurationDocument.read(json);
         var config = tree.path("config");
@@ -91,7 +94,7 @@ public final class ImageDocuments {
                 tree.path("history").size());
     }
 
-    /// Estimates the heap that an image's metadata takes in the store's cache and in a listing of images with
+    /// Estimates the heap usage of an image's metadata. Covers both the store's cache and a listing of images with
     /// their parents.
     static long memoryBytes(Manifest manifest, ImageConfiguration image, String mediaType) {
         var process = image.process();
@@ -116,6 +119,7 @@ public final class ImageDocuments {
                         .sum();
     }
 
+    /// Parses the process defaults, such as `Entrypoint` and `Env`, from an image's `config` object.
     private static ImageConfiguration.ImageProcess process(JsonNode config) {
         return new ImageConfiguration.ImageProcess(
                 strings(config.path("Entrypoint")),
@@ -126,6 +130,7 @@ public final class ImageDocuments {
                 config.path("StopSignal").asString(""));
     }
 
+    /// Parses an image's `Healthcheck` object; empty if no test is defined.
     private static Optional<HealthPlan> health(JsonNode node) {
         if (!node.has("Test")) {
             return Optional.empty();
@@ -139,10 +144,12 @@ public final class ImageDocuments {
                 node.path("Retries").asInt(0)));
     }
 
+    /// Converts a JSON array to strings; a missing array yields an empty list.
     private static List<String> strings(JsonNode array) {
         return array.valueStream().map(JsonNode::asString).toList();
     }
 
+    /// Converts a JSON object to a map of strings, in the same order.
     private static Map<String, String> stringMap(JsonNode object) {
         var texts = new LinkedHashMap<String, String>();
         object.propertyStream()

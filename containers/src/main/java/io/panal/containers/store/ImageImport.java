@@ -39,13 +39,18 @@ import tools.jackson.databind.node.ObjectNode;
 /// closed; after [#complete], the image's names protect the blobs.
 public final class ImageImport implements AutoCloseable {
     private static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
+    /// The prefix that identifies the containerd leases of imports, for cleanup after a daemon restart.
     private static final String LEASE_PREFIX = "panal-import-";
+    /// The buffer size for copying a layer from a stream.
     private static final int CHUNK_BYTES = 1 << 18;
+    /// The time after which containerd may garbage-collect the blobs of an abandoned import.
     private static final Duration LEASE_VALIDITY = Duration.ofHours(24);
 
     private final Containerd containerd;
     private final ImageStore store;
+    /// The ID of the containerd lease that protects this import's blobs and snapshots from garbage collection.
     private final String lease = LEASE_PREFIX + UUID.randomUUID();
+    /// Unpacks this import's layers into containerd snapshots.
     private final LayerUnpacking unpacking;
 
     ImageImport(Containerd containerd, ImageStore store) throws ContainersException {
@@ -78,6 +83,7 @@ public final class ImageImport implements AutoCloseable {
         }
     }
 
+    /// Deletes a containerd lease, if present, which allows garbage collection of the leased objects.
     private static void deleteLease(Containerd containerd, DeleteRequest request) throws ContainersException {
         Containerd.callIgnoringMissing(() -> containerd.leases().delete(request));
     }
@@ -95,6 +101,7 @@ public final class ImageImport implements AutoCloseable {
         return store.size(digest).isPresent();
     }
 
+    /// Protects an existing blob or snapshot from containerd's garbage collection until this import is closed.
     private void addToLease(String type, String id) throws ContainersException {
         var request = AddResourceRequest.newBuilder()
                 .setId(lease)
@@ -149,6 +156,9 @@ public final class ImageImport implements AutoCloseable {
         return image;
     }
 
+    /// Unpacks a fully written image, and points the names at the image.
+    ///
+    /// @param root the digest of the manifest, or of the index that contains the manifest
     private StoredImage unpackAndTag(List<String> names, String root, String mediaType, String manifestDigest)
             throws ContainersException {
         try {
@@ -187,15 +197,18 @@ public final class ImageImport implements AutoCloseable {
         }
     }
 
+    /// Converts a JSON error in a manifest or configuration to an "invalid image" error.
     private static ContainersException invalid(JacksonException wrong) {
         return ContainersException.invalid("invalid image: " + wrong.getOriginalMessage());
     }
 
+    /// Reads and parses a stored manifest; rejects an index.
     private Manifest manifest(String manifestDigest) throws ContainersException {
         return ImageDocuments.parseManifest(store.readAll(manifestDigest))
                 .orElseThrow(() -> ContainersException.invalid("not the manifest of an image: " + manifestDigest));
     }
 
+    /// Reads a manifest's image configuration, and validates that both have the same number of layers.
     private ImageConfiguration configuration(String manifestDigest, Manifest manifest) throws ContainersException {
         var configuration = ImageDocuments.parseConfiguration(
                 manifest.configuration().digest(),
@@ -395,12 +408,14 @@ public final class ImageImport implements AutoCloseable {
                 store.manifest(images.getFirst()).digest());
     }
 
+    /// Writes a blob's media type, digest and size to an OCI descriptor.
     private static void fillDescriptor(ObjectNode descriptor, String mediaType, byte[] content) {
         descriptor.put("mediaType", mediaType);
         descriptor.put("digest", ImageDocuments.digest(content));
         descriptor.put("size", content.length);
     }
 
+    /// Unpacks an image's layers into snapshots, if missing, and protects the snapshots from garbage collection.
     private void unpack(Manifest manifest, ImageConfiguration configuration) throws ContainersException {
         var layers = LayerUnpacking.layers(manifest, configuration);
         if (layers.isEmpty()) {
@@ -415,6 +430,7 @@ public final class ImageImport implements AutoCloseable {
         setBlobLabels(configuration.id(), Map.of("containerd.io/gc.ref.snapshot." + Containerd.SNAPSHOTTER, top));
     }
 
+    /// Sets labels on a blob in containerd, and keeps the blob's other labels.
     private void setBlobLabels(String digest, Map<String, String> labels) throws ContainersException {
         var request = UpdateRequest.newBuilder()
                 .setInfo(Info.newBuilder().setDigest(digest).putAllLabels(labels));

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 /// @param unpacked the digest of the uncompressed archive (DiffID); equal to `digest` if the blob is not
 ///     compressed
 public record ImageLayer(String mediaType, String digest, String unpacked, long sizeBytes) {
+    /// Docker's media type for an uncompressed layer.
     private static final String DOCKER_LAYER_TYPE = "application/vnd.docker.image.rootfs.diff.tar";
 
     /// Converts an OCI layer media type to Docker's equivalent.

@@ -17,9 +17,11 @@ final class ImageRecords {
     /// The lowest character in an image name; names consist of printable ASCII.
     private static final int NAME_CHAR_MIN = '!';
 
+    /// The highest character in an image name; names consist of printable ASCII.
     private static final int NAME_CHAR_MAX = '~';
 
     private final Containerd containerd;
+    /// The callback for each image record read from containerd.
     private final Consumer<Image> receiver;
 
     ImageRecords(Containerd containerd, Consumer<Image> receiver) {
@@ -27,6 +29,8 @@ final class ImageRecords {
         this.receiver = receiver;
     }
 
+    /// Passes all of containerd's image records to the callback, in several queries if a single response is too
+    /// large.
     void readAll() throws ContainersException {
         if (!read(ListImagesRequest.getDefaultInstance())) {
             readHalves(NAME_CHAR_MIN, NAME_CHAR_MAX, "");
@@ -49,8 +53,8 @@ final class ImageRecords {
         readPart(NAME_CHAR_MIN, NAME_CHAR_MAX, longer);
     }
 
-    /// Reads the records whose names end with a character from `first` to `last` and then `suffix`, splitting the
-    /// query if necessary.
+    /// Reads a subset of containerd's image records, splitting the subset further if the response is too large for
+    /// gRPC. The subset has the names that end with a character from `first` to `last`, followed by `suffix`.
     private void readPart(int first, int last, String suffix) throws ContainersException {
         if (!read(nameFilterRequest(
                 "[%s-%s]%s$".formatted(escapeCharacter(first), escapeCharacter(last), escapeString(suffix))))) {
@@ -75,12 +79,14 @@ final class ImageRecords {
         }
     }
 
+    /// Builds a query for the images whose names match a regular expression.
     private static ListImagesRequest nameFilterRequest(String expression) {
         return ListImagesRequest.newBuilder()
                 .addFilters("name~=\"" + expression + "\"")
                 .build();
     }
 
+    /// Escapes a string for literal use in the regular expression of a containerd filter.
     private static String escapeString(String text) {
         return text.chars().mapToObj(ImageRecords::escapeCharacter).collect(Collectors.joining());
     }

@@ -53,8 +53,8 @@ public final class ImageStore {
     /// The prefix of the internal image names for results of build steps. No registry has this hostname.
     public static final String BUILD_STEP = "step.build.internal/";
 
-    /// The prefix of the unique image name of each build step's result. The result's other names are cache keys,
-    /// which another build may reassign at any time.
+    /// The prefix of the unique name under which a build step's result is stored as an image. A unique name is
+    /// needed because the image's other names are cache keys, which another build may reassign at any time.
     public static final String BUILD_RESULT = BUILD_STEP + "result-";
 
     /// The prefix of the placeholder names for untagged (dangling) images.
@@ -62,15 +62,19 @@ public final class ImageStore {
 
     private static final System.Logger LOG = System.getLogger(ImageStore.class.getName());
 
+    /// Matches a well-formed digest, which is safe to use in the path of a blob's file.
     private static final Pattern DIGEST = Pattern.compile("[a-z0-9]{1,20}:[0-9a-f]{1,200}");
 
     private final Containerd containerd;
     /// The directory in which containerd (1.0 to 2.1) keeps complete blobs, as files named
     /// `ALGORITHM/HEXADECIMAL`.
     private final Path blobs;
+    /// containerd's root directory, whose file system is synced after a layer is unpacked.
     private final Path snapshots;
 
+    /// The incomplete blob downloads, kept so that a pull can resume.
     private final PartialBlobs partial;
+    /// Tracks the automatically pulled images, which may be garbage-collected.
     private final CachedImages cached;
 
     /// The imports in progress. An import relies on existing blobs and layers, so [#evict] removes nothing unless
@@ -87,7 +91,9 @@ public final class ImageStore {
     /// values, so the cache's memory limit also bounds the listings.
     private final Map<String, ImageMetadata> metadataCache = new ConcurrentHashMap<>();
 
+    /// Limits the heap for the cached metadata of all images together.
     private final long cacheBytesMax;
+    /// The metadata cache's reservation in the daemon's heap budget.
     private final MemoryAccount.Claim memory =
             MemoryAccount.OF_DAEMON.open(new MemoryOwner("images", 100), "the settings");
 
@@ -138,6 +144,7 @@ public final class ImageStore {
         return imageImport;
     }
 
+    /// Unregisters a finished import, which then no longer blocks the eviction of images.
     void onImportClosed(ImageImport imageImport) {
         try (var _ = HeldLock.lock(evictionLock)) {
             activeImports.remove(imageImport);
@@ -391,6 +398,7 @@ public final class ImageStore {
         assignName(otherName, requireDescriptor(name));
     }
 
+    /// Resolves an image name to the manifest or index, and records a use; throws if the name is unknown.
     private Descriptor requireDescriptor(String name) throws ContainersException {
         var target = findAndRecordUse(name);
         if (target == null) {
@@ -431,8 +439,8 @@ public final class ImageStore {
 
     /// Opens a blob for reading from a byte offset.
     ///
-    /// Reads containerd's file directly, because streaming through containerd costs both processes more than any
-    /// other work on the bytes. An open file stays complete even if the blob is deleted.
+    /// Reads containerd's file directly, because streaming over gRPC would dominate the CPU time of both
+    /// processes. An open file stays complete even if the blob is deleted.
     public InputStream open(String digest, long offset) throws IOException {
         if (DIGEST.matcher(digest).matches()) {
             try {
@@ -480,12 +488,14 @@ public final class ImageStore {
         return document;
     }
 
+    /// Returns a blob's size in bytes; throws if the blob is missing.
     long sizeOf(String digest) throws ContainersException {
         var request = InfoRequest.newBuilder().setDigest(digest).build();
         return Containerd.call(
                 () -> containerd.content().info(request).getInfo().getSize());
     }
 
+    /// Queries containerd for the disk usage of each unpacked layer, lowest first.
     private List<StoredImage.Layer> measureLayers(ImageConfiguration image) throws ContainersException {
         var layers = new ArrayList<StoredImage.Layer>();
         for (String name : ImageDocuments.chainIds(image.layers())) {
@@ -500,6 +510,7 @@ public final class ImageStore {
         return layers;
     }
 
+    /// Returns whether containerd has an unpacked layer with this ChainID.
     boolean hasSnapshot(String name) throws ContainersException {
         var request = StatSnapshotRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)
@@ -545,6 +556,7 @@ public final class ImageStore {
         return describe(digest, namesByDigest().getOrDefault(digest, List.of()));
     }
 
+    /// Combines an image's cached metadata with the given names.
     private StoredImage describe(String digest, List<String> imageNames) throws ContainersException {
         var metadata = cachedMetadata(digest);
         return new StoredImage(imageNames, digest, metadata.layers, metadata.created, metadata.configuration);
@@ -560,6 +572,8 @@ public final class ImageStore {
         }
     }
 
+    /// Caches an image's metadata, and returns the cached entry; throws if the cache's memory limit would be
+    /// exceeded.
     private synchronized ImageMetadata addToCache(String digest, ImageMetadata image) throws ContainersException {
         long bytes = cacheBytes() + (metadataCache.containsKey(digest) ? 0 : image.memoryBytes());
         if (bytes > cacheBytesMax || !memory.tryResize(bytes, cacheBytesMax / 4)) {
@@ -570,18 +584,22 @@ public final class ImageStore {
         return metadataCache.computeIfAbsent(digest, _ -> image);
     }
 
+    /// Returns the estimated heap size of all cached image metadata.
     private long cacheBytes() {
         return metadataCache.values().stream()
                 .mapToLong(ImageMetadata::memoryBytes)
                 .sum();
     }
 
+    /// Returns whether a user-visible name is the image's only name, apart from the names of the build cache.
     private boolean isLastName(String name, Descriptor target) {
         return !isInternal(name)
                 && namesByDigest().getOrDefault(target.getDigest(), List.of()).stream()
                         .allMatch(other -> other.equals(name) || other.startsWith(BUILD_STEP));
     }
 
+    /// Reads an image's manifest, configuration and layer sizes, bypassing the cache. An index resolves to the
+    /// first locally stored manifest.
     private ImageMetadata load(String digest) throws ContainersException {
         var document = readChecked(digest);
         var manifest = ImageDocuments.parseManifest(document);
@@ -624,6 +642,7 @@ public final class ImageStore {
         }
     }
 
+    /// Groups all image names by the digest of the manifest or index.
     private Map<String, List<String>> namesByDigest() {
         var byDigest = new TreeMap<String, List<String>>();
         new TreeMap<>(names)

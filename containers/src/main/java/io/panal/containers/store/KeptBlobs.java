@@ -14,10 +14,13 @@ import java.util.UUID;
 /// Retains blobs in containerd's content store until explicitly dropped, even if no image refers to the blobs. A
 /// blob that an image also contains is stored only once.
 public final class KeptBlobs {
+    /// The buffer size for uploading a blob to containerd.
     private static final int CHUNK_BYTES = 1 << 20;
 
     private final Containerd containerd;
+    /// The ID of the containerd lease that protects the retained blobs from garbage collection.
     private final String lease;
+    /// containerd's directory of complete SHA-256 blobs.
     private final Path blobs;
 
     /// Opens the set of retained blobs, creating the containerd lease if missing.
@@ -31,6 +34,7 @@ public final class KeptBlobs {
         createLease(lease);
     }
 
+    /// Creates a containerd lease (a garbage collection root) without expiry, if missing.
     private void createLease(String name) throws ContainersException {
         var request = CreateRequest.newBuilder().setId(name).build();
         try {
@@ -94,6 +98,7 @@ public final class KeptBlobs {
         deleteLease(temporaryLease);
     }
 
+    /// Deletes a containerd lease, if present, and waits for the resulting garbage collection.
     private void deleteLease(String name) throws ContainersException {
         var request = DeleteRequest.newBuilder().setId(name).setSync(true).build();
         Containerd.callIgnoringMissing(() -> containerd.leases().delete(request));

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 /// Locates the directories of an image's unpacked layers, and reads the image's users and groups.
 public final class LayerFiles {
+    /// The maximum number of images whose users and groups are cached. A full cache is cleared.
     private static final int CACHED_IMAGES_MAX = 64;
     /// Limits the characters of `/etc/passwd` and `/etc/group` that are cached for an image.
     private static final int CACHED_LENGTH_MAX = 64 << 10;

@@ -15,13 +15,20 @@ import java.util.concurrent.TimeUnit;
 /// The writing thread may have a different root directory than the daemon, so a separate thread calls containerd.
 /// Only a single thread may write.
 public final class LayerOutput extends BlockOutput {
+    /// The size of each buffer passed to the background thread that stores the layer.
     private static final int CHUNK_BYTES = 1 << 20;
+    /// The number of full buffers that may await storage before a write blocks.
     private static final int QUEUED_CHUNKS_MAX = 4;
+    /// The sentinel in the chunk queue that marks the end of the layer.
     private static final byte[] END_OF_STREAM = {};
 
+    /// The filled buffers that the background thread has yet to write to the blob.
     private final BlockingQueue<byte[]> chunks = new ArrayBlockingQueue<>(QUEUED_CHUNKS_MAX);
+    /// The background task that stores the queued chunks, and yields the finished layer.
     private final FutureTask<ImageLayer> upload;
+    /// The buffer being filled, which is queued for storage when full.
     private byte[] currentChunk = new byte[CHUNK_BYTES];
+    /// The number of bytes written to the current buffer.
     private int filledBytes;
 
     LayerOutput(BlobFile blob) {
@@ -30,6 +37,7 @@ public final class LayerOutput extends BlockOutput {
         var _ = Thread.ofPlatform().daemon().name("layer").start(upload);
     }
 
+    /// Writes queued chunks to the blob until the stream ends, then commits the blob as an uncompressed layer.
     private ImageLayer storeQueuedChunks(BlobFile blob) throws IOException, InterruptedException {
         try (blob) {
             for (byte[] next = chunks.take(); next.length > 0; next = chunks.take()) {
@@ -57,6 +65,7 @@ public final class LayerOutput extends BlockOutput {
         }
     }
 
+    /// Passes a chunk to the background thread. Blocks while the queue is full, unless that thread has failed.
     private void enqueue(byte[] chunk) throws IOException {
         try {
             while (!chunks.offer(chunk, 1, TimeUnit.SECONDS)) {
@@ -83,6 +92,7 @@ public final class LayerOutput extends BlockOutput {
         }
     }
 
+    /// Wraps the background thread's error in an `IOException`, if necessary.
     private static IOException failure(Throwable cause) {
         return cause instanceof IOException known ? known : new IOException(cause);
     }

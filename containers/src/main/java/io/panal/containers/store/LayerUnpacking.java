@@ -82,6 +82,7 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
         }
     }
 
+    /// Deletes the temporary containerd snapshot of a failed extraction, if present.
     private void removeSnapshot(String key) throws ContainersException {
         var request = RemoveSnapshotRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)

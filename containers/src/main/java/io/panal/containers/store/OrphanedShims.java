@@ -13,6 +13,7 @@ import java.util.Set;
 /// does. The shim's container is already deleted by then.
 public final class OrphanedShims {
     private static final System.Logger LOG = System.getLogger(OrphanedShims.class.getName());
+    /// The executable name by which shim processes are recognized.
     private static final String PROGRAM = "containerd-shim-runc-v2";
 
     private OrphanedShims() {}
@@ -44,6 +45,7 @@ public final class OrphanedShims {
         return ours ? optionValue(words, "-id") : Optional.empty();
     }
 
+    /// Returns the argument that follows an option in a command line, if any.
     private static Optional<String> optionValue(List<String> arguments, String option) {
         int at = arguments.indexOf(option);
         return at < 0 || at + 1 >= arguments.size() ? Optional.empty() : Optional.of(arguments.get(at + 1));

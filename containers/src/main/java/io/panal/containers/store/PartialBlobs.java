@@ -18,9 +18,12 @@ final class PartialBlobs {
     /// The file name prefix of blobs whose digest is not known yet, and which therefore cannot be resumed.
     private static final String UNKNOWN_DIGEST_PREFIX = "layer-";
 
+    /// The age above which an unfinished download is deleted at the daemon's start.
     private static final Duration RETENTION = Duration.ofDays(1);
 
+    /// The directory of the incompletely downloaded blobs.
     private final Path directory;
+    /// The files currently being written, which must not be pruned.
     private final Set<Path> inUse = new HashSet<>();
 
     /// Opens the directory, and deletes the files that cannot be resumed or have not changed for a day.
@@ -35,10 +38,12 @@ final class PartialBlobs {
         }
     }
 
+    /// Returns whether a partial download is named after a digest, so that a later pull can continue the file.
     private static boolean isResumable(Path file) {
         return !String.valueOf(file.getFileName()).startsWith(UNKNOWN_DIGEST_PREFIX);
     }
 
+    /// Lists the files of all incomplete downloads.
     private List<Path> files() throws IOException {
         return Directories.listIfPresent(directory);
     }
@@ -55,6 +60,7 @@ final class PartialBlobs {
         return acquire(UNKNOWN_DIGEST_PREFIX + UUID.randomUUID());
     }
 
+    /// Ends the reservation of a partial blob's file, and deletes the file unless the download can be resumed.
     synchronized void release(Path file) throws IOException {
         inUse.remove(file);
         if (!isResumable(file)) {
@@ -76,6 +82,7 @@ final class PartialBlobs {
         return bytes;
     }
 
+    /// Returns the total size of all incomplete downloads on disk.
     long sizeBytes() throws IOException {
         return FileTrees.sizeBytes(directory);
     }

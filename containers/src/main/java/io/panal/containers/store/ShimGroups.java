@@ -23,17 +23,24 @@ import java.util.function.BiConsumer;
 /// A group accepts a fixed number of containers in total; exited containers do not free a place.
 public final class ShimGroups {
 
+    /// Limits the containers ever assigned to one shim process.
     private static final int GROUP_SIZE = 8;
+    /// Limits the shared shims tracked in memory; the oldest entry is dropped first.
     private static final int RECENT_GROUPS_MAX = 500;
+    /// The longest wait for a shim to exit after its last container was deleted.
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
+    /// The duration of a containerd call after which the shim counts as hung, and gets no new containers.
     private static final Duration HUNG_CALL_THRESHOLD = Duration.ofSeconds(3);
 
+    /// The containerd shims that new tasks will share. Each stack has one shim for even replica numbers, and
+    /// another for odd replica numbers.
     private final Map<GroupKey, Group> openGroups = new HashMap<>();
 
-    /// The newest groups, whose containers may not have started yet.
+    /// The newest groups of containers that share a shim, by group name. These containers may not have started
+    /// yet.
     private final SequencedMap<String, Group> recent = new LinkedHashMap<>();
 
-    /// A containerd call that runs under the lock of a shim group.
+    /// A containerd call that runs under the lock for the containers that share one shim process.
     public interface Call<T> {
         /// Performs the containerd call, and returns the result.
         T run() throws IOException;
@@ -45,24 +52,34 @@ public final class ShimGroups {
 
     /// The state of a shared shim: the containers, the PID, and the lock that serializes calls.
     private static final class Group {
+        /// The random ID by which containerd places this group's containers in the same shim.
         final String name = UUID.randomUUID().toString();
+        /// Serializes the creation and deletion of containerd tasks in this shim.
         final ReentrantLock lock = new ReentrantLock();
+        /// The IDs of the containers that currently have a containerd task in this shim.
         final Set<String> members = new HashSet<>();
+        /// The number of containers ever assigned to this shim, including exited containers.
         int assignedCount;
+        /// The PID of the shared shim; 0 before the first container has started.
         volatile int shimPid;
+        /// The time after which the containerd call in progress counts as hung.
         volatile Deadline callDeadline = Deadline.after(HUNG_CALL_THRESHOLD);
 
+        /// Returns the status of the shim's process; empty if the shim is not running.
         Optional<ProcessStatus> shimProcess() {
             return ProcessStatus.of(shimPid).filter(status -> !status.hasEnded());
         }
 
+        /// Returns whether a call to the shim is overdue, or the shim is stopped, frozen or in uninterruptible
+        /// sleep.
         boolean isHung() {
             return (lock.isLocked() && callDeadline.isOver())
                     || shimProcess().filter(ProcessStatus::isHeld).isPresent();
         }
     }
 
-    /// Returns the name of the shim group for a new task. Different stacks and adjacent slots never share a group.
+    /// Chooses the group of containers with which a new task shares a containerd shim, and returns the group's
+    /// name. Tasks of different stacks, and replicas with consecutive slot numbers, never share a shim.
     ///
     /// @param stack the stack's name; empty for services outside any stack, which only administrators create
     public synchronized String assignGroup(String stack, int slot) {
@@ -80,11 +97,13 @@ public final class ShimGroups {
         return group.name;
     }
 
+    /// Looks up a group of containers that share a shim; empty if the name is not among the recent groups.
     private synchronized Optional<Group> find(String name) {
         return Optional.ofNullable(recent.get(name));
     }
 
-    /// Creates a container's task under the group's lock, records the membership, and returns the PID.
+    /// Creates a container's containerd task in a group of containers that share a shim, and returns the PID.
+    /// Holds the group's lock, and adds the container to the group.
     ///
     /// @param name the group's name; empty for a container with a dedicated shim
     /// @param create the call that creates the containerd task and returns the PID
@@ -95,10 +114,10 @@ public final class ShimGroups {
         });
     }
 
-    /// Deletes a container's task under the group's lock, and waits up to 2 seconds for the shim to exit if the
-    /// task was the last.
+    /// Deletes a container's containerd task from a shared shim, under that shim's lock. After the last task,
+    /// waits up to 2 seconds for the shim to exit.
     ///
-    /// An exiting shim still accepts new tasks, so the next task must wait for the exit.
+    /// The wait keeps the next task away from an exiting shim, which would still accept the task.
     ///
     /// @param delete the call that deletes the containerd task
     public void leave(String name, String container, Call<?> delete) throws IOException {
@@ -112,6 +131,8 @@ public final class ShimGroups {
         });
     }
 
+    /// Runs a containerd call and then `onSuccess`, while holding the lock of a shim that several containers
+    /// share. If `name` identifies no such group of containers, only the call runs.
     private <T> T runUnderGroupLock(String name, Call<T> call, BiConsumer<Group, T> onSuccess) throws IOException {
         Optional<Group> found = find(name);
         if (found.isEmpty()) {

@@ -22,7 +22,8 @@ public record StoredImage(
     ///     layers with the same ChainID
     public record Layer(String chain, long sizeBytes) {}
 
-    /// Returns the image's unique build result name, which no build reassigns, or else the first name.
+    /// Returns an image name that concurrent builds cannot reassign. Uses the unique name that a built image has,
+    /// or else the image's first name.
     public String stableName() {
         return names.stream()
                 .filter(name -> name.startsWith(ImageStore.BUILD_RESULT))

@@ -39,14 +39,23 @@ public final class CpuWatch {
     /// higher port in each task.
     private static final int LAST_PORT = 65_000;
 
+    /// The host's containers, whose CPU usage is sampled.
     private final Containers containers;
+    /// The path of the parent cgroup of all containers.
     private final String parentCgroup;
+    /// The number of CPUs available to the daemon.
     private final int cpuCount = Runtime.getRuntime().availableProcessors();
+    /// Reads the CPU time that a cgroup has consumed.
     private final CgroupMeter meter = new CgroupMeter();
+    /// Reads the time that a cgroup has spent throttled or waiting for a CPU.
     private final PressureMeter pressure = new PressureMeter();
+    /// The previous reading of the CPU counters, which is the baseline for rates.
     private Optional<Sample> lastSample = Optional.empty();
+    /// The keys of the CPU problems in the previous interval. A problem is reported only if seen twice in a row.
     private Set<String> previousConditionKeys = Set.of();
+    /// The CPU problems currently reported, cached until the next sample.
     private List<Condition> conditions = List.of();
+    /// The CPU shortage in the latest sample that could explain a slow node, if any.
     private volatile Optional<Condition> causeOfDelays = Optional.empty();
 
     /// A cgroup's cumulative CPU time, time spent waiting for a CPU, and throttled time.
@@ -149,6 +158,7 @@ public final class CpuWatch {
         return Optional.of(new CpuUsage(CgroupLimits.nanoCpus() / 1e9, idle, host, all, tenants));
     }
 
+    /// Reads a cgroup's CPU counters; zeros if the cgroup does not exist. An empty path selects the whole host.
     private Counters read(String group) {
         try {
             return new Counters(
@@ -160,6 +170,7 @@ public final class CpuWatch {
         }
     }
 
+    /// Returns whether an application listens on a TCP port in the process's network namespace.
     private static boolean hasListeningPort(int pid) {
         try (TcpSockets sockets = TcpSockets.open(new NetworkNamespace(Path.of("/proc/" + pid + "/ns/net")))) {
             return sockets.listeningPorts().stream().anyMatch(port -> port <= LAST_PORT);

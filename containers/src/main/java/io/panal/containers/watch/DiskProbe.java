@@ -19,9 +19,11 @@ import java.util.concurrent.TimeUnit;
 /// Probes the health of a path's file system. A system call there may hang forever, so each probe runs on a
 /// platform thread, and never overlaps with the previous probe.
 final class DiskProbe {
+    /// Runs the probes on platform threads, because a file system call may hang forever.
     private static final Executor THREADS = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("disk-probe").daemon().factory());
 
+    /// The file that a probe tries to delete, to detect a frozen file system without changing anything.
     private static final String NONEXISTENT_FILE = ".panal-probe-of-a-file-that-does-not-exist";
 
     /// The steps of a disk probe in execution order, each with a timeout.
@@ -34,6 +36,7 @@ final class DiskProbe {
         /// Writes a byte synchronously to the disk.
         WRITE(20);
 
+        /// The time after which this probe step is reported as stalled.
         private final Duration timeout;
 
         Step(int seconds) {
@@ -51,17 +54,22 @@ final class DiskProbe {
     /// The probe step in progress, with its start time.
     record Pending(Step step, Instant since, Stopwatch age) {}
 
+    /// The host path whose file system is probed.
     private final Path path;
+    /// A latch that opens when the latest probe has finished.
     private CountDownLatch done = new CountDownLatch(0);
+    /// The file system operation that the health probe is currently waiting for; empty between probes.
     private volatile Optional<Pending> pending = Optional.empty();
+    /// The outcome of the latest completed probe, if any.
     private volatile Optional<Result> result = Optional.empty();
 
     DiskProbe(Path path) {
         this.path = path;
     }
 
-    /// Starts a probe in the background that runs all steps through `last`. Does nothing while the previous probe
-    /// is still running.
+    /// Starts a background health check of the file system, unless the previous check is still running.
+    ///
+    /// @param last the last step of the check to run
     void start(Step last) {
         if (done.getCount() == 0) {
             var ended = new CountDownLatch(1);
@@ -74,10 +82,10 @@ final class DiskProbe {
         }
     }
 
-    /// Waits for the running probe until the deadline, and returns the latest result, which after a timeout is an
-    /// earlier probe's.
+    /// Waits for the running disk probe, and returns the result. After a timeout, returns the previous probe's
+    /// result.
     ///
-    /// @return empty if the path is not a directory, or only [Step#ASK] ran
+    /// @return empty if the path is not a directory, or only the free space was queried ([Step#ASK])
     Optional<Result> awaitResult(Deadline end) {
         try {
             boolean _ = done.await(end.remaining().toNanos(), TimeUnit.NANOSECONDS);
@@ -87,11 +95,16 @@ final class DiskProbe {
         return result;
     }
 
-    /// Returns the running step if the step has exceeded its timeout. Thread-safe.
+    /// Detects a hung file system: returns the probe's running operation if that operation has exceeded its
+    /// timeout. Thread-safe.
     Optional<Pending> overdueStep() {
         return pending.filter(open -> open.age().hasReached(open.step().timeout));
     }
 
+    /// Checks the file system's health: queries the free space, tests whether the file system is frozen, and
+    /// writes a test file. May block forever.
+    ///
+    /// @param last the step after which to stop
     private Optional<Result> runSteps(Step last) {
         try {
             begin(Step.ASK);
@@ -136,6 +149,7 @@ final class DiskProbe {
         }
     }
 
+    /// Records the start of a probe step, so that another thread can detect a stall.
     private void begin(Step step) {
         pending = Optional.of(new Pending(step, Instant.now(), Stopwatch.start()));
     }

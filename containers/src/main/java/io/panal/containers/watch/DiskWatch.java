@@ -27,26 +27,34 @@ import java.util.TreeMap;
 /// Monitors the data root's disk with test writes, and probes the other file systems that containers mount. Only a
 /// single thread may run the checks.
 public final class DiskWatch {
-    /// The free space below which a disk counts as full, and at which a halted manager resumes.
+    /// The free space below which a disk counts as full. A manager halted by a full disk resumes once this much is
+    /// free.
     public static final long FREE_BYTES_MIN = 64 << 20;
     /// The number of free inodes below which a disk counts as exhausted; a container needs a few dozen.
     private static final long FREE_INODES_MIN = 100;
     /// The divisor for the warning threshold: a disk with less than 1/20 of its space or inodes free is reported,
     /// because the next image may fill the disk.
     private static final int FREE_SPACE_DIVISOR = 20;
+    /// The longest time that a check waits for disk probes before using the previous results.
     private static final Duration RESULT_TIMEOUT = Duration.ofMillis(500);
 
     /// The time for which a path is still probed after its container has exited. A database exits when the disk
     /// fails, so probing must continue while the task is replaced.
     private static final Duration RETENTION = Duration.ofSeconds(40);
 
+    /// The host's containers, whose mounts are probed.
     private final Containers containers;
+    /// The daemon's persistent directory, whose disk is probed with test writes.
     private final Path dataRoot;
+    /// The daemon's runtime directory, whose files are not probed.
     private final Path execRoot;
+    /// Tests the data root's disk for free space, stalls and failed writes.
     private final DiskProbe dataRootProbe;
+    /// The probes of the containers' volumes and bind mounts, by host path.
     private final Map<Path, WatchedMount> mounts = new TreeMap<>();
 
-    /// The probe of a mounted host path, with the last step to run and the deadline after which probing stops.
+    /// A host path that containers mount, and whose file system gets health probes. `lastStep` sets how thorough
+    /// each probe is, and probing stops at `expiry`.
     private record WatchedMount(DiskProbe probe, Step lastStep, Deadline expiry) {}
 
     /// Creates a monitor for the data root and the containers' mounts.
@@ -97,11 +105,11 @@ public final class DiskWatch {
                         .withSubject(result.get().hasFailed() ? Condition.UNWRITABLE : ""));
     }
 
-    /// Probes the other file systems that running containers mount, and returns a condition for each unhealthy
-    /// file system.
+    /// Probes the file systems that running containers mount, except the data root's, and returns a condition for
+    /// each unhealthy file system.
     ///
-    /// These conditions are never critical: a deployer who fills a volume must not take the node out of a load
-    /// balancer.
+    /// These conditions are never critical: a non-admin user who fills a volume must not take the node out of a
+    /// load balancer.
     public List<Condition> checkMounts() throws IOException {
         Deadline now = Deadline.after(Duration.ZERO);
         Set<Object> devices = new HashSet<>();
@@ -135,9 +143,9 @@ public final class DiskWatch {
                 .toList();
     }
 
-    /// Updates the set of probed paths from the mounts of the running containers.
+    /// Updates which host paths get disk health probes, from the mounts of the running containers.
     ///
-    /// @return the paths that may be on another file system at any time
+    /// @return the paths that may be on a file system other than the data root's
     private Set<Path> refreshWatchedMounts() throws IOException {
         Set<Path> foreign = new HashSet<>();
         Map<Path, Step> used = new HashMap<>();
@@ -165,6 +173,8 @@ public final class DiskWatch {
         return foreign;
     }
 
+    /// Creates the warning for a file system whose health check hangs. The step at which the check hangs
+    /// determines whether the file system is reported as frozen or as unresponsive.
     private static Condition timeoutWarning(Path path, Step step) {
         return step == Step.ENTER
                 ? Condition.warning(Kind.VOLUMES, frozenMessage(path), Remedy.THAW_DISK.text(path))
@@ -174,10 +184,12 @@ public final class DiskWatch {
                         Remedy.RESTORE_SHARE.text());
     }
 
+    /// Returns the user's message for a frozen file system, on which all writes block.
     private static String frozenMessage(Path path) {
         return "the disk of %s is frozen, so every write waits".formatted(path);
     }
 
+    /// Reports a mounted file system that fails, is read-only, or is low on space or inodes; empty if healthy.
     private static Optional<Condition> findMountCondition(Path path, Result result) {
         DiskSpace space = result.space();
         String disk = "the disk of %s, to which a container may write, ".formatted(path);

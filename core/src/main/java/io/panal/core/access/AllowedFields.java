@@ -16,8 +16,8 @@ import tools.jackson.databind.JsonNode;
 /// The allowlist of spec fields that any deployer (non-admin user) may set. `AllowedFieldsTest` fails for a new
 /// field until the field is listed here or in that test's list of denied fields.
 final class AllowedFields {
-    /// The JSON paths of the service spec fields that deployers may set. Each line has a record's path, then the
-    /// record's fields. [ServiceRights] checks the fields that refer to other objects.
+    /// The JSON paths of the service spec fields that non-admin users may set. Each line has a record's path, then
+    /// the record's fields. [ServiceRights] checks the fields that refer to other objects.
     static final Set<String> SERVICE_FIELDS = parsePaths("""
             : Name Labels Mode
             UpdateConfig: Parallelism Delay FailureAction Monitor MaxFailureRatio Order
@@ -46,18 +46,22 @@ final class AllowedFields {
             TaskTemplate.ContainerSpec.Ulimits: Name Hard Soft
             """);
 
+    /// The JSON paths of the `HostConfig` fields that a non-admin user may set for a service.
     static final Set<String> HOST_CONFIG_FIELDS = parsePaths(": ShmSize");
 
+    /// The JSON paths of the lifecycle hook fields that a non-admin user may set.
     static final Set<String> HOOK_FIELDS = parsePaths("""
             pre_start: command user working_dir environment image per_replica
             post_start: command user working_dir environment image per_replica
             pre_stop: command user working_dir environment image per_replica
             """);
 
+    /// The JSON paths of the network spec fields that a non-admin user may set.
     static final Set<String> NETWORK_FIELDS =
             parsePaths(": Name Labels Driver Options Internal Attachable EnableIPv6 IPAM.Driver");
 
-    /// The patterns that a field's values or map keys must match; the table selects fields by path suffix.
+    /// The values or map keys that a non-admin user may use in restricted spec fields, by JSON path. The table
+    /// abbreviates each path to a suffix.
     ///
     /// The capabilities are Docker's defaults without `NET_RAW`, and the sysctls are Kubernetes' safe set.
     private static final Map<String, Pattern> VALUE_PATTERNS = parsePatterns("""
@@ -79,6 +83,7 @@ final class AllowedFields {
 
     private AllowedFields() {}
 
+    /// Expands lines such as `Parent: A B` to the JSON paths `.Parent.A` and `.Parent.B`.
     private static Set<String> parsePaths(String table) {
         Set<String> paths = new LinkedHashSet<>();
         table.lines()
@@ -88,6 +93,7 @@ final class AllowedFields {
         return paths;
     }
 
+    /// Parses lines of a path suffix and a regular expression, and returns the expressions by full JSON path.
     private static Map<String, Pattern> parsePatterns(String table) {
         Map<String, Pattern> patterns = new LinkedHashMap<>();
         table.lines()
@@ -103,6 +109,8 @@ final class AllowedFields {
         return findForbiddenField("", Codec.JSON.tree(spec), allowed).map(path -> path.substring(1));
     }
 
+    /// Searches a JSON subtree recursively, and returns the path of the first field or value outside the
+    /// allowlist.
     private static Optional<String> findForbiddenField(String path, JsonNode node, Set<String> allowed) {
         if (allowed.contains(path)) {
             return Optional.ofNullable(VALUE_PATTERNS.get(path))
@@ -139,7 +147,7 @@ final class AllowedFields {
                         : Stream.of(node.asString(""));
     }
 
-    /// Describes the first reserved Panal label that is unknown or that deployers may not set; empty if all labels
+    /// Describes the first reserved Panal label that is unknown or is only for administrators; empty if all labels
     /// are allowed.
     static Optional<String> findForbiddenLabel(Map<String, String> labels) {
         return labels.keySet().stream()

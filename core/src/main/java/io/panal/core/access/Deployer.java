@@ -45,15 +45,18 @@ public final class Deployer {
     /// name.
     private static final int STACK_CHARACTERS_MAX = 64;
 
+    /// The non-admin user whose request is being authorized.
     private final User user;
+    /// The cluster state against which the request is authorized.
     private final View view;
-    /// Caches the check results for stored services, because a request may reach the same service through hundreds
-    /// of volumes.
+    /// Caches why each stored service exceeds the user's rights; empty if allowed. A request may reach the same
+    /// service through hundreds of volumes.
     private final Map<Id<Service>, Optional<String>> serviceRefusals = new LinkedHashMap<>();
 
+    /// Caches, by volume name, whether the volume and all services that mount it belong to the user's stacks.
     private final Map<String, Boolean> ownedVolumes = new LinkedHashMap<>();
 
-    /// Creates the checks for a single request. Not thread-safe.
+    /// Creates the authorization checks for a single request of a non-admin user. Not thread-safe.
     public Deployer(User user, View view) {
         this.user = user;
         this.view = view;
@@ -74,6 +77,7 @@ public final class Deployer {
         return user.rights().canDeploy(Stacks.of(object, view));
     }
 
+    /// Returns the denial message for a feature that only an administrator may use.
     String adminOnlyMessage(String feature) {
         return "user %s may not use %s: only an administrator may".formatted(user.name(), Printable.line(feature, 300));
     }
@@ -142,8 +146,8 @@ public final class Deployer {
                         && view.servicesMounting(name).stream().allMatch(this::owns));
     }
 
-    /// Returns a denial if a task's service or the task's own revision exceeds this user's rights. A task may be
-    /// older than the service's spec.
+    /// Checks whether this non-admin user may access a task, and returns the reason for a denial. Checks both the
+    /// service's spec and the task's own spec, because the task may predate a service update.
     private Optional<String> refusalOfTask(Task task, ServiceRights rights) {
         Optional<Service> service = view.services().find(task.serviceId());
         if (service.isEmpty()) {
@@ -194,6 +198,7 @@ public final class Deployer {
                 .anyMatch(start -> !user.rights().canDeploy(start) && isStack(start));
     }
 
+    /// Returns whether a stack of this name has services, or is granted to a user.
     private boolean isStack(String name) {
         return !view.servicesOfStack(name).isEmpty()
                 || !view.inStack(Kind.USER, name).isEmpty();
@@ -213,6 +218,7 @@ public final class Deployer {
                 .or(() -> refusalOfNewSpec(service.id(), next, unclaimed));
     }
 
+    /// Returns a denial if the new labels would move an object to another stack.
     private Optional<String> refusalOfStackChange(Stored<?> object, Map<String, String> labels) {
         return Stacks.of(labels).equals(Stacks.of(object, view))
                 ? Optional.empty()
@@ -258,10 +264,10 @@ public final class Deployer {
                 : Optional.empty();
     }
 
-    /// Returns a denial if this user may not mount a volume, such as an unclaimed volume that already exists on a
-    /// node.
+    /// Returns a denial if this user may not mount a volume.
     ///
-    /// Pinning would assign such a volume to the stack, and only the node has a record of the current owner.
+    /// For example, a volume that exists on a node but is not yet managed by the swarm is denied. Mounting would
+    /// give that volume to the user's stack, and only the node has a record of the current owner.
     private Optional<String> refusalOfVolume(VolumeUse use, UnclaimedVolumes unclaimed) {
         Collection<Service> mounting = view.servicesMounting(use.name());
         if (view.volumeNamed(use.name()).isEmpty()
@@ -279,8 +285,8 @@ public final class Deployer {
                         .findFirst();
     }
 
-    /// Returns a denial if a spec would raise the stack's volumes above the limit. Volumes count even before being
-    /// pinned, because a single spec can name hundreds.
+    /// Returns a denial if a spec would raise the stack's number of volumes above the limit. Volumes count even
+    /// before being assigned to a node, because a single spec can name hundreds.
     private Optional<String> refusalOfVolumeCount(ServiceSpec spec, String stack) {
         if (spec.mounts().isEmpty()) {
             return Optional.empty();
@@ -300,6 +306,7 @@ public final class Deployer {
                 : Optional.empty();
     }
 
+    /// Returns a denial if a service spec would raise the stack's number of HTTPS routes above the limit.
     private Optional<String> refusalOfRouteCount(Id<Service> id, ServiceSpec spec, String stack) {
         int routes = spec.routeClaim().routes().size();
         boolean isTooMany = routes > 0
@@ -317,8 +324,8 @@ public final class Deployer {
                 : Optional.empty();
     }
 
-    /// Returns a denial if a new name or alias would make the service the auth service of another service that
-    /// this user may not change.
+    /// Prevents a non-admin user from impersonating an authentication service. Returns a denial if a service's new
+    /// name or alias would receive the forward-auth requests of another service that this user may not change.
     private Optional<String> refusalOfAuthName(Id<Service> id, ServiceSpec spec, String stack) {
         List<String> previous = view.services().find(id).stream()
                 .flatMap(service -> RouteLink.IS_CALLED.namesOf(service.spec()))
@@ -334,6 +341,7 @@ public final class Deployer {
                         "the name %s, by which an administrator's service calls its auth service".formatted(name)));
     }
 
+    /// Returns all objects of a kind in the stack that the labels name.
     private <T extends Stored<T>> Stream<T> inStack(Kind<T> kind, Map<String, String> labels) {
         return view.inStack(kind, Stacks.of(labels)).stream();
     }
@@ -348,7 +356,8 @@ public final class Deployer {
                         .map(this::adminOnlyMessage));
     }
 
-    /// Describes a network's forbidden driver or option, or the stack's exhausted network limit; empty if allowed.
+    /// Returns why a non-admin user may not create a network: a forbidden driver or option, or too many networks
+    /// in the stack. Empty if allowed.
     private Optional<String> forbiddenPart(Network.NetworkSpec spec) {
         if (!spec.driver().equals("overlay")) {
             return Optional.of("another Driver than overlay");
@@ -373,14 +382,17 @@ public final class Deployer {
                         : Optional.empty());
     }
 
-    /// Returns whether a new secret of this name would be picked up by a service label that this user could not
-    /// have written. Previous specs count, because a rollback may restore a label whose secret was removed.
+    /// Returns whether this user could hijack another user's service by creating a secret that the service's
+    /// labels name. Specs that this user may deploy anyway do not count.
+    ///
+    /// Previous specs are included, because a rollback may restore a label whose secret was removed.
     private boolean isReferencedByForeignLabel(String secret) {
         return view.findSecretReferrers(Kind.SERVICE, secret).stream()
                 .anyMatch(service -> Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
                         .anyMatch(spec -> wouldReferToSecret(spec, secret) && !mayHaveWritten(service, spec)));
     }
 
+    /// Returns whether a label of the service would resolve to a new secret with this name.
     private boolean wouldReferToSecret(ServiceSpec spec, String secret) {
         return Settings.SERVICE_SECRETS.stream()
                 .flatMap(label -> spec.settings().find(label).stream())
@@ -389,7 +401,8 @@ public final class Deployer {
                                 && view.secretOfLabel(name, spec.labels()).isEmpty()));
     }
 
-    /// Returns whether a service is a deployer's, and this user's rights would have sufficed to submit the spec.
+    /// Returns whether this user's permissions would have sufficed to deploy the service with this spec. Always
+    /// false for a service that an administrator has deployed.
     private boolean mayHaveWritten(Service service, ServiceSpec spec) {
         return service.isConfined()
                 && refusalToUse(service).isEmpty()
@@ -420,8 +433,9 @@ public final class Deployer {
                         .map(this::adminOnlyMessage));
     }
 
-    /// Returns whether a volume's labels use this name for the backup repository. A leader of release 0.2.0 would
-    /// mistake a deployer's secret of that name for the repository.
+    /// Returns whether a secret name is reserved, because a volume's labels use the name for the backup
+    /// repository. A leader running Panal 0.2.0 would mistake a non-admin user's secret of that name for the
+    /// repository's definition.
     private boolean isBackupRepositoryName(String name, String stack) {
         Stream<Map<String, String>> mounted = view.findSecretReferrers(Kind.SERVICE, name).stream()
                 .filter(service -> Stacks.of(service, view).equals(stack))

@@ -21,7 +21,8 @@ public record GrantChecks(Deployer deployer) {
     /// The template escape that `panal stack deploy` writes into an environment variable for a literal `{{`.
     private static final String ESCAPED_BRACES = "{{\"{{\"}}";
 
-    /// A use of a feature that needs a grant, with a description for the denial message.
+    /// A restricted feature found in a non-admin user's request: the required permission (grant), and a
+    /// description for the denial message.
     private record FeatureUse(Grant grant, String description) {}
 
     /// Returns the reason why the user may not call an API route; empty if no grant is missing.
@@ -46,6 +47,7 @@ public record GrantChecks(Deployer deployer) {
         return refusalOfUses(featuresOfFile(name, templating));
     }
 
+    /// Lists the templates and volume labels in a container spec for which a non-admin user needs a grant.
     private Stream<FeatureUse> featuresOfContainer(ContainerSpec container) {
         View view = deployer.view();
         List<Map<String, String>> volumeLabels = container.mounts().stream()
@@ -71,6 +73,7 @@ public record GrantChecks(Deployer deployer) {
                 .flatMap(uses -> uses);
     }
 
+    /// Lists the grants that a non-admin user needs to set these labels.
     private static Stream<FeatureUse> featuresOfLabels(Map<String, String> labels) {
         return labels.keySet().stream()
                 .filter(Settings::isReserved)
@@ -79,11 +82,16 @@ public record GrantChecks(Deployer deployer) {
                         label.access().grants().stream().map(grant -> new FeatureUse(grant, "the label " + label)));
     }
 
+    /// Reports each string that contains `{{` as needing the permission for templates.
+    ///
+    /// @param field the spec field's name, for the denial message
     private static Stream<FeatureUse> findTemplates(String field, Stream<String> texts) {
         return texts.filter(text -> text.contains("{{"))
                 .map(_ -> new FeatureUse(Grant.TEMPLATES, "a template in " + field));
     }
 
+    /// Returns the restricted features that a secret or config uses, for the permission check. A template needs
+    /// the permission for templates; a plain file needs none.
     private static Stream<FeatureUse> featuresOfFile(
             String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
         return FileTemplate.isTemplate(templating)
@@ -91,6 +99,7 @@ public record GrantChecks(Deployer deployer) {
                 : Stream.empty();
     }
 
+    /// Returns a denial that lists the grants the user lacks for these features; empty if all are granted.
     private Optional<String> refusalOfUses(Stream<FeatureUse> uses) {
         List<Grant> granted = deployer.user().rights().features();
         if (deployer.user().rights().admin() || granted.size() == Grant.values().length) {

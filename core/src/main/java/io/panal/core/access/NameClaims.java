@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Prevents a deployer from hijacking a name by which another user's service refers to an object that does not
-/// exist yet.
+/// Prevents name squatting: a non-admin user must not create an object under a name to which another user's
+/// service already refers.
 ///
 /// A name does not identify a stack: `shop_sso_login` fits both `shop` and `shop_sso`. If the reference comes
-/// first, the deployer's object is rejected. If the object comes first, the author of the reference gets a
+/// first, the non-admin user's object is rejected. If the object comes first, the author of the reference gets a
 /// warning.
 public final class NameClaims {
     private NameClaims() {}
 
-    /// Returns a denial if a deployer's new service has a name that another user's service uses for an auth
-    /// service or dependency.
+    /// Returns a denial if a non-admin user's new service would hijack the name of another user's auth service or
+    /// dependency.
     static Optional<String> refusalOfService(Deployer deployer, ServiceSpec spec) {
         View view = deployer.view();
         String name = spec.name();
@@ -49,8 +49,8 @@ public final class NameClaims {
                 : Optional.empty();
     }
 
-    /// Returns a denial if a deployer defines a Traefik middleware that an administrator's service in the same
-    /// stack uses. A deployer's middlewares never apply to other stacks.
+    /// Returns a denial if a non-admin user defines a Traefik middleware used by an administrator's service in the
+    /// same stack. Such a user's middlewares never apply to other stacks.
     static Optional<String> refusalOfMiddlewares(Deployer deployer, ServiceSpec spec) {
         View view = deployer.view();
         List<String> added = RouteLink.DEFINES
@@ -71,6 +71,7 @@ public final class NameClaims {
         return Optional.empty();
     }
 
+    /// Returns the names of the Traefik middlewares that a service's routers and chains refer to.
     private static Stream<String> usedMiddlewares(ServiceSpec spec) {
         return Stream.concat(
                 spec.routeClaim().routers().stream().flatMap(router -> router.middlewares().stream()),
@@ -78,8 +79,12 @@ public final class NameClaims {
                         .flatMap(chain -> chain.chainMembers().stream()));
     }
 
-    /// Returns updated copies of the services that refer to a removed service, with the name bound to the removed
-    /// service's stack. Most references need no binding, because the name implies the right stack.
+    /// Prevents another stack from taking over a removed service's name while other services still refer to that
+    /// name. Records the removed service's stack in each referring service.
+    ///
+    /// Most references need no such record, because the stack can be derived from the name.
+    ///
+    /// @return the updated copies of the referring services
     public static List<Service> bindToRemoved(Service removed, View view) {
         String name = removed.spec().name();
         String stack = Stacks.of(removed, view);
@@ -91,20 +96,25 @@ public final class NameClaims {
                 .toList();
     }
 
-    /// Returns the stack in which a referenced service is expected: the bound stack, else the dependent's stack if
-    /// the name has that prefix, else the longest possible prefix.
+    /// Returns the stack that a referenced service must belong to, so that no other stack can squat on the name.
+    /// `name` is the reference in the labels of `dependent`.
+    ///
+    /// The result is the stack that was recorded for the reference, if any. Otherwise the result is the
+    /// dependent's own stack if the name has that prefix, or else the name up to the last underscore.
     private static String expectedStack(Service dependent, String name) {
         String stack = Stacks.of(dependent.spec().labels());
         return ServiceBindings.boundStack(dependent, name)
                 .orElse(name.startsWith(stack + "_") ? stack : longestStackPrefix(name));
     }
 
+    /// Returns the longest stack name that could be the prefix of an object's name: the text before the last
+    /// underscore.
     private static String longestStackPrefix(String name) {
         return name.substring(0, Math.max(0, name.lastIndexOf('_')));
     }
 
-    /// Returns a denial of a stack's rollback if a network of the release was replaced by a network of the same
-    /// name that other deployers control.
+    /// Returns a denial if a stack's rollback would attach services to a network controlled by other non-admin
+    /// users. This happens if the original network was replaced under the same name.
     public static Optional<String> refusalOfNetworks(String stack, List<StackRecord.Member> members, View view) {
         return members.stream()
                 .flatMap(member -> member.needs().stream())
@@ -122,7 +132,8 @@ public final class NameClaims {
                                 .formatted(network.spec().name(), Stacks.of(network, view)));
     }
 
-    /// Returns a warning for each object that a spec refers to and that the deployers of another stack control.
+    /// Warns about each referenced object, such as a network or secret, that is controlled by another stack's
+    /// non-admin users.
     public static List<String> warnings(ServiceSpec spec, View view) {
         return foreignObjects(spec, view)
                 .map(object -> describeUse(spec, object, view))
@@ -130,8 +141,8 @@ public final class NameClaims {
                 .toList();
     }
 
-    /// Returns a warning for the first referenced object that another stack's deployers control and whose name
-    /// fits several stacks.
+    /// Returns a warning about possible name squatting on an object that a service spec refers to. Reports the
+    /// first object that another stack's non-admin users control, and whose name could belong to several stacks.
     static Optional<String> ambiguityWarning(ServiceSpec spec, View view) {
         return foreignObjects(spec, view)
                 .filter(object -> Stacks.nameOf(object, view)
@@ -143,6 +154,8 @@ public final class NameClaims {
                 .map(object -> describeUse(spec, object, view));
     }
 
+    /// Finds the objects that a service refers to but cannot trust, because another stack's non-admin users
+    /// control those objects. Returns nothing if a label of the service accepts this risk.
     private static Stream<Stored<?>> foreignObjects(ServiceSpec spec, View view) {
         return spec.settings().value(Label.TRUST_DEPLOYERS)
                 ? Stream.empty()
@@ -150,6 +163,7 @@ public final class NameClaims {
                         .filter(object -> isOfOtherDeployers(object, Stacks.of(spec.labels()), view));
     }
 
+    /// Formats the warning that a service relies on an object controlled by another stack's non-admin users.
     private static String describeUse(ServiceSpec spec, Stored<?> object, View view) {
         return "service %s uses %s, which belongs to stack %s: the deployers of that stack control it%s. An administrator accepts this with the service's label %s=true"
                 .formatted(
@@ -160,6 +174,7 @@ public final class NameClaims {
                         Label.TRUST_DEPLOYERS);
     }
 
+    /// Returns the existing services, networks, volumes, secrets and configs that a service spec refers to.
     private static List<Stored<?>> referencedObjects(ServiceSpec spec, View view) {
         List<Stored<?>> objects = new ArrayList<>();
         for (String name : RouteLink.NEEDS.namesOf(spec).toList()) {
@@ -188,7 +203,8 @@ public final class NameClaims {
         return objects;
     }
 
-    /// Returns whether an object belongs to another stack that has a deployer without deploy rights for `stack`.
+    /// Returns whether an object is controlled by someone whom `stack` cannot trust. This holds if the object is
+    /// in another stack, and a non-admin user may deploy that stack but not `stack`.
     private static boolean isOfOtherDeployers(Stored<?> object, String stack, View view) {
         String owner = Stacks.of(object, view);
         return !owner.isEmpty()

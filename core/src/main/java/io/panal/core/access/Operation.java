@@ -17,9 +17,13 @@ public enum Operation {
     SYSTEM_VERSION("GET /version", Subject.NONE, Place.HOST, Access.SWARM_FACTS),
     SYSTEM_INFO("GET /info", Subject.NONE, Place.HOST, Access.SWARM_FACTS),
     SYSTEM_EVENTS("GET /events", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    /// Lists the leader's recorded decisions.
     DECISION_LIST("GET /panal/events", Subject.NONE, Place.CLUSTER, Access.STACK_STATE),
+    /// Lists the swarm's current problems, with causes and remedies.
     SYSTEM_PROBLEMS("GET /panal/problems", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    /// Reports the resource usage of services.
     SYSTEM_USAGE("GET /panal/usage", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    /// Describes the calling user.
     SYSTEM_WHOAMI("GET /panal/whoami", Subject.NONE, Place.HOST, Access.SWARM_FACTS),
     REGISTRY_LOGIN("POST /auth", Subject.NONE, Place.HOST, Access.REGISTRY),
     REGISTRY_INSPECT("GET /distribution/{name...}/json", Subject.NONE, Place.HOST, Access.REGISTRY),
@@ -27,7 +31,9 @@ public enum Operation {
     REGISTRY_REMOVE("DELETE /panal/registry", Subject.NONE, Place.HOST),
     BUILD("POST /build", Subject.NONE, Place.HOST),
     ALERT_TEST("POST /panal/alerts/{name}/test", Subject.NONE, Place.HOST),
+    /// Reads the swarm's audit log.
     AUDIT("GET /panal/audit", Subject.NONE, Place.HOST),
+    /// Reads only the receiving node's audit log.
     AUDIT_OF_NODE("GET /panal/audit/own", Subject.NONE, Place.HOST),
     SYSTEM_PATH("GET /panal/path", Subject.NONE, Place.HOST, Access.HIDDEN),
     IMAGE_INSPECT("GET /images/{name...}/json", Subject.NONE, Place.HOST, Access.HIDDEN),
@@ -58,8 +64,11 @@ public enum Operation {
     NODE_INSPECT("GET /nodes/{id}", Subject.NODE, Place.CLUSTER, Access.SWARM_FACTS),
     NODE_UPDATE("POST /nodes/{id}/update", Subject.NODE, Place.CLUSTER),
     NODE_REMOVE("DELETE /nodes/{id}", Subject.NODE, Place.CLUSTER),
+    /// Forecasts the effect of losing or draining a node.
     NODE_WHAT_IF("GET /panal/nodes/{id}/what-if", Subject.NODE, Place.CLUSTER, Access.STACK_STATE),
+    /// Starts to redistribute the tasks of services across the nodes.
     REBALANCE_BEGIN("POST /panal/rebalance", Subject.NONE, Place.CLUSTER),
+    /// Previews the redistribution of tasks across the nodes.
     REBALANCE_PLAN("GET /panal/rebalance/plan", Subject.NONE, Place.CLUSTER),
     REBALANCE_LIST("GET /panal/rebalance", Subject.NONE, Place.CLUSTER),
     USER_LIST("GET /panal/users", Subject.NONE, Place.CLUSTER),
@@ -73,14 +82,18 @@ public enum Operation {
 
     SERVICE_LIST("GET /services", Subject.SERVICE, Place.CLUSTER, Access.STACK_STATE),
     SERVICE_CREATE("POST /services/create", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
+    /// Validates a service spec without deploying the service.
     SERVICE_CHECK("POST /panal/services/check", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
     SERVICE_INSPECT("GET /services/{id}", Subject.SERVICE, Place.CLUSTER, Access.STACK_STATE),
     SERVICE_UPDATE("POST /services/{id}/update", Subject.SERVICE, Place.CLUSTER, Access.OWN_OBJECT),
     SERVICE_REMOVE("DELETE /services/{id}", Subject.SERVICE, Place.CLUSTER, Access.OWN_OBJECT),
+    /// Reports which nodes are suitable for a service's tasks.
     SERVICE_NODES("GET /panal/services/{id}/nodes", Subject.SERVICE, Place.CLUSTER, Access.STACK_STATE),
     SERVICE_LOGS("GET /services/{id}/logs", Subject.SERVICE, Place.HOST, Access.STACK_STATE),
     SERVICE_REMOVED_LOGS("GET /panal/removed-services/{name}/logs", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    /// Reports a service's autoscaling state.
     SERVICE_SCALING("GET /panal/services/{id}/scaling", Subject.SERVICE, Place.HOST, Access.STACK_STATE),
+    /// Lists a stack's recorded deployments.
     STACK_RELEASES("GET /panal/stacks/{name}/releases", Subject.NONE, Place.CLUSTER, Access.STACK_STATE),
     STACK_ROLLBACK("POST /panal/stacks/{name}/rollback", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
     TASK_LIST("GET /tasks", Subject.TASK, Place.CLUSTER, Access.STACK_STATE),
@@ -105,29 +118,42 @@ public enum Operation {
     NETWORK_CHECK("GET /panal/network", Subject.NONE, Place.HOST),
     NETWORK_REPAIR("POST /panal/network/repair", Subject.NONE, Place.HOST),
     NETWORK_REMOVE("DELETE /networks/{name...}", Subject.NETWORK, Place.BOTH, Access.OWN_OBJECT),
+    /// Lists the volumes that the swarm has bound to nodes.
     VOLUME_LIST("GET /panal/volumes", Subject.VOLUME, Place.CLUSTER, Access.STACK_STATE),
     VOLUME_INSPECT("GET /panal/volumes/{name}", Subject.VOLUME, Place.CLUSTER, Access.STACK_STATE),
     VOLUME_REMOVE("DELETE /panal/volumes/{name}", Subject.VOLUME, Place.CLUSTER, Access.OWN_VOLUME),
     VOLUME_MOVE("POST /panal/volumes/{name}/move", Subject.VOLUME, Place.CLUSTER, Access.MOVE),
     VOLUME_BACKUP("POST /panal/volumes/{name}/backup", Subject.VOLUME, Place.CLUSTER, Access.OWN_VOLUME),
+    /// Verifies a volume's backup with a test restore.
     VOLUME_VERIFY("POST /panal/volumes/{name}/verify", Subject.VOLUME, Place.CLUSTER, Access.VERIFY),
+    /// Fails a volume over to its standby replica on another node.
     VOLUME_TAKEOVER("POST /panal/volumes/{name}/takeover", Subject.VOLUME, Place.CLUSTER, Access.TAKEOVER),
     VOLUME_CANCEL("POST /panal/volumes/{name}/cancel", Subject.VOLUME, Place.CLUSTER, Access.OWN_VOLUME),
+    /// Lists a volume's backups.
     VOLUME_SNAPSHOTS("GET /panal/volumes/{name}/snapshots", Subject.NONE, Place.HOST),
     VOLUME_COPIES("GET /panal/volumes/{name}/copies", Subject.NONE, Place.HOST),
     VOLUME_RESTORE("POST /panal/volumes/{name}/restore", Subject.NONE, Place.HOST),
     VOLUME_ADOPT("POST /panal/volumes/{name}/adopt", Subject.NONE, Place.HOST),
+    /// Hands a volume over between Docker and Panal on the same host, without copying.
     VOLUME_CARRY("POST /panal/volumes/{name}/carry", Subject.NONE, Place.HOST),
     DOCKER_VOLUME_LIST("GET /panal/docker/volumes", Subject.NONE, Place.HOST),
     VOLUME_FORGET("POST /panal/volumes/{name}/forget", Subject.VOLUME, Place.CLUSTER),
+    /// Lists the floating IP addresses.
     ADDRESS_LIST("GET /panal/addresses", Subject.NONE, Place.CLUSTER, Access.SWARM_FACTS),
+    /// Creates a floating IP address.
     ADDRESS_CREATE("POST /panal/addresses/{name}/create", Subject.NONE, Place.HOST),
+    /// Removes a floating IP address.
     ADDRESS_REMOVE("DELETE /panal/addresses/{name}", Subject.NONE, Place.HOST),
 
+    /// Lists the services' HTTPS routes.
     ROUTE_LIST("GET /panal/routes", Subject.NONE, Place.CLUSTER, Access.STACK_STATE),
+    /// Returns the CA certificate for HTTPS routes with local names.
     ROUTE_AUTHORITY("GET /panal/routes/authority", Subject.NONE, Place.CLUSTER, Access.SWARM_FACTS),
+    /// Requests a new TLS certificate for a hostname.
     ROUTE_RENEW("POST /panal/routes/{name}/renew", Subject.NONE, Place.CLUSTER),
+    /// Reports the request statistics of HTTPS routes.
     ROUTE_TRAFFIC("GET /panal/traffic", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    /// Reports the state of each node's HTTPS proxy.
     ROUTE_PROXIES("GET /panal/proxies", Subject.NONE, Place.HOST, Access.SWARM_FACTS),
 
     CONTAINER_LIST("GET /containers/json", Subject.NONE, Place.HOST, Access.STACK_STATE),
@@ -155,6 +181,7 @@ public enum Operation {
 
     /// The kind of object that a route's path parameter identifies, or that the route lists.
     public enum Subject {
+        /// Marks an API route for which no swarm object is looked up.
         NONE,
         NODE,
         SERVICE,
@@ -166,7 +193,8 @@ public enum Operation {
         VOLUME
     }
 
-    /// A generic operation, for code that handles several kinds of objects alike.
+    /// An Engine API action, such as list, create or remove, independent of the kind of object. Lets code handle
+    /// several kinds of objects alike.
     public enum Verb {
         LIST,
         CREATE,
@@ -185,7 +213,9 @@ public enum Operation {
 
     /// The component that serves a route: the receiving host, the cluster API, both, or a task's node.
     public enum Place {
+        /// The daemon that receives the request serves the route.
         HOST,
+        /// The managers' cluster API serves the route.
         CLUSTER,
         /// The cluster serves the route, and the host adds local objects for administrators only.
         BOTH,
@@ -193,6 +223,7 @@ public enum Operation {
         TASK
     }
 
+    /// All API operations, by HTTP method and path pattern.
     private static final Map<String, Operation> BY_ROUTE = new LinkedHashMap<>();
 
     static {
@@ -201,9 +232,13 @@ public enum Operation {
         }
     }
 
+    /// The HTTP method and path pattern, such as `GET /services/{id}`.
     private final String route;
+    /// The rule for who may call this API route.
     private final Access access;
+    /// The kind of object that this API route addresses or lists.
     private final Subject subject;
+    /// The component that serves this API route: host, cluster, both, or a task's node.
     private final Place place;
 
     Operation(String route, Subject subject, Place place) {

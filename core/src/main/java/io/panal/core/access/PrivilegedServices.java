@@ -10,8 +10,8 @@ import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Optional;
 
-/// Warns an administrator that deployers could escalate privileges through a service in their stack that has
-/// privileges beyond any grant.
+/// Warns an administrator about privileged services in stacks to which non-admin users deploy. These users could
+/// exploit such a service to gain privileges beyond any grant.
 public final class PrivilegedServices {
     /// The label that clients set on each service deployed from a compose file.
     private static final String STACK_IMAGE = "com.docker.stack.image";
@@ -20,7 +20,8 @@ public final class PrivilegedServices {
 
     private PrivilegedServices() {}
 
-    /// Returns the warning for a privileged service in a stack that has deployers.
+    /// Returns a privilege escalation warning if a service is privileged, and non-admin users may deploy to its
+    /// stack.
     public static Optional<String> warning(ServiceSpec spec, View view) {
         List<String> deployers = Stacks.deployersOf(Stacks.of(spec.labels()), view)
                 .map(User::name)
@@ -31,7 +32,7 @@ public final class PrivilegedServices {
                 : describeEscalationRisk(spec, String.join(", ", deployers), view);
     }
 
-    /// Returns a warning for each privileged service in the stacks to which a user update adds deploy rights.
+    /// Warns about each privileged service in the stacks that are newly granted to a non-admin user.
     ///
     /// @param next the user after the update
     /// @param view the state before the update
@@ -50,14 +51,17 @@ public final class PrivilegedServices {
                 .toList();
     }
 
-    /// Returns the privilege warning as an error if the client is `docker stack deploy`, which prints no warnings
-    /// for a new service. The same applies to the warning about a name that a deployer may have hijacked.
+    /// Turns a security warning about a new service into an error if the client is `docker stack deploy`, which
+    /// does not print warnings. The warning is that non-admin users could exploit the service for privilege
+    /// escalation or name hijacking.
     public static Optional<String> refusalToCreate(ServiceSpec spec, Optional<Deployment> deployment, View view) {
         boolean hidesWarnings = spec.labels().containsKey(STACK_IMAGE)
                 && deployment.filter(Deployment::isListed).isEmpty();
         return hidesWarnings ? warning(spec, view).or(() -> NameClaims.ambiguityWarning(spec, view)) : Optional.empty();
     }
 
+    /// Formats the warning that the named non-admin users could exploit a privileged service; empty if the service
+    /// is unprivileged or accepts the risk by label.
     private static Optional<String> describeEscalationRisk(ServiceSpec spec, String deployers, View view) {
         if (spec.settings().value(Label.TRUST_DEPLOYERS)) {
             return Optional.empty();
@@ -70,6 +74,7 @@ public final class PrivilegedServices {
                         .formatted(spec.name(), Printable.line(privilege, 200), deployers, Label.TRUST_DEPLOYERS));
     }
 
+    /// Describes the first admin-only setting of a service, such as a bind mount or the host network.
     private static Optional<String> findPrivilege(ServiceSpec spec, View view) {
         return AllowedFields.findForbiddenField(spec, AllowedFields.SERVICE_FIELDS)
                 .or(() -> spec.extensions().taskExtensions().flatMap(ServiceRights::forbiddenExtension))

@@ -12,11 +12,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.DoubleStream;
 
-/// The resources that are limited per stack of a deployer, summed over all tasks. Amounts are doubles to avoid
-/// overflow.
+/// The resources that a non-admin user's quota limits per stack, summed over all tasks. Amounts are doubles to
+/// avoid overflow.
 enum Quota {
+    /// The number of a stack's tasks.
     TASKS,
+    /// The sum of the CPU limits of a stack's tasks, in nano-CPUs.
     CPUS,
+    /// The sum of the memory limits of a stack's tasks, in bytes.
     MEMORY;
 
     /// Returns a denial if a service spec would exceed this quota, or lacks the resource limit that the quota
@@ -60,8 +63,8 @@ enum Quota {
                 : Optional.empty();
     }
 
-    /// Returns the amount charged for an existing service: the maximum of the current spec, the rollback spec and
-    /// the live tasks. A failed update restores the previous spec without any check.
+    /// Returns the quota that an existing service consumes: the maximum of the current spec, the rollback spec and
+    /// the live tasks. The rollback spec counts, because an automatic rollback skips the quota check.
     private double chargedUsage(Service service, View view) {
         double fallback =
                 service.automaticRollbackSpec().map(spec -> total(spec, view)).orElse(0.0);
@@ -70,20 +73,22 @@ enum Quota {
                 Math.max(fallback, taskSizes(service.id(), view).sum()));
     }
 
-    /// Returns a spec's total usage plus the excess of existing larger tasks. An update may pause indefinitely, so
-    /// larger tasks count until replaced.
+    /// Returns the quota that a service consumes during a rolling update to `spec`. Old tasks with higher limits
+    /// count in full until replaced, because an update may pause indefinitely.
     private double usageDuringUpdate(Id<Service> id, ServiceSpec spec, View view) {
         double desired = usagePerTask(spec.taskTemplate());
         return total(spec, view)
                 + taskSizes(id, view).map(size -> Math.max(0, size - desired)).sum();
     }
 
+    /// Returns the quota that each live task of a service consumes.
     private DoubleStream taskSizes(Id<Service> id, View view) {
         return view.tasksOf(id).stream()
                 .filter(Task::isLive)
                 .mapToDouble(task -> usagePerTask(view.revisionOf(task).spec()));
     }
 
+    /// Returns the quota that a service consumes at its maximum number of tasks.
     private double total(ServiceSpec spec, View view) {
         return chargedTaskCount(spec, view) * usagePerTask(spec.taskTemplate());
     }
@@ -105,6 +110,7 @@ enum Quota {
         return Math.clamp(most, this == TASKS ? 1 : 0, Integer.MAX_VALUE);
     }
 
+    /// Returns the quota that one task consumes: the greater of limit and reservation, or 1 for the task quota.
     private double usagePerTask(TaskSpec task) {
         var reserved = task.resources()
                 .flatMap(TaskSpec.ResourceRequirements::reservations)
@@ -112,12 +118,15 @@ enum Quota {
         return (double) Math.max(limitPerTask(task), selectAmount(1, reserved.nanoCpus(), reserved.memoryBytes()));
     }
 
+    /// Returns a task's limit for this quota's resource, in nano-CPUs or bytes; 0 if unset. For the quota on the
+    /// number of tasks, returns 1.
     private long limitPerTask(TaskSpec task) {
         var limit =
                 task.resources().flatMap(TaskSpec.ResourceRequirements::limits).orElse(new TaskSpec.Limit(0, 0, 0));
         return Math.max(0, selectAmount(1, limit.nanoCpus(), limit.memoryBytes()));
     }
 
+    /// Returns a user's allowance per stack, in tasks, nano-CPUs or bytes. For CPU and memory, 0 means unlimited.
     private long quotaLimit(User.Rights rights) {
         return selectAmount(rights.tasks(), rights.nanoCpus(), rights.memoryBytes());
     }
@@ -131,10 +140,12 @@ enum Quota {
         };
     }
 
+    /// Formats the `panal user update` option that sets this quota, such as `--max-cpus 2`.
     private String formatCliOption(long amount) {
         return "--max-%s %s".formatted(name().toLowerCase(Locale.ROOT), formatAmount(amount));
     }
 
+    /// Formats a number of tasks, nano-CPUs or bytes for the user, as a count, CPUs or MiB.
     private String formatAmount(long amount) {
         return switch (this) {
             case TASKS -> Long.toString(amount);

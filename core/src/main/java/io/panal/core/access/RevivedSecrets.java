@@ -6,13 +6,13 @@ import io.panal.core.store.StackHistory;
 import java.util.List;
 import java.util.Optional;
 
-/// Prevents a deployer's rollback from restoring an administrator's pruned secret, which may be older than the
-/// deployer's key.
+/// Prevents a non-admin user from recovering an administrator's pruned secret by rolling a stack back. The secret
+/// may predate the user's access to the stack.
 public final class RevivedSecrets {
     private RevivedSecrets() {}
 
-    /// Returns a denial if rolling a stack back to a release would restore an administrator's pruned secret that
-    /// is not granted to the deployer.
+    /// Prevents a non-admin user from recovering an administrator's pruned secret through a stack rollback.
+    /// Returns a denial if the target release needs such a secret and the user has no grant for the secret.
     public static Optional<String> refusal(Deployer deployer, String stack, int release) {
         var history = new StackHistory(stack, deployer.view());
         List<String> granted = deployer.user().rights().grants().secrets();

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Resolves the service names in the labels of a deployer's service. A name resolves to another stack only if that
-/// reference was authorized, which is recorded as a binding.
+/// Controls which services a non-admin user's service may reference in labels, for example as a dependency. A
+/// reference into another stack resolves only if a stored record, called a binding, shows that the reference was
+/// authorized.
 public final class ServiceBindings {
     private ServiceBindings() {}
 
@@ -28,9 +29,10 @@ public final class ServiceBindings {
                 || (bound == null && wasAuthorizedBeforeBindings(dependent, target, view));
     }
 
-    /// Returns whether release 0.2.0, which stored no bindings, must have authorized a cross-stack reference.
+    /// Infers whether a reference to another stack's service was authorized under Panal 0.2.0, which kept no
+    /// record of such authorizations.
     ///
-    /// That release checked each referenced service that existed, and accepted the full name of another stack's
+    /// That version checked each referenced service that existed, and accepted the full name of another stack's
     /// service only if the service existed.
     private static boolean wasAuthorizedBeforeBindings(Service dependent, ServiceSpec target, View view) {
         boolean isFullName = target.name().startsWith(Stacks.of(target.labels()) + "_")
@@ -47,11 +49,11 @@ public final class ServiceBindings {
         return view.serviceNamed(name).filter(other -> mayReference(dependent, other.spec(), view));
     }
 
-    /// Returns the deployment record, with updated name bindings, to store with a service that [Deployer] has
-    /// authorized.
+    /// Records which other services a service may refer to, after [Deployer] has authorized the service. The
+    /// returned deployment record maps each referenced service name to the stack in which the name may resolve.
     ///
-    /// An administrator's change authorizes only newly added names, so neither scaling nor a rollback widens a
-    /// reference that a deployer wrote.
+    /// An administrator's change authorizes only newly added names. Neither scaling nor a rollback therefore
+    /// grants a non-admin user more access.
     ///
     /// @param next the service with the new spec and the previous deployment
     public static Deployment withUpdatedBindings(Service next, Deployment request, boolean isRollback, View view) {
@@ -75,14 +77,15 @@ public final class ServiceBindings {
         return request.withAuthor(new Author(request.author().map(Author::name).orElse(""), isConfined, bindings));
     }
 
-    /// Returns the stack to which a name in a service's labels is bound; empty if the name is unbound or may
-    /// resolve to any stack.
+    /// Returns the stack in which a service is authorized to refer to the service `name` through labels. Empty if
+    /// no authorization is recorded, or if the authorization covers any stack.
     static Optional<String> boundStack(Service dependent, String name) {
         return Optional.ofNullable(bindingsOf(dependent).get(name)).filter(stack -> !stack.equals(Author.ANY_STACK));
     }
 
-    /// Returns a copy of a service with a referenced name bound to a stack; empty for a service from release
-    /// 0.1.0, which has no deployment record.
+    /// Records that a service is authorized to reference the service `name` in `stack`, and returns the updated
+    /// service. Returns empty for a service from release 0.1.0, which has no deployment record to hold the
+    /// authorization.
     static Optional<Service> bind(Service dependent, String name, String stack) {
         Map<String, String> bindings = new TreeMap<>(bindingsOf(dependent));
         bindings.put(name, stack);
@@ -93,6 +96,8 @@ public final class ServiceBindings {
                 .map(dependent::withDeployment);
     }
 
+    /// Returns the references to other services that were authorized for this service's labels. Maps each
+    /// referenced service name to the stack that the referenced service must belong to.
     private static Map<String, String> bindingsOf(Service service) {
         return service.deployment()
                 .flatMap(Deployment::author)
@@ -100,6 +105,7 @@ public final class ServiceBindings {
                 .orElse(Map.of());
     }
 
+    /// Returns the names of the auth services and dependencies in a service's labels.
     private static Stream<String> referencedNames(ServiceSpec spec) {
         return RouteLink.NEEDS.namesOf(spec);
     }

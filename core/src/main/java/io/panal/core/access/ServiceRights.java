@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Validates a whole service spec against a deployer's rights: on create, update and rollback, and before the
-/// deployer accesses a task's container.
+/// Validates a whole service spec against a non-admin user's rights: on create, update and rollback, and before
+/// the user accesses a task's container.
 ///
 /// @param stack the service's stack
 record ServiceRights(Deployer deployer, View view, String stack) {
@@ -37,8 +37,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     private static final Pattern FORBIDDEN_TARGET =
             Pattern.compile("(?s)[/.]*(/|^)(dev(?!/shm/?$)|proc|sys)(/.*)?|(.*/)?\\.\\.(/.*)?");
 
-    /// Returns the reason why the deployer may not use a spec, naming the field and any applicable grant; empty if
-    /// allowed.
+    /// Returns the reason why the non-admin user may not use a spec, naming the field and any applicable grant;
+    /// empty if allowed.
     Optional<String> refusal(ServiceSpec spec) {
         return AllowedFields.findForbiddenField(spec, AllowedFields.SERVICE_FIELDS)
                 .or(() -> AllowedFields.findForbiddenLabel(spec.labels()))
@@ -61,21 +61,24 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .or(() -> new GrantChecks(deployer).refusal(spec));
     }
 
+    /// Applies an authorization rule to each element, and returns the first denial.
     private static <T> Optional<String> firstRefusal(Stream<T> candidates, Function<T, Optional<String>> rule) {
         return candidates.flatMap(candidate -> rule.apply(candidate).stream()).findFirst();
     }
 
+    /// Returns the shared resources that the user may use, such as ports, networks and secrets.
     private User.Grants grants() {
         return deployer.user().rights().grants();
     }
 
+    /// Returns a denial if a task's hooks or host options, set through labels, use an admin-only field.
     Optional<String> refusalOfExtensions(Optional<TaskExtensions> requested) {
         return requested
                 .flatMap(ServiceRights::forbiddenExtension)
                 .map(field -> deployer.adminOnlyMessage("the label " + field));
     }
 
-    /// Returns the first label and field of the extensions that only an administrator may set.
+    /// Names the first admin-only field in a task's hooks or host options, with the label that sets the field.
     static Optional<String> forbiddenExtension(TaskExtensions task) {
         return AllowedFields.findForbiddenField(task.hooks(), AllowedFields.HOOK_FIELDS)
                 .map(field -> Label.HOOKS + " with " + field)
@@ -83,6 +86,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         .map(field -> Label.HOST + " with " + field));
     }
 
+    /// Returns a denial if a container's labels, mounts, secrets or configs exceed the user's rights.
     private Optional<String> refusalOfContainer(ContainerSpec spec) {
         Stream<String> targets = Stream.concat(
                 spec.mounts().stream().map(ContainerSpec.Mount::target),
@@ -119,6 +123,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                                         .formatted(reference.configName()))));
     }
 
+    /// Returns a denial if a mount exceeds the user's rights, for example by driver options or another stack's
+    /// volume.
     private Optional<String> refusalOfMount(ContainerSpec.Mount mount) {
         Map<String, String> labels = mount.volumeLabels();
         String name = mount.source();
@@ -153,8 +159,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         .flatMap(this::refusalOfRepository));
     }
 
-    /// Returns a denial unless a backup repository is granted and is not defined by a stack's secret. A deployer's
-    /// own repository could point to a host directory.
+    /// Returns a denial unless a backup repository is granted to the user. A repository defined by a stack's
+    /// secret is always denied, because a non-admin user could point it to a host directory.
     private Optional<String> refusalOfRepository(String name) {
         String field = "repository %s in the label %s".formatted(name, Label.BACKUP_TO);
         if (candidateSecrets(name).anyMatch(secret -> !Stacks.of(secret, view).isEmpty())) {
@@ -165,12 +171,13 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 : Optional.of(deployer.missingGrantMessage(field, "--backup-to " + name));
     }
 
-    /// Returns the secrets to which a name in a label can resolve: with the stack prefix, and without. The second
-    /// applies once the first is removed.
+    /// Returns the secrets that a name in a label may refer to: `STACK_NAME` and `NAME`. Both matter, because the
+    /// label falls back to `NAME` once `STACK_NAME` is removed.
     private Stream<Secret> candidateSecrets(String name) {
         return Stream.of(stack + "_" + name, name).flatMap(fullName -> view.secretNamed(fullName).stream());
     }
 
+    /// Returns a denial unless a secret belongs to the user's stacks, or is granted to the user.
     private Optional<String> refusalOfSecret(String field, Secret secret) {
         String name = secret.spec().name();
         return deployer.owns(secret) || grants().secrets().contains(name)
@@ -179,6 +186,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         deployer.missingGrantMessage("secret %s in %s".formatted(name, field), "--secrets " + name));
     }
 
+    /// Returns a denial unless the target is a swarm network that belongs to the user's stacks, or is granted to
+    /// the user.
     private Optional<String> refusalOfNetwork(TaskSpec.NetworkTarget requested) {
         Optional<Network> found =
                 view.networks().find(new Id<>(requested.target())).or(() -> view.networkNamed(requested.target()));
@@ -193,8 +202,10 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 : Optional.of(deployer.missingGrantMessage(field, "--networks " + name));
     }
 
-    /// Returns a denial for driver options, or for an alias in a shared network other than the service's
-    /// unambiguous short name. Such an alias would receive part of the traffic for other users' services.
+    /// Returns a denial if a network attachment has driver options or a forbidden alias.
+    ///
+    /// In a shared network, only the service's unambiguous short name is allowed. Other aliases could divert
+    /// traffic from other users' services.
     private Optional<String> refusalOfAliases(ServiceSpec spec, TaskSpec.NetworkTarget requested) {
         if (!requested.driverOpts().isEmpty()) {
             return Optional.of(deployer.adminOnlyMessage("Networks.DriverOpts"));
@@ -213,6 +224,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .map(alias -> deployer.adminOnlyMessage("%s among the Aliases in a shared network".formatted(alias)));
     }
 
+    /// Returns a denial unless a published port has an explicit number that is granted to the user.
     private Optional<String> refusalOfPort(PortConfig port) {
         String number = Integer.toString(port.publishedPort());
         if (port.publishedPort() == 0) {
@@ -228,9 +240,9 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         return label.toLowerCase(Locale.ROOT).startsWith("traefik.");
     }
 
-    /// Returns a denial for a Traefik rule that yields no route, or for a middleware outside the deployer's stack,
-    /// because middleware names are global. The labels are checked even if the swarm currently ignores Traefik
-    /// labels.
+    /// Returns a denial if a Traefik rule yields no route, or a middleware is outside the user's stack.
+    ///
+    /// Middleware names are global. The labels are checked even if the swarm currently ignores Traefik labels.
     private Optional<String> refusalOfTraefikLabels(ServiceSpec spec) {
         long rules = spec.labels().keySet().stream()
                 .filter(label ->
@@ -250,6 +262,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         + ". A stack's own are named %s-...".formatted(stack));
     }
 
+    /// Returns a denial if a service's HTTPS routes use a hostname, secret or auth service outside the user's
+    /// rights.
     private Optional<String> refusalOfRoutes(ServiceSpec spec) {
         RouteClaim claim = spec.routeClaim();
         if (claim.hosts().contains(Route.DEFAULT_CERTIFICATE_HOST)) {

@@ -1,11 +1,12 @@
 package io.panal.core.access;
 
-/// The fixed limits of a deployer's stack. [StackMemory] has the limits that depend on the managers' heap.
+/// The fixed limits of a non-admin user's stack. [StackMemory] has the limits that depend on the managers' heap.
 public enum StackLimit {
     /// The number of networks, each of which takes a subnet from the swarm's pool.
     NETWORKS(20),
     /// The number of named volumes, mounted or not.
     VOLUMES(200),
+    /// The number of HTTPS routes of all services together.
     ROUTES(200),
     /// The number of secrets and configs together.
     FILES(500),
@@ -15,10 +16,11 @@ public enum StackLimit {
     SPEC_BYTES(64 << 10),
     /// The number of list entries and labels ([io.panal.core.codec.HeapSize#values]) in a single spec.
     SPEC_VALUES(2_500),
-    /// The number of list entries, labels and placeholders in all specs and templates of a stack, per 100 tasks of
-    /// the deployer's quota.
+    /// Limits the list entries, labels and placeholders in all specs and templates of a stack. The limit applies
+    /// per 100 tasks of the user's quota.
     VALUES(20_000);
 
+    /// The value of this limit on a non-admin user's stack, as a count or a size in bytes.
     private final int max;
 
     StackLimit(int max) {

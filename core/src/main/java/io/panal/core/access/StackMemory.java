@@ -8,33 +8,37 @@ import io.panal.core.store.View;
 import io.panal.core.text.Sizes;
 import java.util.Optional;
 
-/// Divides part of the managers' heap among the stacks that have deployers, and rejects changes that exceed a
+/// Divides part of the managers' heap among the stacks of non-admin users, and rejects changes that exceed a
 /// stack's share.
 ///
 /// The check compares the state's `Footprints` before and after a command, and so is independent of the kind of
 /// command.
 ///
-/// @param stateBytes the size of the whole cluster state above which deployers may add nothing
+/// @param stateBytes the size of the whole cluster state above which non-admin users may add nothing
 /// @param shareBytes the heap that a single stack may use, including history
 public record StackMemory(long stateBytes, long shareBytes) {
     /// Limits the cluster state to a third of the smallest manager's heap.
     private static final int HEAP_DIVISOR = 3;
-    /// The minimum number of shares of the state's budget, so that even a single deployer stack leaves half for
-    /// the administrators' objects.
+    /// Limits a non-admin user's stack to half of the heap budget for cluster state, which leaves room for the
+    /// administrators' objects.
     private static final int SHARES_MIN = 2;
-    /// The maximum number of shares of the state's budget. More stacks are unlikely to be full at once; otherwise
-    /// `stateBytes` limits the total.
+    /// The maximum number of equal shares into which the stacks' heap budget is divided, so each stack gets at
+    /// least a tenth. More than ten stacks are unlikely to be full at once, and `stateBytes` still limits the
+    /// total.
     private static final int SHARES_MAX = 10;
-    /// Limits a stack's release history to a quarter of the stack's share.
+    /// Limits a stack's deployment history to a quarter of the stack's heap budget.
     private static final int HISTORY_DIVISOR = 4;
 
-    /// Limits the old specs and revisions of a stack above its share, as a multiple of the size of the current
-    /// specs.
+    /// Limits the managers' heap that a stack's old service specs may occupy, as a multiple of the current specs'
+    /// size. Applies only to a stack that exceeds its share of the heap.
     private static final int RETAINED_FACTOR_MAX = 3;
 
+    /// The baseline task quota for scaling a stack's limit on list entries and labels ([StackLimit#VALUES]). A
+    /// user with a larger task quota gets a proportionally higher limit.
     private static final int TASKS_PER_VALUES_LIMIT = 100;
 
-    /// Computes the budgets from the smallest manager's heap and the number of stacks with deployers.
+    /// Computes the heap budgets for the cluster state and for each stack, from the smallest manager's heap and
+    /// the number of non-admin users' stacks.
     public static StackMemory of(View view) {
         long stateBytes =
                 view.managers().stream().mapToLong(Node::heapBytes).min().orElse(Long.MAX_VALUE) / HEAP_DIVISOR;
@@ -53,8 +57,8 @@ public record StackMemory(long stateBytes, long shareBytes) {
         return shareBytes - historyBytes();
     }
 
-    /// Returns whether a service was written by a deployer and belongs to a stack that exceeds the heap budget
-    /// [#objectBytes].
+    /// Returns whether a non-admin user's service belongs to a stack that uses more than its share of the
+    /// managers' heap, [#objectBytes].
     public static boolean isInFullStack(Service service, View view) {
         return service.isConfined()
                 && view.footprints().ofStack(Stacks.of(service.spec().labels())).objectBytes() > of(view).objectBytes();
@@ -66,9 +70,10 @@ public record StackMemory(long stateBytes, long shareBytes) {
         return total.objectBytes() + total.historyBytes() > stateBytes;
     }
 
-    /// Returns a denial if a deployer's change from `before` to `after` exceeds a memory budget; empty if allowed.
+    /// Enforces the limit on the managers' heap that a non-admin user's stacks may use. Returns a denial for the
+    /// change from `before` to `after`; empty if allowed.
     ///
-    /// A full stack can still shrink, and take updates that request no more memory.
+    /// A stack at the limit can still shrink, and take updates that request no more memory.
     ///
     /// @param isUndo whether the command returns a service to the previous spec, which may be slightly larger
     public static Optional<String> refusal(User user, boolean isUndo, View before, View after) {
@@ -78,8 +83,8 @@ public record StackMemory(long stateBytes, long shareBytes) {
                 .findFirst();
     }
 
-    /// Returns a denial if a change takes a stack above the limit for values or heap, or grows a cluster state
-    /// that is already full.
+    /// Returns a denial if a change gives a stack too many list entries and labels, or too much of the managers'
+    /// heap. Also denies growth while the whole cluster state is over budget.
     private Optional<String> findExcess(String stack, User user, boolean isUndo, View before, View after) {
         Footprint previous = before.footprints().ofStack(stack);
         Footprint next = after.footprints().ofStack(stack);

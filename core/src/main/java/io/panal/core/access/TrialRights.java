@@ -13,23 +13,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Decides which services may run together during a backup verification, regardless of how the verification was
-/// started.
+/// Prevents non-admin users from reaching other users' services during a test restore of a backup. The rules apply
+/// regardless of how the test was started.
 ///
-/// A service may start there without its data, and so without passwords. Code that a deployer controls may
-/// therefore connect only to services into which that deployer could exec anyway. An instance caches results for a
-/// single view.
+/// In such a test, a service may start without its data, and so without passwords. A non-admin user's code may
+/// therefore connect only to services into which that user could exec anyway. An instance caches its decisions for
+/// a single cluster state.
 public final class TrialRights {
+    /// The cluster state from which users and services are read.
     private final View view;
+    /// Caches the non-admin users who control each service's code.
     private final Map<Id<Service>, List<Deployer>> controllingDeployers = new TreeMap<>();
+    /// Caches whether a user may change or exec into a service.
     private final Map<Id<User>, Map<Id<Service>, Boolean>> mayUseCache = new TreeMap<>();
 
-    /// Creates the checks for a given cluster state, with empty caches.
+    /// Creates the access checks for backup verifications in a given cluster state, with empty caches.
     public TrialRights(View view) {
         this.view = view;
     }
 
-    /// Returns whether a service's label allows the service to run alongside deployers' code in a backup
+    /// Returns whether a service has opted in, by label, to run alongside non-admin users' code in a backup
     /// verification.
     static boolean isOpenToDeployers(Service service) {
         return service.spec().settings().value(Label.BACKUP_CHECK_WITH_DEPLOYERS);
@@ -43,8 +46,8 @@ public final class TrialRights {
                 || deployers.stream().anyMatch(deployer -> mayUse(deployer, target));
     }
 
-    /// Returns the deployers who control a service's code: the author if the author is a deployer, and otherwise
-    /// all deployers who may exec into the service.
+    /// Returns the non-admin users who can run code in a service. If a non-admin user deployed the service,
+    /// returns that user. Otherwise returns every non-admin user who may exec into the service.
     private List<Deployer> findControllers(Service service) {
         String stack = Stacks.of(service, view);
         Optional<User> author = service.deployment()
@@ -63,12 +66,13 @@ public final class TrialRights {
         return deployers.isEmpty() && service.isConfined() ? List.of(placeholderDeployer(stack)) : deployers;
     }
 
+    /// Returns whether a user is an active non-admin user who may deploy to the stack.
     private static boolean isDeployerOf(String stack, User user) {
         return !user.isRemoved() && !user.rights().admin() && user.rights().canDeploy(stack);
     }
 
-    /// Returns a placeholder deployer without grants, for a service whose author has since lost the rights to the
-    /// stack.
+    /// Returns a dummy non-admin user with rights to only this stack, for authorizing a backup verification. Used
+    /// when the user who deployed a service has since lost the rights to the stack.
     private Deployer placeholderDeployer(String stack) {
         var grants = new User.Grants(List.of(), List.of(), List.of(), List.of(), List.of());
         var rights = new User.Rights(false, List.of(), List.of(stack), grants, 0);
@@ -77,6 +81,7 @@ public final class TrialRights {
                 view);
     }
 
+    /// Returns whether a non-admin user may change or exec into a service, and caches the result.
     private boolean mayUse(Deployer deployer, Service service) {
         return mayUseCache
                 .computeIfAbsent(deployer.user().id(), _ -> new TreeMap<>())

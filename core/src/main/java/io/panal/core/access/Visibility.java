@@ -28,6 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param rights the user's rights, or a subset
 public record Visibility(User user, User.Rights rights, View view) {
+    /// The fields of `GET /info` that non-admin users receive.
     private static final List<String> VISIBLE_INFO_FIELDS = List.of(
             "ID",
             "Name",
@@ -41,15 +42,18 @@ public record Visibility(User user, User.Rights rights, View view) {
             "DefaultRuntime",
             "Swarm");
 
+    /// The labels whose values are not redacted for read-only users.
     private static final List<String> VISIBLE_LABELS = Stream.concat(
                     Stream.of(Deployment.STACK),
                     Settings.ALL.stream().filter(Setting::isVisible).map(Setting::key))
             .toList();
+    /// Matches a command line in an error message, which is redacted for read-only users.
     private static final Pattern QUOTED_COMMAND =
             Pattern.compile("(?s)(?<=command |exec: )\".*?(?= ended with exit code [0-9]|$)");
 
-    /// Returns a copy limited to the stacks that the user deploys, if a filter tests a hidden label value. Such a
-    /// filter would otherwise confirm a guess of the value.
+    /// Returns the visibility rules for a list request, such that label filters cannot be used to guess redacted
+    /// label values. If a filter tests such a value, the stacks that the user may only read are hidden from the
+    /// result.
     ///
     /// @param labels the request's label filters, as `NAME` or `NAME=VALUE`
     public Visibility withFilters(List<String> labels) {
@@ -96,8 +100,8 @@ public record Visibility(User user, User.Rights rights, View view) {
         };
     }
 
-    /// Returns the part of a leader's decision that the user may see; empty if hidden. All users see decisions
-    /// about nodes and addresses; only a stack's deployers see task errors.
+    /// Redacts an entry of the leader's decision log for this user; empty if hidden. All users see decisions about
+    /// nodes and addresses. Task errors require the right to deploy to the stack.
     public Optional<DecisionEntry> restrict(DecisionEntry entry) {
         String stack = entry.summary().subject().stack();
         if (rights.canDeploy(stack)) {
@@ -107,6 +111,7 @@ public record Visibility(User user, User.Rights rights, View view) {
         return isVisible ? Optional.of(entry.withoutError()) : Optional.empty();
     }
 
+    /// Returns whether an object of this kind and ID exists, and the user may see the object.
     private boolean isVisible(String kind, String id) {
         return !id.isEmpty() && view.find(kind, id).filter(this::isVisible).isPresent();
     }
@@ -185,8 +190,8 @@ public record Visibility(User user, User.Rights rights, View view) {
         return true;
     }
 
-    /// Returns whether a response describes a pruned secret or config in the history of a stack that the user
-    /// deploys.
+    /// Returns whether the user may see the pruned secret or config in an API response. True if the object is kept
+    /// in the history of a stack to which the user may deploy.
     private boolean isOwnPrunedFile(JsonNode json) {
         var history = new StackHistory(
                 json.path("Spec").path("Labels").path(Deployment.STACK).asString(""), view);

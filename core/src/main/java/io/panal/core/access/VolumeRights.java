@@ -22,11 +22,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Authorizes a deployer for all volumes, services and tasks that an action on a volume affects. Each check
+/// Authorizes a non-admin user's action on a volume, for all affected volumes, services and tasks. Each check
 /// returns the reason for a denial, or empty.
 public record VolumeRights(Deployer deployer) {
-    /// Returns a denial if an action on a volume affects objects that the deployer may not change. The message
-    /// names no hidden object.
+    /// Returns a denial if an action on a volume affects objects that the non-admin user may not change. The
+    /// message names no hidden object.
     public Optional<String> refusal(Volume volume, AffectedVolumes reach) {
         View view = deployer.view();
         // A task may still mount a volume that its service's new spec lacks.
@@ -46,7 +46,7 @@ public record VolumeRights(Deployer deployer) {
                 .or(() -> refusalOfDerivedNames(List.of(volume.name()), Stacks.of(volume, view)));
     }
 
-    /// Returns a denial if a backup verification would start a service that the deployer may not use.
+    /// Returns a denial if a backup verification would start a service that the non-admin user may not use.
     public Optional<String> refusalToStart(List<Service> services) {
         return services.stream()
                 .filter(service -> !TrialRights.isOpenToDeployers(service)
@@ -55,8 +55,9 @@ public record VolumeRights(Deployer deployer) {
                 .map(service -> deployer.adminOnlyMessage("a check that also starts " + describe(service)));
     }
 
-    /// Returns a denial if a spec change affects other users' volumes or services. A spec's labels and placement
-    /// apply to all volumes that move together with the spec's volumes.
+    /// Returns a denial if a service spec's change would affect other users' volumes or services. The effect can
+    /// be indirect: the spec's labels and placement also apply to all volumes that must move together with the
+    /// mounted volumes.
     Optional<String> refusal(Id<Service> id, ServiceSpec spec) {
         View view = deployer.view();
         List<String> mounted = spec.mounts().stream()
@@ -84,7 +85,8 @@ public record VolumeRights(Deployer deployer) {
                 .or(() -> refusalOfDerivedNames(mounted, Stacks.of(spec.labels())));
     }
 
-    /// Returns the parts of a spec that decide where and when the volumes of its group are copied.
+    /// Returns the parts of a service spec that control where and when volumes are copied, such as mounts and
+    /// placement.
     private static List<Object> groupSettings(ServiceSpec spec) {
         TaskSpec task = spec.taskTemplate();
         List<Map.Entry<String, String>> labels = new TreeMap<>(spec.labels())
@@ -102,7 +104,7 @@ public record VolumeRights(Deployer deployer) {
                         .orElse(TaskSpec.Resources.NONE));
     }
 
-    /// Describes the first affected volume or service that the deployer may not change, if any.
+    /// Describes the first affected volume or service that the non-admin user may not change, if any.
     private Optional<String> findForeign(AffectedVolumes reach, List<Service> services) {
         if (!reach.volumes(deployer.view()).stream().allMatch(deployer::owns)) {
             return Optional.of("a volume outside this user's stacks");
@@ -113,6 +115,7 @@ public record VolumeRights(Deployer deployer) {
                 .map(this::describe);
     }
 
+    /// Describes a service for a denial message, without revealing names outside the user's stacks.
     private String describe(Service service) {
         return deployer.owns(service)
                 ? "service %s, which this user may not change"
@@ -120,8 +123,9 @@ public record VolumeRights(Deployer deployer) {
                 : "a service outside this user's stacks";
     }
 
-    /// Returns a denial if a volume name is reserved for a copy, or matches an administrator's template for other
-    /// slots or nodes.
+    /// Prevents a non-admin user from taking a volume name that the swarm may generate, and returns the reason for
+    /// a denial. Generated names come from an administrator's per-slot or per-node template, or belong to the copy
+    /// left by a move or restore.
     private Optional<String> refusalOfDerivedNames(List<String> names, String stack) {
         for (Service service : deployer.view().servicesOfStack(stack)) {
             List<String> templates = service.spec().mounts().stream()
@@ -143,8 +147,8 @@ public record VolumeRights(Deployer deployer) {
         return names.stream().flatMap(name -> refusalOfCopy(name).stream()).findFirst();
     }
 
-    /// Returns a denial if a volume is named like the copy that a move or restore leaves on a node, whether or not
-    /// the copy exists yet.
+    /// Denies a non-admin user the volume names that are reserved for the copies left by a move or restore.
+    /// Returns the reason for the denial, even if no such copy exists yet.
     Optional<String> refusalOfCopy(String name) {
         return DerivedNames.isCopy(name)
                 ? Optional.of(deployer.adminOnlyMessage(

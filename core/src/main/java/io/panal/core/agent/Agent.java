@@ -19,26 +19,35 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Reconciles a node's tasks: compares the leader's orders (the desired state) with the tasks on the host, and
-/// emits the next action for each task.
+/// Reconciles a node's tasks: compares the desired state from the leader with the tasks on the host, and emits the
+/// next action for each task.
 ///
-/// The agent changes nothing until the first orders arrive, so containers survive a restart of the daemon.
-/// Afterwards the agent stops and removes tasks that the orders do not contain.
+/// The agent changes nothing until the first desired state arrives, so containers survive a restart of the daemon.
+/// Afterwards the agent stops and removes unassigned tasks.
 public final class Agent implements Actor<AgentEvent, AgentEffect> {
     /// The exit code of a process that was killed by SIGKILL (128 + 9).
     private static final int SIGKILL_EXIT_CODE = 137;
 
+    /// The state of each task that is assigned to this node, or still has a container here.
     private final TreeMap<Id<Task>, LocalTask> tasks = new TreeMap<>();
+    /// Converts wall clock readings to a time that never runs backwards.
     private final SteadyTime time = new SteadyTime();
+    /// The task status changes that have not been sent to the leader yet.
     private final PendingReports pendingReports = new PendingReports();
+    /// Schedules the image pre-pulls for tasks that an update will replace.
     private final LocalPulls pulls = new LocalPulls();
+    /// The actions for the host, collected while handling the current event.
     private final List<AgentEffect> effects = new ArrayList<>();
     /// The prepared tasks that cannot start until other tasks with the same volumes have stopped.
     private final TreeSet<Id<Task>> awaitingVolumes = new TreeSet<>();
 
+    /// The ID of the current session with the leader; an empty string if there is none.
     private String session = "";
+    /// The sequence number of the latest desired state applied in this session; 0 before the first.
     private long generation;
+    /// Records that the node's desired state is known. Until then, no container is started or stopped.
     private boolean hasOrders;
+    /// The latest desired network configuration, kept to detect changes.
     private NetworkOrders network = NetworkOrders.NONE;
 
     @Override
@@ -122,6 +131,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                         .map(time::clockAt);
     }
 
+    /// Returns a task's state on this node, or a blank state for an unknown task.
     private LocalTask localTask(Id<Task> id) {
         return tasks.getOrDefault(id, LocalTask.UNKNOWN);
     }
@@ -146,6 +156,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
+    /// Switches to a new session with the leader, and queues every task's status to be reported again.
     private void onSessionOpened(String newSession) {
         session = newSession;
         generation = 0;
@@ -153,7 +164,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         tasks.forEach((id, task) -> task.status().ifPresent(status -> pendingReports.add(id, status)));
     }
 
-    /// Applies the leader's orders to all tasks, unless the session or generation is stale.
+    /// Reconciles this node's tasks with a new desired state from the leader. Ignores a message from an earlier
+    /// session, or with an outdated sequence number.
     private void applyOrders(String ordersSession, Assignments orders, Instant now) {
         if (!ordersSession.equals(session) || orders.generation() <= generation) {
             return;
@@ -183,13 +195,15 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
+    /// Confirms to the leader that this node has applied the network configuration of a given version of the
+    /// desired state. Does nothing if that version came from an earlier session.
     private void acknowledge(String ordersSession, long appliedGeneration) {
         if (ordersSession.equals(session)) {
             effects.add(new AgentEffect.Acknowledge(ordersSession, appliedGeneration));
         }
     }
 
-    /// Ends the session, and starts to stop and remove all tasks.
+    /// Starts to stop and remove all tasks, and ends the session, after this node has left the swarm.
     private void onDismissed(Instant now) {
         session = "";
         hasOrders = true;
@@ -208,6 +222,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
+    /// Records a task's final status after the container has exited, unless the task is being removed.
     private void onExited(Id<Task> id, int exitCode, boolean outOfMemory, Instant now) {
         LocalTask task = localTask(id);
         if (task.phase() != LocalTask.Phase.REMOVING && tasks.containsKey(id)) {
@@ -215,6 +230,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
+    /// Ends a task that was killed or refused a start because its lease, the leader's time-limited permission to
+    /// run, is not valid.
     private void onLeaseExpired(Id<Task> id, Instant now) {
         LocalTask task = localTask(id);
         if (task.hasProcess()) {
@@ -225,6 +242,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
+    /// Marks a running task as unhealthy with the health check's output, so that the container is stopped.
     private void onUnhealthy(Id<Task> id, String output, Instant now) {
         LocalTask task = localTask(id);
         if (task.phase() == LocalTask.Phase.WARMING
@@ -282,6 +300,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         return output.isEmpty() ? docker : "unhealthy: %s (%s)".formatted(output, docker);
     }
 
+    /// Ends a task after a host error: as rejected during preparation, otherwise as failed.
     private void onFailed(Id<Task> id, TaskStatus.Reason kind, String reason, Instant now) {
         LocalTask task = localTask(id);
         if (!tasks.containsKey(id)) {
@@ -297,6 +316,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 now);
     }
 
+    /// Handles the removal of a task's container, and drops the task's state unless the task is still assigned.
     private void onRemoved(Id<Task> id, Instant now) {
         LocalTask task = localTask(id);
         if (task.order().isPresent()) {
@@ -321,12 +341,14 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 .ifPresent(status -> pendingReports.add(id, status));
     }
 
+    /// Returns whether a task is assigned to this node, and is not meant to shut down.
     private static boolean isDesired(LocalTask task) {
         return task.order()
                 .filter(order -> order.desired().compareTo(TaskState.RUNNING) <= 0)
                 .isPresent();
     }
 
+    /// Emits the next action towards a task's desired state, and returns the updated task.
     private LocalTask reconcileTask(Id<Task> id, LocalTask task, Instant now) {
         if (task.order().isEmpty()) {
             return stepTowardsRemoval(id, task);
@@ -337,6 +359,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 : stepTowardsShutdown(id, task, order, now);
     }
 
+    /// Advances a task that should run by one step: prepares or starts the container, or stops an unhealthy
+    /// container.
     private LocalTask stepTowardsRunning(Id<Task> id, LocalTask task, Assignment order, Instant now) {
         return switch (task.phase()) {
             case NOTHING -> {
@@ -362,6 +386,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         };
     }
 
+    /// Advances a task that should stop by one step: stops a running container, or removes an unstarted container.
     private LocalTask stepTowardsShutdown(Id<Task> id, LocalTask task, Assignment order, Instant now) {
         return switch (task.phase()) {
             case WARMING, RUNNING, UNHEALTHY -> requestStop(id, task, order, LocalTask.Phase.STOPPING);
@@ -377,6 +402,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         };
     }
 
+    /// Requests the stop of a task's container, with the service's stop signal and grace period. Returns the task
+    /// in the phase `stopping`.
     private LocalTask requestStop(Id<Task> id, LocalTask task, Assignment order, LocalTask.Phase stopping) {
         ContainerSpec container = order.spec().containerSpec().orElseThrow();
         boolean isRemoved = order.desired() == TaskState.REMOVE;
@@ -384,6 +411,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         return task.withPhase(stopping);
     }
 
+    /// Advances a task that is no longer assigned by one step: first stops the container, then removes the
+    /// container.
     private LocalTask stepTowardsRemoval(Id<Task> id, LocalTask task) {
         return switch (task.phase()) {
             case WARMING, RUNNING, UNHEALTHY -> {
@@ -398,6 +427,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         };
     }
 
+    /// Emits the task status reports whose batching delay has passed, if a session with the leader is open.
     private void sendDueReports(Instant now) {
         if (session.isEmpty()) {
             return;

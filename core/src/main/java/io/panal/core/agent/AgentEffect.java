@@ -8,13 +8,13 @@ import java.util.List;
 /// An action that the agent requests from the host. Each task has only a single action in progress at a time; an
 /// [AgentEvent] reports the result.
 public sealed interface AgentEffect {
-    /// Configures the kernel's networks, before any container that is ordered later is prepared. The host responds
-    /// with `Connected`.
+    /// Applies the desired network configuration to the kernel, before any later container is prepared. The host
+    /// responds with `Connected`.
     ///
-    /// @param generation the generation of the orders within the session
+    /// @param generation the sequence number of the desired state within the session with the leader
     record Connect(String session, long generation, NetworkOrders network) implements AgentEffect {}
 
-    /// Notifies the leader that the kernel's network state matches the orders of this generation.
+    /// Notifies the leader that the kernel's networks match this generation of the node's desired state.
     record Acknowledge(String session, long generation) implements AgentEffect {}
 
     /// Pulls a task's image, attaches the networks and creates the container. The host responds with `Prepared` or
@@ -28,8 +28,8 @@ public sealed interface AgentEffect {
     /// Starts a task's container. The host responds with `Started`, `Warming` or `Failed`.
     record Start(Id<Task> task, String containerId) implements AgentEffect {}
 
-    /// Cancels the waits of a start in progress, because the task is no longer desired. The host still reports the
-    /// start's result.
+    /// Makes a container start in progress stop waiting, because the task should no longer run. The host still
+    /// reports the start's result.
     record Abandon(Id<Task> task, String containerId) implements AgentEffect {}
 
     /// Stops a task's container. The host responds with `Exited`.
@@ -39,7 +39,7 @@ public sealed interface AgentEffect {
     /// @param isSurplus whether the task has no replacement, so that draining its requests delays nothing
     record Stop(Id<Task> task, String containerId, String signal, Duration grace, boolean isSurplus)
             implements AgentEffect {
-        /// Creates a stop for a task that is not marked as surplus, so a replacement may be waiting.
+        /// Creates a request to stop a container whose replacement may be waiting to start.
         public Stop(Id<Task> task, String containerId, String signal, Duration grace) {
             this(task, containerId, signal, grace, false);
         }

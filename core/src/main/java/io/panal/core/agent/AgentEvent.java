@@ -7,7 +7,8 @@ import io.panal.core.model.TaskStatus;
 import java.time.Duration;
 import java.util.List;
 
-/// An input of the agent: orders from the leader, or the result of an action on the host.
+/// An input of the node's task reconciler: the desired state from the leader, or the result of an action on the
+/// host.
 public sealed interface AgentEvent {
     /// Lists the task containers, in any state, that exist on this host when the daemon starts.
     record Found(List<FoundTask> tasks) implements AgentEvent {
@@ -24,7 +25,8 @@ public sealed interface AgentEvent {
     /// Signals that the node has connected to a leader, which needs the status of all tasks again.
     record SessionOpened(String session) implements AgentEvent {}
 
-    /// Signals that the kernel's network state matches the orders of this generation.
+    /// Signals that the node has applied the leader's network configuration to the kernel. `generation` is the
+    /// version of the desired state that was applied.
     record Connected(String session, long generation) implements AgentEvent {}
 
     /// Signals that a task's image, networks and container are ready for the start.
@@ -85,8 +87,8 @@ public sealed interface AgentEvent {
         }
     }
 
-    /// Signals that a fenced task was killed, or was not allowed to start, for lack of a valid lease. Sent instead
-    /// of `Exited` or `Failed`.
+    /// Signals that a task was killed, or was not allowed to start, for lack of a valid lease (the leader's
+    /// time-limited permission to run). Sent instead of `Exited` or `Failed`.
     record Lapsed(Id<Task> task) implements AgentEvent {}
 
     /// Signals that all of a task's resources have been removed from the host.
@@ -116,16 +118,21 @@ public sealed interface AgentEvent {
 
         /// The state in which a container was found in containerd.
         public enum Condition {
+            /// The container exists, but has not started.
             CREATED,
+            /// The container is running, but not ready for clients yet.
             WARMING,
+            /// The container is running and ready for clients.
             RUNNING,
+            /// The container is running, but has failed the health check.
             UNHEALTHY,
             EXITED,
             /// The container exited after the kernel OOM-killed a process in the container.
             OUT_OF_MEMORY,
             /// The container was ended by a host shutdown or power loss, so the exit code is meaningless.
             ENDED_WITH_HOST,
-            /// The container was killed by its fence, because the lease expired.
+            /// The container was killed to prevent split brain, because the leader did not renew the
+            /// task's lease in time.
             LAPSED
         }
     }

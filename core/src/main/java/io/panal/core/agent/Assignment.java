@@ -105,7 +105,8 @@ public record Assignment(
         return with(extensions, ports, files);
     }
 
-    /// Returns a copy with different lifecycle hooks, whose pulled images are named as in the node's store.
+    /// Returns a copy with different lifecycle hooks. Used to replace the hooks' image references with the names
+    /// under which the node has stored the pulled images.
     public Assignment withHooks(ServiceExtensions.Hooks hooks) {
         return with(extensions.map(original -> new TaskExtensions(hooks, original.host())), hostPorts, files);
     }
@@ -129,6 +130,7 @@ public record Assignment(
                 && pull.equals(other.pull);
     }
 
+    /// Returns a copy that shares another task's spec and service settings, to save memory and message size.
     Assignment withSpecOf(Assignment other) {
         return new Assignment(
                 task,
@@ -149,7 +151,8 @@ public record Assignment(
                 fence);
     }
 
-    /// Returns a copy without the settings that [#withSpecOf] can restore from another task, to shrink a message.
+    /// Returns a smaller copy of this task assignment for sending to a node. The copy omits the service's
+    /// settings, which [#withSpecOf] restores from another task.
     Assignment withoutSpec() {
         return new Assignment(
                 task,
@@ -170,6 +173,7 @@ public record Assignment(
                 fence);
     }
 
+    /// Returns a copy with different extensions, host ports, and contents of secrets and configs.
     private Assignment with(
             Optional<TaskExtensions> extensions, List<PortConfig> hostPorts, Map<String, String> files) {
         return new Assignment(
@@ -198,14 +202,14 @@ public record Assignment(
                 service.id(), service.name(), task, slot <= 0 ? node.value() : Integer.toString(slot));
     }
 
-    /// Returns the expander for this task's template placeholders on a node, which is restricted for a deployer's
-    /// service.
+    /// Returns the expander for this task's placeholders, such as `{{.Task.Slot}}`. Expansion is limited for a
+    /// non-admin user's service.
     public TaskTemplate template(Id<Node> node, Node.Description description) {
         var template = new TaskTemplate(subject(node), service.labels(), node, description);
         return service.isConfined() ? template.withDeployerBudget() : template;
     }
 
-    /// A task's use of a pinned volume.
+    /// A task's use of a pinned volume (a volume bound to one node).
     ///
     /// @param isWritable whether the task is the service's only writer
     public record Claim(String name, boolean isWritable) {}
@@ -213,7 +217,7 @@ public record Assignment(
     /// The ID, name and labels of a task's service.
     ///
     /// @param labels the labels of the service, not of the containers
-    /// @param isConfined whether the service is restricted as a deployer's service; see
+    /// @param isConfined whether the restrictions for a non-admin user's service apply; see
     ///     [io.panal.core.model.Deployment.Author]
     public record ServiceIdentity(
             Id<Service> id,
@@ -224,17 +228,17 @@ public record Assignment(
             labels = Settings.withCachedSettings(labels, LabelPlace.SERVICE);
         }
 
-        /// Creates the identity of a service without the restrictions for deployers.
+        /// Creates the identity of a service without the restrictions for non-admin users.
         public ServiceIdentity(Id<Service> id, String name, Map<String, String> labels) {
             this(id, name, labels, false);
         }
     }
 
-    /// Returns whether the task may share a containerd shim, and so risk being killed together with a few other
-    /// tasks.
+    /// Returns whether the task may share a containerd shim with other tasks. Killing a shared shim ends all of
+    /// these tasks, so only easily replaced tasks qualify.
     ///
-    /// The task must always be restarted, write to no volume, and have another replica. That replica is slot 1,
-    /// which survives scaling down.
+    /// The task must always be restarted, write to no volume, and not be in slot 1. Slot 1 survives scaling down,
+    /// so another replica always exists.
     public boolean mayShareShim() {
         TaskSpec.RestartPolicy restart = spec.restart();
         return slot > 1

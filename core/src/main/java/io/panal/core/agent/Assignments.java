@@ -40,12 +40,14 @@ public record Assignments(
         managers = List.copyOf(managers);
     }
 
+    /// Returns a copy of the node's desired state with a function applied to each task.
     Assignments mapTasks(UnaryOperator<Assignment> change) {
         List<Assignment> changed = tasks.stream().map(change).toList();
         return new Assignments(
                 generation, changed, volumes, network, managers, heartbeat, role, trust, membership, logs, checklist);
     }
 
+    /// Returns a copy with different host requirements for the node to check.
     Assignments withChecklist(Optional<HostChecklist> next) {
         return new Assignments(
                 generation, tasks, volumes, network, managers, heartbeat, role, trust, membership, logs, next);

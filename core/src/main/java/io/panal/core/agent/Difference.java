@@ -27,6 +27,7 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
         return new Difference<>(put, gone);
     }
 
+    /// Computes the changes that turn `before` into `after`. Both lists must be sorted by key.
     static <T, K extends Comparable<K>> Difference<T, K> between(List<T> before, List<T> after, Function<T, K> key) {
         Optional<Difference<T, K>> shared =
                 after instanceof SharedList<?, T> list ? list.changesSince(before, key) : Optional.empty();
@@ -63,6 +64,7 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
         return new Difference<>(put, gone);
     }
 
+    /// Returns whether no element was added, changed or removed.
     boolean isEmpty() {
         return put.isEmpty() && gone.isEmpty();
     }

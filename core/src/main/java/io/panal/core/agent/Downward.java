@@ -24,7 +24,7 @@ public sealed interface Downward {
     record Orders(String session, Assignments assignments, List<String> files, Map<String, String> sharedSpecs)
             implements Downward {}
 
-    /// An incremental update to the session's previous orders.
+    /// The leader's incremental update to a node's desired state.
     ///
     /// @param files the distinct contents of secrets and configs, to which tasks refer by index; see [LastOrders]
     /// @param sharedSpecs a map from the ID of each task sent without a spec to the ID of the task that carries
@@ -41,7 +41,8 @@ public sealed interface Downward {
     /// A message that coordinates the peer-to-peer distribution of images between nodes.
     record OfImages(LeaderImageMessage word) implements Downward {}
 
-    /// The response to [Upward.OfLeases], which renews or releases the leases of fenced tasks.
+    /// The leader's response to a node's [Upward.OfLeases]: renews or releases the tasks' leases, the time-limited
+    /// permissions to run that prevent split brain.
     record OfLeases(LeaseGrant grant) implements Downward {}
 
     /// Confirms that the node's notice of departure ([Upward.Parting] or [Upward.Farewell]) is committed to the
@@ -63,6 +64,8 @@ public sealed interface Downward {
     /// @param peers the nodes to which the node probes the data path
     record Surroundings(Duration clockAhead, String source, int dataPathPort, Peer self, List<Peer> peers)
             implements Downward {
+        /// The placeholder for a node without diagnostics from the leader: no clock skew, and no peers to
+        /// probe.
         public static final Surroundings NONE =
                 new Surroundings(Duration.ZERO, "", 0, new Peer(new Id<>("none"), "", "", 0, ""), List.of());
 

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 /// @param toConfirm the requirements of services with pinned volumes; the node reports each result
 /// @param others the requirements that are reported only if unmet, because each report is a write to the Raft log
 public record HostChecklist(List<HostRequirement> toConfirm, List<HostRequirement> others) {
+    /// A checklist that asks the node to check no host requirements.
     public static final HostChecklist NONE = new HostChecklist(List.of(), List.of());
 
     public HostChecklist {
@@ -18,7 +19,8 @@ public record HostChecklist(List<HostRequirement> toConfirm, List<HostRequiremen
         others = List.copyOf(others);
     }
 
-    /// Returns all requirements to check, starting with `toConfirm`.
+    /// Returns all host requirements that the leader asks this node to check. The entries of `toConfirm` come
+    /// first.
     public List<HostRequirement> all() {
         return Stream.concat(toConfirm.stream(), others.stream()).toList();
     }

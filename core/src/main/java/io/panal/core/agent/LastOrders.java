@@ -7,30 +7,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Delta-encodes a session's orders at the leader, and decodes the orders at the node: only the first orders are
-/// sent in full. Not thread-safe.
+/// Delta-encodes a node's desired state at the leader, and decodes the state at the node. Only a session's first
+/// message is complete. Not thread-safe.
 ///
 /// A message lists the content of each secret and config once, and tasks refer to the content by index. Otherwise
 /// fifty tasks with a config of 1 MB would exceed the message size limit.
 public final class LastOrders {
+    /// The node's desired state as last sent or received, which is the base for the next delta.
     private Optional<Assignments> last = Optional.empty();
 
+    /// Indicates that identical task specs are deduplicated within each message to the node. Nodes support this
+    /// encoding from version 0.3.1.
     private final boolean sharesSpecs;
 
-    /// Creates a node's decoder, or the leader's encoder for a node of the current release.
+    /// Creates a delta codec for a node's desired state: the node's decoder, or the leader's encoder for a node of
+    /// the current version.
     public LastOrders() {
         this(Release.CURRENT);
     }
 
-    /// Creates the leader's encoder for a node of a given release.
+    /// Creates the leader's delta encoder for a node's desired state.
     ///
-    /// @param nodeRelease the node's release; a node before 0.3.1 needs the spec with each task
+    /// @param nodeRelease the node's Panal version; a node before 0.3.1 needs the spec with each task
     public LastOrders(String nodeRelease) {
         sharesSpecs = !Release.isOlder(nodeRelease, "0.3.1");
     }
 
-    /// Returns the message that sends orders to the node: in full the first time, and afterwards as changes.
-    /// Called at the leader.
+    /// Encodes a node's desired state as a message from the leader: in full the first time, and afterwards as a
+    /// delta.
     public Downward encode(String session, Assignments next) {
         Optional<Assignments> previous = last;
         last = Optional.of(next);
@@ -49,8 +53,8 @@ public final class LastOrders {
         return new Downward.Orders(session, whole, List.copyOf(numbers.keySet()), references);
     }
 
-    /// Expands a message with complete orders, and keeps the result as the base for later changes. Called at the
-    /// node.
+    /// Decodes the node's complete desired state from the leader's message, and keeps the result as the base for
+    /// later deltas.
     public Assignments decode(Downward.Orders orders) {
         Assignments whole =
                 orders.assignments().mapTasks(taskExpander(new SharedSpecs(), orders.sharedSpecs(), orders.files()));
@@ -58,10 +62,9 @@ public final class LastOrders {
         return whole;
     }
 
-    /// Applies a message with changes to the previous orders, and returns the complete new orders. Called at the
-    /// node.
+    /// Applies a delta from the leader, and returns the node's complete new desired state.
     ///
-    /// @throws IllegalStateException if the changes are not based on this node's current generation
+    /// @throws IllegalStateException if the delta is not based on this node's current generation
     public Assignments decode(Downward.Changes message) {
         List<String> files = internFiles(message.files());
         var specs = new SharedSpecs();
@@ -77,7 +80,8 @@ public final class LastOrders {
         return next;
     }
 
-    /// Returns a function that restores a received task's spec and file contents from the message's references.
+    /// Returns the function that decodes a task from the leader's deduplicated message, by replacing references
+    /// with the shared spec and file contents.
     private static UnaryOperator<Assignment> taskExpander(
             SharedSpecs specs, Map<String, String> references, List<String> files) {
         return task -> specs.restore(task, references).withFiles(number -> files.get(Integer.parseInt(number)));

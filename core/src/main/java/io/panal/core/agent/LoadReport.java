@@ -24,6 +24,7 @@ public record LoadReport(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> withAnonymousFiles,
         Optional<Map<String, Integer>> connections,
         Optional<TrafficReport> traffic) {
+    /// A report without requests or CPU usage for any service.
     public static final LoadReport NONE = new LoadReport(Map.of(), Map.of());
 
     public LoadReport {
@@ -38,6 +39,7 @@ public record LoadReport(
         this(requests, millicores, List.of(), Optional.empty(), Optional.empty());
     }
 
+    /// Returns a sorted, immutable copy of the load per service ID; rejects an empty ID or a negative load.
     private static Map<String, Integer> validateLoads(Map<String, Integer> loads) {
         if (loads.containsKey("") || loads.values().stream().anyMatch(load -> load == null || load < 0)) {
             throw new IllegalArgumentException("a load has the id of a service, and is 0 or more");

@@ -9,19 +9,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Schedules this node's image pre-pulls for the replacements of its tasks. A failed pull is retried as long as
-/// the leader requests the pull.
+/// Schedules image pulls on this node ahead of time, for the tasks that will replace the node's current tasks. A
+/// failed pull is retried as long as the leader requests the pull.
 final class LocalPulls {
+    /// The pause before a failed image pre-pull is retried.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(15);
 
+    /// The images that the leader wants pre-pulled, by the ID of the task to be replaced.
     private final TreeMap<Id<Task>, Assignment.Pull> requests = new TreeMap<>();
+    /// The scheduled time of each task's next image pull attempt.
     private final TreeMap<Id<Task>, Instant> startTimes = new TreeMap<>();
 
     /// The last pull result of each task. A result outlives the request, because the scheduler reads the result of
     /// a stopped task.
     private final TreeMap<Id<Task>, TaskStatus.Pull> results = new TreeMap<>();
 
-    /// Schedules a new or changed pull request at once; an empty request cancels the task's pending pull.
+    /// Applies the leader's request to pre-pull the image for a task's replacement. A new or changed request is
+    /// scheduled at once; an empty request cancels the pending pull.
     void updateRequest(Id<Task> task, Optional<Assignment.Pull> request, Instant now) {
         if (request.isEmpty()) {
             requests.remove(task);
@@ -46,16 +50,19 @@ final class LocalPulls {
         return !result.equals(results.put(task, result));
     }
 
+    /// Returns the latest result of the image pre-pull for a task's replacement, if any.
     Optional<TaskStatus.Pull> resultOf(Id<Task> task) {
         return Optional.ofNullable(results.get(task));
     }
 
+    /// Discards a removed task's image pull request and result.
     void forget(Id<Task> task) {
         requests.remove(task);
         startTimes.remove(task);
         results.remove(task);
     }
 
+    /// Returns the time of the next scheduled image pull, if any.
     Optional<Instant> dueAt() {
         return startTimes.values().stream().min(Instant::compareTo);
     }

@@ -25,21 +25,28 @@ record LocalTask(
         Optional<TaskStatus> status,
         String checkOutput) {
 
-    /// The task's progress on the host. An action is in progress in the phases for which [#isBusy] is true.
+    /// The lifecycle stage of a task on this node, from preparation to removal. [#isBusy] identifies the stages in
+    /// which a container operation is in progress.
     enum Phase {
+        /// The task has no container yet.
         NOTHING,
+        /// The host is pulling the image, attaching networks and creating the container.
         PREPARING,
+        /// The container exists, but has not started.
         PREPARED,
         STARTING,
         /// The container is running, but not ready for clients yet.
         WARMING,
+        /// The container is running and ready for clients.
         RUNNING,
         /// The container is running, but has failed the health check. The agent stops the container next.
         UNHEALTHY,
         STOPPING,
         /// The container is being stopped because of a failed health check.
         CONDEMNED,
+        /// The task has exited or failed, and never runs again.
         ENDED,
+        /// The host is deleting the container and the task's other resources.
         REMOVING;
 
         /// Returns whether the agent awaits the result of an action on the host, and so must not request
@@ -52,12 +59,15 @@ record LocalTask(
     /// The details learned while preparing a task: the resolved image digest, and whether the task writes data to
     /// a local disk.
     record PrepareResult(String imageDigest, boolean hasLocalData) {
+        /// The placeholder for a task that this daemon has not prepared: no image digest and no local data.
         static final PrepareResult NONE = new PrepareResult("", false);
     }
 
+    /// The initial state of a task: no assignment, container or status.
     static final LocalTask UNKNOWN =
             new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), PrepareResult.NONE, Optional.empty(), "");
 
+    /// Creates the state of a task whose container already existed when the daemon started.
     static LocalTask fromFoundTask(AgentEvent.FoundTask found) {
         Phase phase = switch (found.condition()) {
             case CREATED -> Phase.PREPARED;
@@ -77,30 +87,38 @@ record LocalTask(
                 "");
     }
 
+    /// Returns a copy with the leader's latest assignment for this task.
     LocalTask withOrder(Assignment next) {
         return new LocalTask(Optional.of(next), phase, containerId, pid, ports, facts, status, checkOutput);
     }
 
+    /// Returns a copy that is no longer assigned to this node.
     LocalTask withoutOrder() {
         return new LocalTask(Optional.empty(), phase, containerId, pid, ports, facts, status, checkOutput);
     }
 
+    /// Returns a copy in another lifecycle phase, without changing the status reported to the leader.
     LocalTask withPhase(Phase next) {
         return new LocalTask(order, next, containerId, pid, ports, facts, status, checkOutput);
     }
 
+    /// Returns a copy that is ready to start, with the new container's ID and allocated host ports.
     LocalTask withPreparedContainer(String container, List<PortConfig> published, PrepareResult found) {
         return new LocalTask(order, Phase.PREPARED, container, 0, published, found, status, checkOutput);
     }
 
+    /// Returns a copy with another lifecycle phase, container ID and PID.
     LocalTask withPhase(Phase next, String container, long process) {
         return new LocalTask(order, next, container, process, ports, facts, status, checkOutput);
     }
 
+    /// Returns a copy marked as unhealthy, with the failed health check's output.
     LocalTask withUnhealthyPhase(String output) {
         return new LocalTask(order, Phase.UNHEALTHY, containerId, pid, ports, facts, status, output);
     }
 
+    /// Returns a copy with a new task status to report to the leader. The status changes only if the current state
+    /// is not terminal and the new state is later in the lifecycle.
     LocalTask withStatus(Instant now, TaskState state, String message, String err, int exitCode) {
         return withStatus(TaskStatus.of(now, state, message).withError(TaskStatus.Reason.OTHER, err), exitCode);
     }
@@ -136,8 +154,8 @@ record LocalTask(
                 .withStatus(now, TaskState.STARTING, "starting", "", 0);
     }
 
-    /// Returns a copy whose RUNNING status carries an "unhealthy" error. A hung program uses the whole stop grace
-    /// period, and must not count as ready meanwhile.
+    /// Returns a copy that no longer counts as ready, by adding an "unhealthy" error to the RUNNING status. This
+    /// matters because a hung program keeps running for the whole stop grace period.
     LocalTask withUnhealthyStatus() {
         Optional<TaskStatus> reported = status.map(last -> last.state() == TaskState.RUNNING
                 ? last.withError(TaskStatus.Reason.OTHER, "unhealthy: it is being stopped")
@@ -145,8 +163,8 @@ record LocalTask(
         return new LocalTask(order, phase, containerId, pid, ports, facts, reported, checkOutput);
     }
 
-    /// Returns a copy whose STARTING status has the failed health check's output as the message, and the same
-    /// timestamp. The output is not reported as an error, because clients would give up.
+    /// Returns a copy that shows a failed health check's output in the status message of a STARTING task. The
+    /// status keeps the timestamp. The output is not reported as an error, because clients would give up.
     LocalTask withFailedCheckStatus(String output) {
         // A report's message is short, and programs print their errors last.
         String brief = output.length() <= 230
@@ -166,6 +184,7 @@ record LocalTask(
         };
     }
 
+    /// Returns whether the task's status is final, such as complete, failed or shutdown.
     boolean hasTerminalStatus() {
         return status.filter(last -> last.state().isTerminal()).isPresent();
     }

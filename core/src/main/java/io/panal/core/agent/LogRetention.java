@@ -18,6 +18,7 @@ import java.util.TreeMap;
 
 /// The maximum age and total size of the logs that each node keeps for removed tasks.
 public record LogRetention(Duration age, long bytes) {
+    /// The limits for removed tasks' logs if the swarm's labels set none.
     public static final LogRetention DEFAULT = of(Map.of());
 
     /// Limits the number of retained logs on a node, because even a short log needs inodes and memory.
@@ -70,8 +71,8 @@ public record LogRetention(Duration age, long bytes) {
         return surplus;
     }
 
-    /// Returns a log's contribution to its stack's share: the size, with a minimum so that many tiny logs count
-    /// too.
+    /// Returns the bytes charged to a stack for a retained log: the size, with a minimum so that many tiny logs
+    /// count too.
     private long weight(Log log) {
         return Math.max(log.bytes(), 1 + bytes / LOGS_MAX);
     }

@@ -1,7 +1,7 @@
 package io.panal.core.agent;
 
-/// Restricts who resolves the DNS aliases and hostnames of a deployer's service in a network, because a deployer
-/// may choose any name.
+/// Restricts who resolves the DNS aliases and hostnames of a non-admin user's service, because that user may
+/// choose any name.
 ///
 /// @param stack the stack whose tasks resolve these names
 /// @param ownsNetwork whether the network belongs to that stack

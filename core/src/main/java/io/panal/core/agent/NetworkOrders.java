@@ -34,6 +34,7 @@ public record NetworkOrders(
     /// The DNS prefix that, before a service's name, resolves to all tasks of the service, ready or not.
     public static final String ALL_TASKS = "all-tasks.";
 
+    /// The desired network configuration of a node outside a swarm: no overlays or peers.
     public static final NetworkOrders NONE = new NetworkOrders("", 4789, List.of(), List.of(), List.of(), List.of());
 
     public NetworkOrders {
@@ -45,7 +46,7 @@ public record NetworkOrders(
         addresses = List.copyOf(addresses);
     }
 
-    /// Creates network orders without HTTPS settings or moving addresses.
+    /// Creates a node's desired network configuration without HTTPS settings or floating IP addresses.
     public NetworkOrders(
             String nodeAddress,
             int dataPathPort,
@@ -70,6 +71,7 @@ public record NetworkOrders(
             List<Route> closed,
             List<String> tokens,
             HttpsSettings settings) {
+        /// A proxy configuration without certificates, blocked routes or ACME challenges.
         public static final Https NONE = new Https("", List.of(), List.of(), List.of(), HttpsSettings.NONE);
 
         public Https {
@@ -79,6 +81,7 @@ public record NetworkOrders(
             settings = settings == null ? HttpsSettings.NONE : settings;
         }
 
+        /// Returns a copy with different TLS certificates for the proxy.
         Https withCertificates(List<ServedCertificate> others) {
             return new Https(thumbprint, others, closed, tokens, settings);
         }
@@ -122,6 +125,7 @@ public record NetworkOrders(
             named = List.copyOf(named);
         }
 
+        /// Returns a copy of this overlay network with different remote addresses and load-balanced services.
         Overlay withPeersAndServices(List<Peer> newPeers, List<BalancedService> newServices) {
             return new Overlay(
                     id,
@@ -229,6 +233,7 @@ public record NetworkOrders(
                     List.of());
         }
 
+        /// Returns a copy with different tasks behind the service's load balancer.
         BalancedService withBackends(List<Backend> others) {
             return new BalancedService(
                     id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted, scope, slotNames);

@@ -17,26 +17,32 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Tracks the leases of a node's fenced tasks, which may run only while the leader renews the lease. Times are
-/// readings of the node's monotonic clock. Not thread-safe.
+/// Tracks how long this node's tasks with split-brain protection may keep running. Each such task needs a lease, a
+/// time-limited permission that the leader must renew. Times are readings of the node's monotonic clock. Not
+/// thread-safe.
 ///
-/// Before requesting a renewal, the host must guarantee to kill the task when the lease expires. Orders only begin
-/// a lease, because orders may come from a deposed leader; a grant renews or releases the lease.
+/// Before requesting a renewal, the host must guarantee to kill the task when the lease expires. Assigning a task
+/// creates the lease, but cannot renew the lease, because an assignment may come from a deposed leader. Only a
+/// grant from the leader renews or releases the lease.
 public final class NodeLeases {
+    /// The time-limited permission to run of each task that must stop when the node loses the leader.
     private final NavigableMap<Id<Task>, Lease> leases = new TreeMap<>();
-    /// The desired state of each task that is fenced in the latest orders.
+    /// The desired state of each assigned task that may run only with a lease from the leader.
     private final NavigableMap<Id<Task>, TaskState> fencedTasks = new TreeMap<>();
-    /// The tasks that have ended while holding a lease, and must never start again.
+    /// The tasks with split-brain protection that have ended, recorded so that the tasks never start again.
     private final NavigableSet<Id<Task>> endedTasks = new TreeSet<>();
 
     /// The time at which the daemon began a graceful shutdown; empty before that.
     private Optional<Duration> stoppingSince = Optional.empty();
 
+    /// Records that the leader has responded to the request to let tasks keep running through the daemon's planned
+    /// stop.
     private boolean hasShutdownGrant;
 
-    /// A fenced task's permission to run until `end` on the monotonic clock.
+    /// A task's permission to run until `end` on the monotonic clock. The leader renews the permission while the
+    /// node is reachable, which prevents split brain.
     ///
-    /// @param fence the number of the task's fence
+    /// @param fence the task's fencing number
     /// @param isGranted whether the leader has granted the lease to this daemon; only then may the task start
     public record Lease(long fence, Duration end, boolean isGranted) {
         /// Returns whether the lease has expired at a reading of the monotonic clock.
@@ -45,27 +51,33 @@ public final class NodeLeases {
         }
     }
 
-    /// The outcome of a task's lease check before the start: allowed, waiting for a grant, or refused.
+    /// Tells whether a task may start under split-brain protection: the start is allowed, must wait for a lease
+    /// from the leader, or is refused.
     public enum Permission {
+        /// The task may start: its lease from the leader is valid, or no lease is needed.
         GIVEN,
+        /// The task must wait for the leader's permission to run.
         AWAITED,
+        /// The task must not start, and can no longer get the leader's permission.
         REFUSED
     }
 
-    /// Returns a read-only view of all leases, by task ID.
+    /// Returns the tasks' leases (time-limited permissions to run) by task ID, as a read-only map.
     public Map<Id<Task>, Lease> all() {
         return Collections.unmodifiableMap(leases);
     }
 
-    /// Restores a lease that the previous daemon held. The lease counts as not yet granted to this daemon.
+    /// Restores a task's lease (time-limited permission to run) after a daemon restart. Marks the lease as
+    /// inherited, until the leader grants the lease to the new daemon.
     public void adopt(Id<Task> task, long fence, Duration end) {
         leases.put(task, new Lease(fence, end, false));
     }
 
-    /// Begins a lease for each newly fenced task in the orders.
+    /// Begins a lease (time-limited permission to run) for each assigned task that newly needs split-brain
+    /// protection.
     ///
-    /// A task that is already running gets a single lease period without a grant, because the leader counts only
-    /// from the first request.
+    /// A task that is already running may continue for one lease period without the leader's grant. This is safe
+    /// because the leader starts timing the lease only at the first lease request.
     ///
     /// @return whether a lease request should be sent at once
     public boolean onOrders(List<Assignment> orders, Duration now) {
@@ -84,7 +96,8 @@ public final class NodeLeases {
         return needsRequest;
     }
 
-    /// Builds the renewal request for the leader; empty if no task is eligible.
+    /// Builds the request that asks the leader to renew the tasks' leases (time-limited permissions to run); empty
+    /// if no task is eligible.
     ///
     /// @param isGuarded a test of whether the host guarantees to kill a task when the lease expires
     public Optional<LeaseRequest> request(Duration now, Predicate<Id<Task>> isGuarded) {
@@ -100,12 +113,14 @@ public final class NodeLeases {
         return holders.isEmpty() ? Optional.empty() : Optional.of(new LeaseRequest(now, holders, isExtended));
     }
 
-    /// Makes all further requests ask for leases that outlast a planned stop of the daemon.
+    /// Starts requesting longer leases from the leader, so that tasks may keep running during a planned stop of
+    /// the daemon.
     public void beginStop(Duration now) {
         stoppingSince = Optional.of(now);
     }
 
-    /// Returns whether the leader has responded to a request after [#beginStop], or no task needs a lease.
+    /// Returns whether the daemon's shutdown may proceed: the leader has responded to the request for longer task
+    /// leases ([#beginStop]), or no task needs a lease.
     public boolean isReadyToStop() {
         return hasShutdownGrant || leases.isEmpty();
     }
@@ -129,15 +144,17 @@ public final class NodeLeases {
         }
     }
 
-    /// Returns whether a task whose start is in progress may continue. An unexpired lease suffices, because the
-    /// fence may have been added during the start and have no grant yet.
+    /// Returns whether split-brain protection allows a task that is already starting to finish the start.
+    ///
+    /// An unexpired lease (time-limited permission to run) suffices, even if the leader has not granted the lease
+    /// yet. The protection may have been enabled only after the start began.
     public boolean mayContinueStart(Id<Task> task, Duration now) {
         Lease lease = leases.get(task);
         return lease == null ? !endedTasks.contains(task) : !lease.isExpired(now);
     }
 
-    /// Returns whether a task may start now, must wait for a lease grant, or is refused. An unfenced task may
-    /// start.
+    /// Returns whether a task may start now, must wait for a lease from the leader, or is refused. A task without
+    /// split-brain protection needs no lease.
     public Permission startPermission(Id<Task> task, Duration now) {
         Lease lease = leases.get(task);
         if (lease == null) {
@@ -151,7 +168,9 @@ public final class NodeLeases {
         return isGrantPossible ? Permission.AWAITED : Permission.REFUSED;
     }
 
-    /// Returns the tasks whose leases have expired and that are no longer fenced in the leader's orders.
+    /// Returns the tasks with an expired lease that is no longer being renewed. A lease is the leader's
+    /// time-limited permission to run. These tasks are no longer assigned to this node, or their latest assignment
+    /// requires no lease.
     public List<Id<Task>> findAbandonedTasks(Duration now) {
         return leases.entrySet().stream()
                 .filter(lease -> lease.getValue().isExpired(now) && !fencedTasks.containsKey(lease.getKey()))

@@ -19,13 +19,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The difference between two sets of orders for a node, so that a message's size depends on the change and not on
-/// the size of the cluster.
+/// The delta between two desired states of a node, so that a message's size depends on the change and not on the
+/// size of the cluster.
 ///
-/// Only the connection from the leader to the node uses this record. Both ends have the complete orders.
+/// Only the connection from the leader to the node uses this record. Both ends have the complete state.
 ///
-/// @param since the generation of the orders to which the changes apply
-/// @param rest the new orders without tasks, volumes, known networks, node addresses, overlays and certificates;
+/// @param since the generation of the state to which the changes apply
+/// @param rest the new state without tasks, volumes, known networks, node addresses, overlays and certificates;
 ///     includes the checklist only if changed
 /// @param overlays the overlays whose endpoints or services have changed
 /// @param settings the overlays that were added, removed or otherwise changed, without endpoints and services.
@@ -54,6 +54,7 @@ public record OrderChanges(
             Difference<Peer, String> peers,
             Difference<BalancedService, Id<Service>> services,
             Map<String, Difference<Backend, String>> backends) {
+        /// Computes the changes to peers, services and backends between two versions of an overlay network.
         private static Members between(Overlay before, Overlay after) {
             Map<String, Difference<Backend, String>> backends = new TreeMap<>();
             var services = Difference.between(before.services(), after.services(), BalancedService::id);
@@ -71,6 +72,7 @@ public record OrderChanges(
                     backends);
         }
 
+        /// Returns the overlay's version of the service with the same ID, if any.
         private static Optional<BalancedService> find(BalancedService service, Overlay overlay) {
             if (overlay.services() instanceof SharedList<?, BalancedService> shared) {
                 return shared.find(service.id().value());
@@ -79,6 +81,7 @@ public record OrderChanges(
             return at < 0 ? Optional.empty() : Optional.of(overlay.services().get(at));
         }
 
+        /// Returns an overlay's services with these service and backend changes applied.
         private List<BalancedService> applyToServices(Overlay before) {
             List<BalancedService> put = services.put().stream()
                     .map(service -> Optional.ofNullable(
@@ -90,11 +93,13 @@ public record OrderChanges(
             return new Difference<>(put, services.gone()).applyTo(before.services(), BalancedService::id);
         }
 
+        /// Returns whether the overlay's peers and services are unchanged.
         private boolean isEmpty() {
             return peers.isEmpty() && services.isEmpty();
         }
     }
 
+    /// Computes the delta that the leader sends to bring a node's desired state from `previous` to `next`.
     static OrderChanges between(Assignments previous, Assignments next) {
         List<Overlay> had = previous.network().overlays();
         Difference<Overlay, Id<Network>> changed =
@@ -130,13 +135,14 @@ public record OrderChanges(
                         .filter(difference -> !difference.isEmpty()));
     }
 
+    /// Returns a copy of this delta with a function applied to each new or changed task.
     OrderChanges mapTasks(UnaryOperator<Assignment> change) {
         List<Assignment> put = tasks.put().stream().map(change).toList();
         var changedTasks = new Difference<>(put, tasks.gone());
         return new OrderChanges(since, rest, changedTasks, volumes, known, overlays, nodes, settings, certificates);
     }
 
-    /// Applies the changes to the previous orders, and returns the complete new orders.
+    /// Applies this delta to a node's previous desired state, and returns the complete new state.
     Assignments applyTo(Assignments previous) {
         Map<Id<Network>, Overlay> carried = overlaysById(previous);
         Map<Id<Network>, Members> changed = new TreeMap<>();
@@ -169,20 +175,24 @@ public record OrderChanges(
                 lists);
     }
 
+    /// Indexes the overlay networks of a node's desired state by network ID.
     private static Map<Id<Network>, Overlay> overlaysById(Assignments orders) {
         Map<Id<Network>, Overlay> overlays = new TreeMap<>();
         orders.network().overlays().forEach(overlay -> overlays.put(overlay.id(), overlay));
         return overlays;
     }
 
+    /// Returns only an overlay's settings, because peers and services are sent as separate deltas.
     private static Overlay withoutPeersAndServices(Overlay overlay) {
         return overlay.withPeersAndServices(List.of(), List.of());
     }
 
-    /// The lists of [NetworkOrders] that are sent as differences.
+    /// The lists in a node's desired network configuration ([NetworkOrders]) that the leader sends as deltas.
     private record NetworkLists(
             List<Overlay> overlays, List<Network> known, List<String> nodes, List<ServedCertificate> certificates) {}
 
+    /// Returns a copy of a node's desired state with other task, volume and network lists. These lists are the
+    /// parts that are sent as deltas.
     private static Assignments withLists(
             Assignments orders, List<Assignment> tasks, List<VolumeOrder> volumes, NetworkLists lists) {
         NetworkOrders network = orders.network();

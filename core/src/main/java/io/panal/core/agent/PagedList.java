@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 /// Sharing lets two versions be compared without reading most elements. The last comparison is cached, because a
 /// thousand nodes need the same difference.
 public final class PagedList<T> {
+    /// The target number of elements in a page; a page is split at twice this size.
     private static final int PAGE_SIZE = 64;
 
     /// An element that differs between two versions of the list; a side is empty if that version lacks the key.
@@ -23,12 +24,15 @@ public final class PagedList<T> {
     ///     lists
     private record Comparison<T>(Object version, List<Change<T>> changes) {}
 
+    /// Extracts the unique key by which the elements are sorted.
     private final Function<T, String> key;
 
     /// The elements in key order, split into non-empty pages.
     private final List<List<T>> pages;
 
+    /// An identity token for this version of the list, used as the key of cached comparisons.
     private final Object version = new Object();
+    /// The cached difference from the most recently compared version of the list.
     private Comparison<T> lastComparison = new Comparison<>(version, List.of());
 
     private PagedList(Function<T, String> key, List<List<T>> pages) {
@@ -72,6 +76,7 @@ public final class PagedList<T> {
         return isChanged ? new PagedList<>(key, next) : this;
     }
 
+    /// Returns the element with a key, by binary search.
     Optional<T> find(String sought) {
         List<T> page = pages.isEmpty() ? List.of() : pages.get(pageOf(sought));
         int at = Difference.lowerBound(sought, page, 0, key);
@@ -80,6 +85,7 @@ public final class PagedList<T> {
                 : Optional.empty();
     }
 
+    /// Returns the lowest key in the page at this index.
     private String firstKey(int page) {
         return key.apply(pages.get(page).getFirst());
     }
@@ -99,6 +105,7 @@ public final class PagedList<T> {
         return low;
     }
 
+    /// Splits sorted elements into immutable pages, and appends the pages to `into`.
     private static <T> void splitIntoPages(List<T> elements, List<List<T>> into) {
         for (int from = 0; from < elements.size(); ) {
             int to = elements.size() - from < 2 * PAGE_SIZE ? elements.size() : from + PAGE_SIZE;
@@ -118,6 +125,7 @@ public final class PagedList<T> {
         return lastComparison.changes();
     }
 
+    /// Computes the changes since a previous version of the list, skipping the pages that both versions share.
     @SuppressWarnings("ReferenceEquality") // shared pages are the same object
     private List<Change<T>> diffPages(PagedList<T> previous) {
         List<T> before = new ArrayList<>();
@@ -139,6 +147,7 @@ public final class PagedList<T> {
         return diffElements(before, after);
     }
 
+    /// Returns the added, changed and removed elements between two lists sorted by key.
     @SuppressWarnings("ReferenceEquality") // most elements are the same object
     private List<Change<T>> diffElements(List<T> before, List<T> after) {
         List<Change<T>> changes = new ArrayList<>();

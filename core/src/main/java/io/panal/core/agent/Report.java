@@ -16,12 +16,18 @@ import java.util.Optional;
 /// report always fits into a Raft log entry.
 public record Report(Id<Task> task, TaskStatus status) {
     // These texts stay in the state for each task of the node, and for each task in its services' histories.
+    /// The length at which a task's reported error is truncated.
     private static final int ERROR_CHARACTERS_MAX = 1024;
+    /// The length at which a task's reported status message is truncated.
     private static final int MESSAGE_CHARACTERS_MAX = 256;
+    /// The length at which a reported container ID is truncated.
     private static final int ID_CHARACTERS_MAX = 64;
+    /// Limits a reported image digest to the length of `sha256:` plus 64 digits.
     private static final int DIGEST_CHARACTERS_MAX = 71;
 
+    /// Limits the estimated size of a task's reported ports, so that the report fits into the Raft log.
     private static final int PORTS_BYTES_MAX = 1 << 20;
+    /// The estimated memory size of one reported port, without the name.
     private static final int PORT_BYTES = 64;
 
     public Report {
@@ -53,8 +59,8 @@ public record Report(Id<Task> task, TaskStatus status) {
         }
     }
 
-    /// Estimates the heap bytes of the report's strings and ports. The message size is no measure, because an
-    /// empty port takes only two bytes there.
+    /// Estimates the heap bytes of the report's strings and ports. The serialized size would underestimate the
+    /// heap, because an empty port serializes to only two bytes.
     public long bytes() {
         int container = status.containerStatus()
                 .map(state -> state.containerId().length() + state.imageDigest().length())
@@ -71,6 +77,7 @@ public record Report(Id<Task> task, TaskStatus status) {
                 + bytes(status.portStatus().ports());
     }
 
+    /// Estimates the memory size of a task's reported ports.
     private static long bytes(List<PortConfig> ports) {
         return ports.stream()
                 .mapToLong(port -> PORT_BYTES + 3L * port.name().length())

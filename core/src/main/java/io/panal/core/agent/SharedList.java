@@ -6,15 +6,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// A node's lazy projection of a [PagedList] that all nodes of a network share. Immutable, but not thread-safe.
+/// A lazy per-node view of a [PagedList], which lets all nodes of a network share one underlying list. Immutable,
+/// but not thread-safe.
 ///
 /// Creation reads no element, and a comparison with a previous version reads only the changed elements. The leader
-/// needs all elements only for the first orders of a session.
+/// needs all elements only to send a newly connected node the full desired state.
 ///
 /// @param <S> the type of the shared elements
 public final class SharedList<S, T> extends AbstractList<T> {
+    /// The backing list, which is shared among all nodes of a network.
     private final PagedList<S> pages;
+    /// Maps a shared element to the version for one node, or to empty to omit the element.
     private final Function<S, Optional<T>> projection;
+    /// The cached elements of this lazy list; empty until first needed.
     private Optional<List<T>> materialized = Optional.empty();
 
     /// Creates a projection of a shared list, without reading any element.
@@ -31,6 +35,7 @@ public final class SharedList<S, T> extends AbstractList<T> {
         return list instanceof SharedList<?, ?> ? list : List.copyOf(list);
     }
 
+    /// Computes all elements of this lazy list on first use, and caches the result.
     private List<T> materialize() {
         if (materialized.isEmpty()) {
             materialized = Optional.of(pages.stream()
@@ -40,6 +45,7 @@ public final class SharedList<S, T> extends AbstractList<T> {
         return materialized.get();
     }
 
+    /// Looks up an element by key, without computing the whole lazy list.
     Optional<T> find(String key) {
         return pages.find(key).flatMap(projection);
     }
@@ -54,7 +60,8 @@ public final class SharedList<S, T> extends AbstractList<T> {
         return materialize().size();
     }
 
-    /// Returns the backing list of another shared list with the same projection; otherwise empty.
+    /// Returns the underlying list of `other`, so that two lists can be compared without computing the projected
+    /// elements. Empty unless `other` is a shared list with the same projection function.
     @SuppressWarnings("unchecked") // equal functions take the same elements
     private Optional<PagedList<S>> pagesOf(Object other) {
         return other instanceof SharedList<?, ?> list && list.projection.equals(projection)
@@ -62,10 +69,11 @@ public final class SharedList<S, T> extends AbstractList<T> {
                 : Optional.empty();
     }
 
-    /// Computes the difference from a previous list by reading only the changed pages.
+    /// Returns the elements that were added, changed or removed since an earlier version of this list. Skips the
+    /// pages (blocks of elements) that both versions share.
     ///
-    /// @return empty if the previous list is not the same kind of projection, so that the caller must compare all
-    ///     elements
+    /// @return empty if `previous` was not derived from the shared list in the same way, so that the caller must
+    ///     compare all elements
     <K extends Comparable<K>> Optional<Difference<T, K>> changesSince(List<T> previous, Function<T, K> key) {
         return pagesOf(previous).map(known -> {
             List<T> put = new ArrayList<>();

@@ -9,16 +9,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Deduplicates the spec among the tasks of a revision, both in a message with orders and in the node's memory.
+/// Deduplicates the spec among the tasks of a service revision, both in the leader's messages and in the node's
+/// memory.
 ///
 /// Otherwise a node would get a copy for each task, including the ended tasks in each slot's history.
 final class SharedSpecs {
-    /// The first task seen with each distinct spec, by service ID.
+    /// The tasks whose specs are reused by later tasks with an equal spec, by service ID. Contains the first task
+    /// seen with each distinct spec.
     private final Map<Id<Service>, List<Assignment>> holders = new LinkedHashMap<>();
 
+    /// The received tasks that carried a full spec, by task ID, for resolving later references in the same
+    /// message.
     private final Map<String, Assignment> byTask = new LinkedHashMap<>();
 
-    /// Returns an earlier task with the same spec, or records this task as the first and returns empty.
+    /// Finds an earlier task with an equal spec, so that both tasks can share one copy. If there is none, records
+    /// this task for later lookups and returns empty.
     private Optional<Assignment> findOrAdd(Assignment task) {
         List<Assignment> known = holders.computeIfAbsent(task.service().id(), _ -> new ArrayList<>());
         for (Assignment holder : known) {
@@ -30,7 +35,8 @@ final class SharedSpecs {
         return Optional.empty();
     }
 
-    /// Returns the task without a spec if an earlier task of the message has the same spec. Called at the leader.
+    /// Avoids sending the same spec twice in one message from the leader. Returns the task without its spec if an
+    /// earlier task of the message has the same spec.
     ///
     /// @param references a map that receives the earlier task's ID, keyed by this task's ID
     Assignment strip(Assignment task, Map<String, String> references) {
@@ -40,12 +46,14 @@ final class SharedSpecs {
         return holder.isPresent() ? task.withoutSpec() : task;
     }
 
-    /// Records a task of the previous orders, so that new tasks can share its spec. Called at the node.
+    /// Caches the spec of a task that this node already has, so that new tasks of the same service revision can
+    /// share the spec in memory.
     void remember(Assignment task) {
         var _ = findOrAdd(task);
     }
 
-    /// Restores the spec that [#strip] removed. Called at the node for each task, in message order.
+    /// Fills in a received task's spec, which [#strip] removed from the leader's message as a duplicate. The node
+    /// calls this method for each task, in message order.
     Assignment restore(Assignment task, Map<String, String> references) {
         String holder = references.get(task.task().value());
         if (holder != null) {

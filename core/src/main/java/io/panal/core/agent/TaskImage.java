@@ -9,9 +9,9 @@ import io.panal.core.text.ImageNames;
 ///
 /// @param registryAuth the registry credentials in Base64; empty if none
 /// @param managerDigest the image's digest, as in [Revision]
-/// @param isConfined whether a deployer chose the image's registry
+/// @param isConfined whether a non-admin user chose the image's registry
 public record TaskImage(String reference, String registryAuth, String managerDigest, boolean isConfined) {
-    /// Creates an image request without the restrictions for deployers.
+    /// Creates an image request without the restrictions for non-admin users.
     public TaskImage(String reference, String registryAuth, String managerDigest) {
         this(reference, registryAuth, managerDigest, false);
     }

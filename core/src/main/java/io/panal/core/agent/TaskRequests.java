@@ -155,6 +155,7 @@ public final class TaskRequests {
                 .orElseThrow(() -> new IllegalArgumentException("the task has no container spec"));
     }
 
+    /// Copies a task's capabilities, sysctls, ulimits and other security settings to the `HostConfig` JSON.
     private static void addSecurityOptions(ObjectNode host, ContainerSpec spec) {
         host.put("ReadonlyRootfs", spec.readOnly()).put("OomScoreAdj", spec.oomScoreAdj());
         set(host, "Init", spec.init());
@@ -185,6 +186,7 @@ public final class TaskRequests {
         });
     }
 
+    /// Copies a task's network mode, DNS settings, extra hosts and host ports to a container create request.
     private static void addNetwork(ObjectNode request, ObjectNode host, Assignment order) {
         ContainerSpec spec = container(order);
         host.put("NetworkMode", order.onHost() ? "host" : "");
@@ -211,6 +213,7 @@ public final class TaskRequests {
         }
     }
 
+    /// Copies a task's CPU, memory, swap and PID limits to the `HostConfig` JSON.
     private static void addLimits(ObjectNode host, TaskSpec.ResourceRequirements resources) {
         TaskSpec.Limit limit = resources.limits().orElse(new TaskSpec.Limit(0, 0, 0));
         host.put("NanoCpus", limit.nanoCpus()).put("Memory", limit.memoryBytes());
@@ -220,6 +223,7 @@ public final class TaskRequests {
         set(host, "MemorySwappiness", resources.memorySwappiness());
     }
 
+    /// Returns the labels of a task's container: the user's labels plus `com.docker.swarm.*`.
     private static Map<String, String> labels(Assignment order, Id<Node> node) {
         Map<String, String> labels = new TreeMap<>(container(order).labels());
         labels.put("com.docker.swarm.node.id", node.value());
@@ -251,15 +255,19 @@ public final class TaskRequests {
         return json;
     }
 
+    /// Expands placeholders such as `{{.Task.Slot}}`; throws if the template is invalid.
     private static String expand(TaskTemplate template, String text) {
         return template.expand(text)
                 .orElseThrow(() -> new IllegalArgumentException("expanding template failed: \"%s\"".formatted(text)));
     }
 
+    /// Serializes a value into a field of a JSON object.
     private static void set(ObjectNode object, String field, Object value) {
         object.set(field, Codec.JSON.tree(value));
     }
 
+    /// Converts the assembled JSON to a container create request. An empty entrypoint is dropped, so that the
+    /// image's entrypoint applies.
     private static CreateContainer toCreateRequest(ObjectNode request) {
         request.putObject("NetworkingConfig");
         if (request.path("Entrypoint").isEmpty()) {

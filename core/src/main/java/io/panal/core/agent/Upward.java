@@ -29,12 +29,13 @@ public sealed interface Upward {
             boolean keepsBackends,
             Optional<Membership.Report> report)
             implements Upward {
-        /// Creates a session's first message without a membership report.
+        /// Creates a node's first message to the leader, without a membership report.
         public Hello(Node.Description description, String address, String managerAddress) {
             this(description, address, managerAddress, true, true, Optional.empty());
         }
 
-        /// Creates a session's first message with a membership report, which supplies the Raft address.
+        /// Creates a node's first message to the leader, with a membership report that supplies the Raft
+        /// address.
         public Hello(Node.Description description, String address, Membership.Report report) {
             this(description, address, report.managerAddress(), true, true, Optional.of(report));
         }
@@ -47,7 +48,8 @@ public sealed interface Upward {
         }
     }
 
-    /// Updates the membership report that the node sent in [Hello].
+    /// A node's message to the leader that updates the membership details from [Hello], such as the Raft address
+    /// and certificate expiry.
     record OfMembership(Membership.Report report) implements Upward {
         public OfMembership {
             Objects.requireNonNull(report, "a message about the membership needs a report");
@@ -63,14 +65,15 @@ public sealed interface Upward {
         }
     }
 
-    /// A batch of task status reports.
+    /// A batch of task status reports from a node to the leader.
     record Reports(List<Report> reports) implements Upward {
         public Reports {
             reports = List.copyOf(reports);
         }
     }
 
-    /// Acknowledges that the node's kernel network state matches the orders up to this generation.
+    /// Confirms to the leader that the node has applied the network configuration. `generation` is the sequence
+    /// number of the applied desired state.
     record Connected(long generation) implements Upward {}
 
     /// Requests addresses for a standalone container (`docker run`) on a swarm network. The leader responds with
@@ -94,8 +97,8 @@ public sealed interface Upward {
         }
     }
 
-    /// Releases the overlay attachments of standalone containers that are gone. The node repeats this message
-    /// until the orders no longer contain the attachments.
+    /// Asks the leader to release the overlay addresses of standalone containers that are gone. The node repeats
+    /// this message until the attachments leave the desired state.
     record Drops(List<Id<Guest>> guests) implements Upward {
         public Drops {
             guests = List.copyOf(guests);
@@ -109,7 +112,8 @@ public sealed interface Upward {
         }
     }
 
-    /// Reports the state of the node's volumes. Sent after the first orders of a session, and after each change.
+    /// Reports the state of the node's volumes to the leader. Sent after the first desired state of a session, and
+    /// after each change.
     record OfVolumes(VolumeReports reports) implements Upward {
         public OfVolumes {
             Objects.requireNonNull(reports, "a message about volumes needs reports");
@@ -126,8 +130,8 @@ public sealed interface Upward {
         }
     }
 
-    /// Requests the renewal of leases. Sent periodically while the node has fenced tasks, which a leader of 0.2.0
-    /// never assigns.
+    /// Asks the leader to renew the leases of fenced tasks, which must stop when the node loses the leader. Sent
+    /// periodically while the node has such tasks; a leader of 0.2.0 never assigns any.
     record OfLeases(LeaseRequest request) implements Upward {
         public OfLeases {
             Objects.requireNonNull(request, "a message about leases needs a request");

@@ -2,18 +2,18 @@ package io.panal.core.agent;
 
 import io.panal.core.model.Volume;
 
-/// Decides a node's next step for a pinned volume that the node owns or has owned. Each step is a single atomic
-/// change on disk, so a killed node resumes with the same decision.
+/// Decides the next reconciliation step for a volume that is or was bound (pinned) to this node. Each step is a
+/// single atomic change on disk, so a killed node resumes with the same decision.
 public final class VolumeCustody {
     private VolumeCustody() {}
 
-    /// The observed state of a pinned volume on this node's disk.
+    /// The observed state of a node-bound volume on this node's disk.
     ///
-    /// @param epoch the ownership epoch of the copy under the volume's name; 0 if that is not a copy of this
-    ///     volume
+    /// @param epoch the ownership epoch of the local data with the volume's name; 0 if that data is not a copy of
+    ///     this volume
     /// @param isFrozen whether containers are blocked from starting with the volume
-    /// @param hasArrival whether the order's transfer has delivered a complete copy to this node
-    /// @param wasRemoved whether a user removed the copy of the order's epoch with `docker volume rm`
+    /// @param hasArrival whether the transfer that the leader requested has delivered a complete copy to this node
+    /// @param wasRemoved whether a user ran `docker volume rm` on the copy with the epoch that the leader expects
     /// @param hasVanished whether the volume had files, and is now empty although no container deleted the files
     public record LocalState(
             Volume.Content content,
@@ -25,29 +25,33 @@ public final class VolumeCustody {
 
     /// The next change to a local volume, or the status to report if no change is needed.
     public enum Step {
-        /// Creates the volume if missing, and marks the volume with the order's epoch.
+        /// Creates the volume if missing, and records on disk the ownership epoch that the leader has
+        /// assigned.
         CLAIM,
-        /// Moves the transferred copy into place, under the volume's name and with the order's epoch.
+        /// Moves the transferred copy into place under the volume's name, with the ownership epoch that the
+        /// leader has assigned.
         INSTALL,
         /// Renames the local volume out of the way, once no running container uses the volume.
         SET_ASIDE,
+        /// Deletes the local copy of a volume that is being removed from the swarm.
         DELETE,
         /// Blocks containers from starting with the volume.
         FREEZE,
         /// Allows containers to start with the volume again.
         THAW,
-        /// The local copy matches the order.
+        /// The local volume already matches the desired state.
         KEPT,
         /// The node should have the volume's data, but does not.
         MISSING,
-        /// The volume was removed from this node, or has a separate file system and so is not pinned.
+        /// The volume was removed from this node, or has a separate file system and so is not bound to a node.
         GONE,
-        /// The node no longer holds the copy of an earlier epoch.
+        /// The volume's previous owner no longer has the outdated copy.
         RELEASED,
+        /// The local volume needs neither a change nor a status report.
         NOTHING
     }
 
-    /// Returns the next step that brings a volume's local state closer to the leader's order.
+    /// Returns the next step that brings a local volume closer to the desired state from the leader.
     public static Step next(VolumeOrder order, LocalState local) {
         boolean isOld = local.epoch() > 0 && local.epoch() < order.epoch();
         return switch (order.role()) {
@@ -66,6 +70,7 @@ public final class VolumeCustody {
         };
     }
 
+    /// Returns the next reconciliation step for a volume that the leader has assigned to this node.
     private static Step nextAsOwner(VolumeOrder.Own ownership, long epoch, LocalState local) {
         if (ownership.state() == Volume.State.REMOVING) {
             return local.epoch() > 0 ? Step.DELETE : Step.GONE;

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The desired state of a pinned volume on a node, as sent by the leader.
+/// The desired state of a node-bound (pinned) volume on one node, as sent by the leader.
 ///
-/// A node leaves a volume without an order untouched, so a leader with outdated state destroys nothing.
+/// A node leaves all unmentioned volumes untouched, so a leader with outdated state destroys nothing.
 ///
 /// @param epoch the volume's current ownership epoch
 public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> labels, long epoch, Role role) {
@@ -22,7 +22,8 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
         }
     }
 
-    /// Returns the sort key of this order, which is unique among a node's volume orders.
+    /// Returns the key that identifies and sorts this volume instruction within a node's desired state. The key is
+    /// the volume's ID, with a suffix for an incoming transfer or a standby replica.
     public String key() {
         return volume
                 + switch (role) {
@@ -33,13 +34,13 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
                 };
     }
 
-    /// The node's role for a pinned volume: owner, transfer target, standby or previous owner.
+    /// A node's role for a volume: owner, transfer target, host of the standby replica, or previous owner.
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     public sealed interface Role {}
 
-    /// Makes the node the volume's owner, optionally with a transfer, backup, verification or standby to serve.
+    /// Makes the node the volume's owner, which may also have to send, back up, verify or replicate the volume.
     ///
-    /// @param arrival the ID of the transfer or standby whose copy provides the data; empty if the node creates
+    /// @param arrival the ID of the transfer or standby replica that provides the data; empty if the node creates
     ///     the volume
     /// @param users the names of the services that mount the volume
     public record Own(
@@ -59,44 +60,44 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// Authorizes another node to fetch the volume from the owner during a transfer.
     ///
     /// @param isLast whether this is the final pass, during which nothing may use the volume
-    /// @param isFailback whether nothing is sent, and the owner only reports whether the files still match the
-    ///     standby's last round
+    /// @param isFailback whether nothing is sent, and the owner only reports whether the files are unchanged since
+    ///     the last replication
     public record Send(String transfer, Id<Node> to, boolean isLast, boolean isFailback) {}
 
-    /// Authorizes the standby's node to fetch replication rounds of the volume. Volumes with the same standby are
-    /// captured at the same instant.
+    /// Makes a volume's owner serve changes to the node with the volume's standby replica. Volumes with the same
+    /// standby ID are captured at the same instant.
     ///
-    /// @param round the number of the round for which the tasks may be paused; 0 if no round is running or a
-    ///     disruption budget forbids a pause. May change during a round
-    /// @param handover the round's purpose in a handover; empty for a regular round
+    /// @param round the number of the replication pass for which the tasks may be paused; 0 if no pass is running
+    ///     or a disruption budget forbids a pause. May change during a pass
+    /// @param handover the pass's purpose in a switchover to the replica; empty for a regular pass
     public record ServeStandby(String standby, Id<Node> to, long round, Optional<HandoverRound> handover) {
-        /// Returns whether this is a handover's final round: all tasks have exited, so the round copies every
-        /// write.
+        /// Returns whether this is the final replication pass before a volume switches to its replica. All
+        /// tasks have exited, so the pass copies every write.
         public boolean isLast() {
             return handover.filter(kind -> kind != HandoverRound.CATCH_UP).isPresent();
         }
     }
 
-    /// The kinds of replication round during the handover of a volume to its standby.
+    /// The kinds of replication pass during a volume's switchover to its standby replica on another node.
     public enum HandoverRound {
-        /// A round while the tasks are still running, shortly before the tasks are stopped.
+        /// A replication pass shortly before the tasks are stopped for a volume's switchover.
         CATCH_UP,
+        /// The final replication pass of a volume's switchover, after all tasks have exited.
         LAST,
-        /// A final round that writes nothing to the owner's disk.
+        /// A final replication pass that writes nothing to the source node's disk.
         RESCUE
     }
 
-    /// Makes the node keep a standby (replica) of the volume, stored where a transfer with the same ID would put
-    /// its copy.
+    /// Makes the node keep a standby replica of another node's volume.
     ///
-    /// All orders with the same standby have the same round and source, and a round updates all these copies
-    /// atomically.
+    /// The replica is stored where a transfer with the same ID would put its copy. All volumes with the same
+    /// standby ID share the source, and each replication pass updates these volumes atomically.
     ///
-    /// @param round the number of the replication round to run; 0 between rounds. Numbers increase, and the node
-    ///     never runs a round at or below the last completed round
-    /// @param source the owner's address; empty between rounds
+    /// @param round the number of the replication pass to run, the same for all these volumes; 0 between passes.
+    ///     Numbers increase, and the node skips any number up to the last completed pass
+    /// @param source the owner's address; empty between passes
     /// @param images the images of the volume's services, which the node needs for a failover
-    /// @param isLast whether the round ends a handover; the source then waits for the same order
+    /// @param isLast whether the pass ends a switchover; the source then waits for the same instruction
     public record KeepStandby(
             String standby, long round, Optional<FromNode> source, List<TaskImage> images, boolean isLast)
             implements Role {
@@ -105,7 +106,7 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
         }
     }
 
-    /// Makes the node delete a standby copy that will never be used.
+    /// Makes the node delete an obsolete standby replica of a volume.
     public record DeleteStandby(String standby) implements Role {}
 
     /// A backup that the volume's owner must take. Volumes with the same run ID are frozen together.
@@ -146,8 +147,8 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
         }
     }
 
-    /// A supporting service that the services under backup verification depend on. Runs only the commands that
-    /// belong to its own mounts.
+    /// A dependency that is started alongside the tested services during a backup verification. Only the commands
+    /// configured on the dependency's own volume mounts run in the dependency.
     public record Partner(Assignment service, List<Copy> copies) {
         public Partner {
             copies = List.copyOf(copies);
@@ -204,11 +205,11 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param volume the name of the source volume, which stays unchanged
     public record FromCopy(String volume) implements Source {}
 
-    /// Makes the previous owner keep its copy unchanged until the new owner has confirmed the data, or while a
-    /// failback is possible.
+    /// Makes a volume's previous node keep its copy unchanged until the new node has confirmed the data, or while
+    /// a failback is possible.
     public record Hold() implements Role {}
 
-    /// Makes the previous owner rename its copy out of the way.
+    /// Tells a volume's previous owner node to free the volume's name, by renaming the outdated local copy.
     ///
     /// @param isMoved whether the node may delete the copy later
     public record Release(boolean isMoved) implements Role {}

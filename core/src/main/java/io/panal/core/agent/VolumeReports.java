@@ -22,13 +22,16 @@ import java.util.TreeMap;
 /// @param inDocker the names of volumes that have files in a Docker on the same server, but not in Panal
 public record VolumeReports(
         List<Report> reports, Map<String, Volume.Content> unclaimed, Optional<Long> freeBytes, List<String> inDocker) {
-    /// Limits the unclaimed volumes, and separately Docker's volumes, in a node's message.
+    /// The maximum number of unmanaged volumes in a node's report to the leader. These are local volumes that the
+    /// swarm does not track. The same limit applies separately to Docker's volumes.
     public static final int UNCLAIMED_MAX = 2000;
 
-    /// Limits the reports about pinned volumes in a node's message.
+    /// Limits the swarm-managed volumes in a node's report to the leader.
     public static final int REPORTS_MAX = 10_000;
 
+    /// Limits the length of a volume name that a node reports to the leader.
     private static final int NAME_CHARACTERS_MAX = 255;
+    /// The length at which a node's error or notice about a volume is truncated.
     private static final int TEXT_CHARACTERS_MAX = 1024;
 
     public VolumeReports {
@@ -44,14 +47,14 @@ public record VolumeReports(
         unclaimed = Collections.unmodifiableMap(new TreeMap<>(unclaimed));
     }
 
-    /// Creates a message without free space or Docker's volumes.
+    /// Creates a node's volume report that omits the free disk space and Docker's volumes.
     public VolumeReports(List<Report> reports, Map<String, Volume.Content> unclaimed) {
         this(reports, unclaimed, Optional.empty(), List.of());
     }
 
-    /// A node's status for a single pinned volume.
+    /// A node's status for a single swarm-managed volume.
     ///
-    /// @param epoch the epoch of the order to which the report responds
+    /// @param epoch the ownership epoch in the desired state to which the report responds
     /// @param diskFault the way in which writes to the volume's file system fail; empty if writes work
     public record Report(Id<Volume> volume, long epoch, OrderStatus news, Optional<Volume.DiskFault> diskFault) {
         /// Creates a report for a volume without a disk fault.
@@ -65,13 +68,14 @@ public record VolumeReports(
         }
     }
 
-    /// The progress or result of a volume order on a node.
+    /// A node's progress or result in bringing a volume to the desired state.
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     public sealed interface OrderStatus {}
 
-    /// Reports that the owner, or a previous owner that must hold a copy, has the volume's data.
+    /// Reports that the node has a volume's data, either as the owner or as a previous owner that must keep a
+    /// copy.
     ///
-    /// @param ownEpoch the epoch of the node's copy
+    /// @param ownEpoch the ownership version of the node's copy
     /// @param sizeBytes the volume's size; negative until measured
     /// @param notice the step that is still needed before the data is complete; empty if none
     public record Kept(long ownEpoch, long sizeBytes, String notice) implements OrderStatus {
@@ -80,23 +84,25 @@ public record VolumeReports(
         }
     }
 
-    /// Reports that the owner cannot carry out the volume's order yet, with the reason.
+    /// Reports why the node cannot bring its volume to the desired state yet.
     public record Waiting(String why) implements OrderStatus {
         public Waiting {
             why = truncate(why);
         }
     }
 
-    /// Reports a copy of a volume for which the node has no order. The report carries that copy's epoch.
+    /// Reports that the node has a copy of a volume that the leader has not assigned to the node. The report
+    /// carries the copy's epoch (ownership version).
     public record Unordered() implements OrderStatus {}
 
-    /// Reports that the owner does not have the volume's data.
+    /// Reports that a volume's data is missing from the node that should store the volume.
     public record Missing() implements OrderStatus {}
 
-    /// Reports that the volume was removed on purpose, or is not eligible for pinning.
+    /// Reports that the volume was removed on purpose, or cannot be bound to a node.
     public record Gone() implements OrderStatus {}
 
-    /// Reports that a previous owner no longer has a copy under the volume's name.
+    /// Reports that a volume's previous owner node has given up the volume, and keeps no copy under the volume's
+    /// name.
     public record Released() implements OrderStatus {}
 
     /// Reports the target node's progress in a phase of a volume transfer.
@@ -106,13 +112,14 @@ public record VolumeReports(
         }
     }
 
-    /// Reports that a replication round is durably stored on the standby's disk.
+    /// Reports that a replication pass has finished, and that the standby node has stored the volume's data
+    /// durably.
     ///
-    /// @param capturedAfter an upper bound for the time from the round's start on this node to the captured
-    ///     instant
+    /// @param capturedAfter the longest possible time between the start of the pass on this node and the point in
+    ///     time that the replica reflects
     /// @param pause the time for which the tasks were paused; zero if not paused
-    /// @param notice the reason why an image for a failover is missing; empty if all images are present
-    /// @param isEmpty whether the round found no file in any volume
+    /// @param notice the reason why an image needed for a failover is missing; empty if all images are present
+    /// @param isEmpty whether the pass found no file in any volume
     public record RoundDone(
             String standby, long round, Duration capturedAfter, Duration pause, String notice, boolean isEmpty)
             implements OrderStatus {
@@ -122,23 +129,24 @@ public record VolumeReports(
             notice = truncate(notice);
         }
 
-        /// Returns a copy with a different explanation of a missing failover image.
+        /// Returns a copy of this replication report with a new notice. The notice explains why a container
+        /// image that a failover needs is missing.
         public RoundDone withNotice(String next) {
             return new RoundDone(standby, round, capturedAfter, pause, next, isEmpty);
         }
     }
 
-    /// Reports that a replication round has failed and left the standby unchanged. The leader schedules the next
-    /// round.
+    /// Reports that a replication pass has failed, and left the volume's standby replica unchanged. The leader
+    /// schedules the next pass.
     ///
-    /// @param isFull whether the standby's node lacks disk space
+    /// @param isFull whether the replica's node lacks disk space
     public record RoundFailed(String standby, long round, String reason, boolean isFull) implements OrderStatus {
         public RoundFailed {
             reason = reason.isBlank() ? "the node gave no reason" : truncate(reason);
         }
     }
 
-    /// Reports that the node has no complete copy of this standby, either not yet or no longer.
+    /// Reports that the node has no complete standby replica of the volume, either not yet or no longer.
     public record NoStandby(String standby) implements OrderStatus {}
 
     /// Reports that a backup has completed, or has passed verification.
@@ -160,6 +168,7 @@ public record VolumeReports(
         }
     }
 
+    /// Reduces a node's untrusted message to a single printable line of limited length.
     private static String truncate(String text) {
         return Printable.line(text, TEXT_CHARACTERS_MAX);
     }

@@ -6,23 +6,24 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides whether a task must wait for another task on the node to stop before writing to a pinned volume.
+/// Decides whether a task must wait for another task on the node to stop before writing to a node-bound volume.
 ///
-/// The leader cannot enforce this alone: when a node reconnects, or a service is removed and recreated, the orders
-/// to stop the old task and to start the new task arrive together.
+/// The leader cannot enforce this alone. When a node reconnects, or a service is recreated, the instructions to
+/// stop the old task and to start the new task arrive together.
 final class VolumeWriterExclusion {
     private VolumeWriterExclusion() {}
 
-    /// Returns whether a task writes to a pinned volume that a conflicting local task may still be using.
+    /// Returns whether a task's start must wait, because the task writes to a volume that a conflicting local task
+    /// may still use.
     static boolean mustWait(Assignment order, Collection<LocalTask> localTasks) {
         return order.volumes().stream().anyMatch(Assignment.Claim::isWritable)
                 && localTasks.stream().anyMatch(other -> other.hasProcess() && mustStopBefore(other.order(), order));
     }
 
-    /// Returns whether another task must stop before the ordered task may start. Tasks of different services may
-    /// share a volume while both are desired.
+    /// Returns whether another task must stop before the task `order` may start, because of a common volume. Tasks
+    /// of different services may share a volume while both should run.
     ///
-    /// @param other the other task; empty if no longer in the orders, so that the mounts are unknown
+    /// @param other the other task; empty if no longer assigned, so that the mounts are unknown
     private static boolean mustStopBefore(Optional<Assignment> other, Assignment order) {
         if (other.isEmpty()) {
             return true;
@@ -41,6 +42,7 @@ final class VolumeWriterExclusion {
         return (isSibling && sharesName) || (isStopping && (sharesName || sharesSource));
     }
 
+    /// Returns the names of a task's named volumes, with templates unexpanded.
     private static Stream<String> volumeSources(Assignment order) {
         return order.spec().mounts().stream()
                 .filter(mount ->

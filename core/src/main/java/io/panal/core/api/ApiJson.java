@@ -40,6 +40,7 @@ public final class ApiJson {
 
     private ApiJson() {}
 
+    /// Starts an object's JSON with the common fields `ID`, `Version`, `CreatedAt` and `UpdatedAt`.
     private static ObjectNode metadataJson(Stored<?> object) {
         Meta meta = object.meta();
         ObjectNode node = JSON.objectNode();
@@ -87,6 +88,7 @@ public final class ApiJson {
         return node;
     }
 
+    /// Serializes a job's run number as Docker's `JobIteration` object, which is empty for 0.
     private static ObjectNode jobIterationJson(long index) {
         ObjectNode node = JSON.objectNode();
         if (index > 0) {
@@ -95,8 +97,8 @@ public final class ApiJson {
         return node;
     }
 
-    /// Returns the running, desired and completed task counts for `service ls`. Tasks on an unreachable node count
-    /// with the last reported state, as in swarmkit, unless pinned to that node.
+    /// Returns the running, desired and completed task counts for `service ls`. As in swarmkit, tasks on an
+    /// unreachable node count with the last reported state, unless a volume binds the task to that node.
     static ObjectNode serviceStatus(View view, Service service) {
         Slots.Count count = view.countOf(service.id());
         ObjectNode node = JSON.objectNode();
@@ -114,8 +116,8 @@ public final class ApiJson {
         return node;
     }
 
-    /// Counts the tasks of a service with pinned volumes that were last reported running on a node that is down.
-    /// Such a task is not replaced, so `1/1` would hide the outage.
+    /// Counts a service's supposedly running tasks that a volume binds to a down node. Such a task is not
+    /// replaced, so showing `1/1` replicas would hide the outage.
     private static long countPinnedTasksOnDownNodes(View view, Service service) {
         if (VolumeUse.of(service, service.spec().taskTemplate(), 1).stream().noneMatch(VolumeUse::isPinned)) {
             return 0;
@@ -129,6 +131,7 @@ public final class ApiJson {
                 .count();
     }
 
+    /// Counts the tasks that have succeeded in a job's current run.
     private static long countCompletedTasks(View view, Service service, Service.JobStatus job) {
         return view.tasksOf(service.id()).stream()
                 .filter(task -> task.status().state() == TaskState.COMPLETE
@@ -136,6 +139,8 @@ public final class ApiJson {
                 .count();
     }
 
+    /// Returns `DesiredTasks` for `service ls`: the replicas, a job's concurrency, or the number of live tasks in
+    /// a global mode.
     private static long desiredTaskCount(ServiceSpec.Mode mode, long live) {
         return switch (mode) {
             case ServiceSpec.Mode.Replicated replicated -> replicated.count();
@@ -160,6 +165,7 @@ public final class ApiJson {
         return "%s.%s.%s".formatted(service, task.slotName(), task.id());
     }
 
+    /// Serializes a task for `GET /tasks/{id}`.
     static ObjectNode task(View view, Task task) {
         return task(view, task, new LinkedHashMap<>());
     }
@@ -183,6 +189,9 @@ public final class ApiJson {
         return tasks.map(task -> task(view, task, shared));
     }
 
+    /// Serializes a task in the Engine API's format.
+    ///
+    /// @param shared a cache of the JSON that several tasks have in common, such as specs and networks
     private static ObjectNode task(View view, Task task, Map<Id<?>, ObjectNode> shared) {
         ObjectNode node = metadataJson(task);
         node.putObject("Labels");
@@ -226,10 +235,12 @@ public final class ApiJson {
         return node;
     }
 
+    /// Serializes a record, and removes a field that the API must not show.
     private static ObjectNode jsonWithoutField(String field, Record value) {
         return ((ObjectNode) Codec.JSON.tree(value)).without(field);
     }
 
+    /// Removes an empty `PortStatus.Ports` array from a task's status JSON.
     private static void removeEmptyPorts(JsonNode status) {
         if (status.path("PortStatus") instanceof ObjectNode ports
                 && ports.path("Ports").isEmpty()) {
@@ -237,6 +248,7 @@ public final class ApiJson {
         }
     }
 
+    /// Serializes an entry of a task's `NetworksAttachments`, and caches the network's JSON in `shared`.
     private static ObjectNode attachment(View view, Task.Attachment attachment, Map<Id<?>, ObjectNode> shared) {
         ObjectNode node = JSON.objectNode();
         view.networks()
@@ -250,6 +262,7 @@ public final class ApiJson {
         return node;
     }
 
+    /// Serializes a network in the format used inside a task's `NetworksAttachments`.
     private static ObjectNode attachedNetwork(Network network) {
         ObjectNode node = metadataJson(network);
         ObjectNode spec = node.putObject("Spec");
@@ -283,8 +296,12 @@ public final class ApiJson {
         return node;
     }
 
+    /// The driver option in which Docker shows an overlay network's VXLAN ID.
     private static final String VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
+    /// Serializes a swarm node for `GET /nodes`.
+    ///
+    /// @param standing the responding manager's state, which identifies the leader
     static ObjectNode node(Node stored, SwarmStanding.Manager standing) {
         ObjectNode node = metadataJson(stored);
         node.set("Spec", Codec.JSON.tree(stored.spec()));
@@ -378,6 +395,7 @@ public final class ApiJson {
         return node;
     }
 
+    /// Serializes a secret for the Engine API, without the secret's data.
     static ObjectNode secret(Secret secret) {
         ObjectNode node = metadataJson(secret);
         ObjectNode spec = (ObjectNode) Codec.JSON.tree(secret.spec());
@@ -387,6 +405,7 @@ public final class ApiJson {
         return node;
     }
 
+    /// Serializes a swarm config for the Engine API, including the data.
     static ObjectNode config(Config config) {
         ObjectNode node = metadataJson(config);
         node.set("Spec", Codec.JSON.tree(config.spec()));
@@ -415,12 +434,14 @@ public final class ApiJson {
         return node;
     }
 
+    /// Serializes the swarm for `GET /swarm`, including the join tokens.
     static ObjectNode clusterWithTokens(Cluster cluster) {
         ObjectNode node = cluster(cluster);
         node.set("JoinTokens", Codec.JSON.tree(cluster.authority().joinTokens()));
         return node;
     }
 
+    /// Collects JSON values into a JSON array.
     static ArrayNode list(Iterable<? extends JsonNode> nodes) {
         ArrayNode array = JSON.arrayNode();
         nodes.forEach(array::add);

@@ -4,7 +4,9 @@ package io.panal.core.api;
 /// error response.
 public final class ApiRefusal extends RuntimeException {
     private static final long serialVersionUID = 1;
+    /// The HTTP status code of the error response.
     private final int status;
+    /// The error message without swarmkit's `rpc error` prefix.
     private final String reason;
 
     ApiRefusal(int status, String message) {
@@ -47,6 +49,7 @@ public final class ApiRefusal extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
+    /// Converts this exception to an HTTP error response in Docker's format.
     ApiResult.HttpResult response() {
         return ApiResult.HttpResult.error(status, message());
     }

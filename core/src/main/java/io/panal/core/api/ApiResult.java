@@ -18,10 +18,12 @@ public sealed interface ApiResult {
     /// @param status the HTTP status code
     /// @param body the JSON body; empty for a response without a body
     record HttpResult(int status, Optional<JsonNode> body) implements ApiResult {
+        /// Returns an HTTP response whose body is the value serialized as JSON.
         static HttpResult json(int status, Object value) {
             return new HttpResult(status, Optional.of(Codec.JSON.tree(value)));
         }
 
+        /// Returns an HTTP response without a body.
         static HttpResult empty(int status) {
             return new HttpResult(status, Optional.empty());
         }
@@ -43,7 +45,7 @@ public sealed interface ApiResult {
         }
     }
 
-    /// A deferred response that takes so much CPU time that a node computes such responses sequentially.
+    /// A CPU-intensive response that is computed later. A node computes only one such response at a time.
     ///
     /// @param response the function that computes the response from the current time
     record Costly(Function<Instant, HttpResult> response) implements ApiResult {}
@@ -52,8 +54,8 @@ public sealed interface ApiResult {
     ///
     /// @param done the callback that builds the response after the command is committed
     record Submit(Command command, Function<Response.Done, HttpResult> done) implements ApiResult {
-        /// Maps the leader's response to the command to an HTTP response. This is the only place with that
-        /// mapping.
+        /// Converts the result of a command on the leader to an HTTP response. This is the only place with
+        /// that mapping.
         public HttpResult toHttpResult(Response response) {
             return switch (response) {
                 case Response.Done committed -> done.apply(committed);

@@ -25,7 +25,8 @@ public record ChangedFields(String object, String stack, List<String> fields) {
     private static final Pattern USER_KEYED_MAPS =
             Pattern.compile(".*(Labels|Options|Sysctls|DriverOpts|CredentialSpec)");
 
-    /// Summarizes a command by comparing the requested spec with the stored spec in the state before the command.
+    /// Summarizes for the audit log which fields a command changes. Compares the requested spec with the spec that
+    /// was stored before the command.
     public static ChangedFields of(Command command, View view) {
         return switch (command) {
             case Command.CreateService create ->
@@ -72,16 +73,20 @@ public record ChangedFields(String object, String stack, List<String> fields) {
         };
     }
 
+    /// Returns the audit summary for a new object: the name and stack, without changed fields.
     private static ChangedFields ofCreation(String name, Map<String, String> labels) {
         return new ChangedFields(name, Stacks.of(labels), List.of());
     }
 
+    /// Returns an audit summary with the JSON paths at which two specs differ; no paths without a previous spec.
     private static ChangedFields between(Optional<?> previous, Object next) {
         List<String> fields = new ArrayList<>();
         previous.ifPresent(old -> collectChangedPaths("", Codec.JSON.tree(old), Codec.JSON.tree(next), fields));
         return new ChangedFields("", "", fields);
     }
 
+    /// Adds the paths at which two JSON trees differ to `fields`, recursively. Maps with user-chosen keys count as
+    /// one field.
     private static void collectChangedPaths(String path, JsonNode previous, JsonNode next, List<String> fields) {
         if (previous.equals(next)) {
             return;

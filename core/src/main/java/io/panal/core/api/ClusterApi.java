@@ -17,12 +17,15 @@ import java.util.stream.Stream;
 
 /// Responds to cluster API requests from the cluster state, or converts the requests to commands for the leader.
 public final class ClusterApi {
+    /// The API routes that are served from the cluster state, wholly or in part.
     private static final List<Operation> CLUSTER_OPERATIONS = Stream.of(Operation.values())
             .filter(operation ->
                     operation.place() == Operation.Place.CLUSTER || operation.place() == Operation.Place.BOTH)
             .toList();
 
+    /// Generates unpredictable IDs for new swarm objects.
     private final Supplier<String> idGenerator;
+    /// Generates key material for requests, because `core` has no source of randomness.
     private final KeyMaker keys;
 
     /// Creates the API with its sources of IDs and keys.
@@ -74,6 +77,9 @@ public final class ClusterApi {
         }
     }
 
+    /// Calls the handler of a matched API route.
+    ///
+    /// @param name the object's name or ID from the request path
     private ApiResult dispatch(Operation operation, String name, RequestContext context) {
         View view = context.view();
         Query query = context.query();

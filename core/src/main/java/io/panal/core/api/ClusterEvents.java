@@ -96,6 +96,7 @@ public final class ClusterEvents {
         return events;
     }
 
+    /// Builds the `docker events` entry for a task, with the service, state and node as attributes.
     private static ClusterEvent ofTask(String action, Task task, Batch batch, String stack) {
         Map<String, String> attributes = new TreeMap<>();
         attributes.put("service", task.serviceId().value());
@@ -111,7 +112,8 @@ public final class ClusterEvents {
         return isRemoved ? "remove" : old.isPresent() ? "update" : "create";
     }
 
-    /// Records an object's latest version within the batch, and returns the previous version, if any.
+    /// Returns the version of an object that a change replaces, if any. Stores the new version in `previous`, for
+    /// later changes in the same Raft entry.
     private static Optional<Stored<?>> replaceVersion(Map<String, Stored<?>> previous, View before, Stored<?> object) {
         Kind<?> kind = Kind.of(object);
         Optional<Stored<?>> old =
@@ -120,14 +122,16 @@ public final class ClusterEvents {
         return old;
     }
 
-    /// Removes and returns an object's latest version within the batch, falling back to the state before the
-    /// batch.
+    /// Returns the version of an object that a change replaces, for building the change's event. Takes and removes
+    /// the version from `previous` if the same batch has already changed the object, and otherwise reads the state
+    /// before the batch.
     private static Optional<Stored<?>> takePreviousVersion(
             Map<String, Stored<?>> previous, View before, Kind<?> kind, String id) {
         Stored<?> changed = previous.remove(kind.name() + "/" + id);
         return changed != null ? Optional.of(changed) : find(before, kind, id);
     }
 
+    /// Looks up an object by kind and ID in the cluster state before the batch.
     private static <T extends Stored<T>> Optional<Stored<?>> find(View before, Kind<T> kind, String id) {
         return before.table(kind).find(new Id<>(id)).map(object -> object);
     }
@@ -168,6 +172,7 @@ public final class ClusterEvents {
                 && old.departing() == network.departing();
     }
 
+    /// Adds `.old` and `.new` event attributes for a node's changed state, availability and role.
     private static void addChangeAttributes(Map<String, String> attributes, Node old, Node node) {
         addIfChanged(
                 attributes,
@@ -183,6 +188,7 @@ public final class ClusterEvents {
                 attributes, "role", old.spec().role().word(), node.spec().role().word());
     }
 
+    /// Adds event attributes for a service's changed replicas, image and update state, and any autoscaling reason.
     private static void addChangeAttributes(Map<String, String> attributes, Service old, Service service) {
         addIfChanged(attributes, "replicas", replicas(old), replicas(service));
         if (service.spec().replicas() != old.spec().replicas()) {
@@ -199,20 +205,24 @@ public final class ClusterEvents {
         }
     }
 
+    /// Returns a service's desired replica count for an event attribute; an empty string unless replicated.
     private static String replicas(Service service) {
         return service.spec().mode() instanceof ServiceSpec.Mode.Replicated replicated
                 ? String.valueOf(replicated.count())
                 : "";
     }
 
+    /// Returns the image reference in a service's current spec.
     private static String image(Service service) {
         return service.spec().taskTemplate().image();
     }
 
+    /// Returns the state of a service's rolling update, such as `paused`; an empty string without an update.
     private static String updateState(Service service) {
         return service.updateStatus().map(status -> status.state().word()).orElse("");
     }
 
+    /// Adds the event attributes `FIELD.old` and `FIELD.new` if the values differ. Empty values are omitted.
     private static void addIfChanged(Map<String, String> attributes, String field, String oldValue, String newValue) {
         if (!oldValue.equals(newValue)) {
             if (!oldValue.isEmpty()) {

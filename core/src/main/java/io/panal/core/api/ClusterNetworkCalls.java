@@ -20,14 +20,19 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the `/networks` routes for swarm-scoped networks.
 public final class ClusterNetworkCalls {
+    /// The filter keys that `GET /networks` accepts.
     private static final List<String> FILTERS =
             List.of("dangling", "driver", "id", "label", "name", "scope", "type", "idOrName");
+    /// The valid values of the `type` filter of `GET /networks`.
     private static final List<String> TYPES = List.of("builtin", "custom");
+    /// The accepted spellings of true in the `dangling` filter.
     private static final List<String> TRUE_VALUES = List.of("true", "1");
+    /// The accepted spellings of false in the `dangling` filter.
     private static final List<String> FALSE_VALUES = List.of("false", "0");
 
     private ClusterNetworkCalls() {}
 
+    /// Responds to `GET /networks` with the swarm networks that match the filters.
     static ApiResult list(RequestContext context) {
         Filters filters = parseFilters(context.query());
         return new ApiResult.StreamedList(context.view().networks().all().stream()
@@ -48,6 +53,8 @@ public final class ClusterNetworkCalls {
                 && (filters.all("dangling").isEmpty() || matchesDangling(filters, !isUsed(network, view)));
     }
 
+    /// Returns whether a network is the ingress network, or has any service, task or standalone container
+    /// attached.
     private static boolean isUsed(Network network, View view) {
         return network.spec().ingress()
                 || !view.tasksIn(network.id()).isEmpty()
@@ -97,6 +104,7 @@ public final class ClusterNetworkCalls {
                 && filters.matchesLabels("label", labels);
     }
 
+    /// Converts a network's `Labels` JSON object to a map.
     private static Map<String, String> labels(JsonNode tree) {
         Map<String, String> labels = new TreeMap<>();
         tree.properties()
@@ -122,6 +130,8 @@ public final class ClusterNetworkCalls {
         return keys.warnings(options);
     }
 
+    /// Handles `POST /networks/create`: submits a swarm network to the leader, or leaves an administrator's local
+    /// network to the host.
     static ApiResult create(RequestContext context) {
         JsonShape.ValidatedBody body = Bodies.parseWithWarnings(context.request(), CreateNetwork.class);
         ObjectNode tree = body.tree();

@@ -28,6 +28,7 @@ final class DecisionCalls {
 
     private DecisionCalls() {}
 
+    /// Responds to `GET /panal/events` with the leader's recorded decisions in the requested period, oldest first.
     static ApiResult list(RequestContext context) {
         Instant since = parseTime(context.query(), "since").orElse(Instant.MIN);
         Instant until = parseTime(context.query(), "until").orElse(Instant.MAX);
@@ -47,8 +48,8 @@ final class DecisionCalls {
         return new ApiResult.StreamedList(newestFirst.reversed().stream().map(Codec.JSON::tree));
     }
 
-    /// Returns the decisions that the user may see, for the requested stack or for all stacks. A hidden stack
-    /// yields the same 404 as an unknown stack.
+    /// Returns the entries of the leader's decision log that the user may see, optionally for one stack. A hidden
+    /// stack yields the same 404 as an unknown stack.
     private static List<DecisionEntry> selectVisible(RequestContext context) {
         String stack = context.query().text("stack");
         List<DecisionEntry> entries = context.view().decisions().entries().stream()
@@ -66,6 +67,7 @@ final class DecisionCalls {
         return entries;
     }
 
+    /// Converts an entry of the leader's decision log to an element of `GET /panal/events`.
     private static EventJson toJson(DecisionEntry entry) {
         DecisionSummary summary = entry.summary();
         return new EventJson(
@@ -80,6 +82,7 @@ final class DecisionCalls {
                 entry.error());
     }
 
+    /// Parses a query parameter as Unix seconds with an optional fraction; empty if absent.
     private static Optional<Instant> parseTime(Query query, String parameter) {
         String text = query.text(parameter);
         if (text.isEmpty()) {
@@ -94,6 +97,7 @@ final class DecisionCalls {
                 seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue()));
     }
 
+    /// Parses the `limit` parameter, the maximum number of events per category. Defaults to all retained events.
     private static int parseLimit(Query query) {
         String text = query.text("limit");
         if (!text.matches("[0-9]{0,9}")) {

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 /// Validates the external CAs in a swarm spec. Each method throws [ApiRefusal] for settings that the swarm would
 /// not use.
 public final class ExternalCas {
-    /// Limits the number of external CAs, because all servers share the time that a node waits for a certificate.
+    /// Limits the number of external CA servers, because a node's single timeout for a certificate must cover all
+    /// servers.
     private static final int SERVERS_MAX = 8;
 
     private static final String PEM_BEGIN = "-----BEGIN";
@@ -41,6 +42,8 @@ public final class ExternalCas {
         return Optional.of(root);
     }
 
+    /// Rejects too many external CAs, and any CA that has extra options or is not a cfssl server with an HTTPS
+    /// URL.
     static void validateEndpoints(List<ExternalCa> externals) {
         if (externals.size() > SERVERS_MAX) {
             throw ApiRefusal.invalid("a swarm can have at most %d external CAs".formatted(SERVERS_MAX));
@@ -83,14 +86,17 @@ public final class ExternalCas {
         return spec.withExternalCas(externals);
     }
 
+    /// Creates the error for a root certificate with neither a private key nor an external CA.
     static ApiRefusal noSignerError() {
         return ApiRefusal.invalid(
                 "the signing CA cert needs its key or an external CA that signs with it: use docker swarm ca --rotate --ca-cert FILE with --ca-key or --external-ca");
     }
 
-    /// Assigns each requested external CA the matching swarm root, and rejects a new CA with an unknown root.
+    /// Pairs each requested external CA with the swarm's root certificate for which that CA signs. Rejects a new
+    /// CA with an unknown root.
     ///
-    /// Clients send back the stored servers, so the servers of a cancelled rotation are dropped without an error.
+    /// An already stored CA with an unknown root is dropped without an error, because clients send back the stored
+    /// CAs even after a root rotation was cancelled.
     private static List<ExternalCa> assignRoots(
             List<ExternalCa> requested, List<ExternalCa> previous, Cluster.RootCa ca) {
         var matched = new ArrayList<ExternalCa>();
@@ -108,6 +114,7 @@ public final class ExternalCas {
         return matched;
     }
 
+    /// Rejects a change to `--cert-expiry`, because an external CA controls the lifetime of certificates.
     private static void requireUnchangedExpiry(Cluster.ClusterSpec previous, Cluster.ClusterSpec next) {
         if (!next.caConfig().nodeCertExpiry().equals(previous.caConfig().nodeCertExpiry())) {
             throw ApiRefusal.invalid(
@@ -115,6 +122,7 @@ public final class ExternalCas {
         }
     }
 
+    /// Returns whether two PEM certificates are equal, ignoring whitespace and leading text.
     private static boolean isSame(String certificate, String other) {
         return normalizePem(certificate).equals(normalizePem(other));
     }

@@ -14,6 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Normalizes a client's JSON for lookups by field name, because clients may write names in any letter case.
 public final class FieldNames {
+    /// Reads a single JSON value in the middle of a document, without failing on the tokens that follow.
     private static final ObjectReader SCALAR_READER =
             Codec.JSON.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -31,6 +32,7 @@ public final class FieldNames {
         }
     }
 
+    /// Reads the JSON value at the current token recursively, and merges duplicate fields as Go does.
     private static JsonNode parseValue(JsonParser parser) {
         if (parser.hasToken(JsonToken.START_ARRAY)) {
             var list = JsonNodeFactory.instance.arrayNode();

@@ -17,6 +17,7 @@ import tools.jackson.databind.node.NullNode;
 ///
 /// @param values the values by key, in request order; a missing key matches every object
 public record Filters(Map<String, List<String>> values) {
+    /// The number of regex quantifiers up to which name and ID filters count as cheap to evaluate.
     private static final int SIMPLE_QUANTIFIERS_MAX = 2;
 
     /// The empty filter, which matches every object.
@@ -67,6 +68,7 @@ public record Filters(Map<String, List<String>> values) {
         return parsed;
     }
 
+    /// Returns whether a filter's JSON value has a valid form: null, a map of booleans, or a list of strings.
     private static boolean isFlagsOrList(JsonNode requested) {
         return requested.isNull()
                 || (requested.isObject() && requested.valueStream().allMatch(JsonNode::isBoolean))
@@ -131,6 +133,7 @@ public record Filters(Map<String, List<String>> values) {
                 && patterns.chars().filter(letter -> "*+?".indexOf(letter) >= 0).count() <= SIMPLE_QUANTIFIERS_MAX;
     }
 
+    /// Returns whether a regular expression matches any part of a string; false if the expression is invalid.
     private static boolean containsMatch(String pattern, String text) {
         try {
             return Pattern.compile(pattern).matcher(text).find();

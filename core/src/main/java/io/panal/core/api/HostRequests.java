@@ -17,8 +17,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// Parses the bodies of host-level (non-swarm) API requests. Rejects fields that Docker supports and Panal does
 /// not, and warns about fields that Docker ignores.
 public final class HostRequests {
+    /// The JSON field with the host settings of a container create request.
     private static final String HOST_CONFIG = "HostConfig";
+    /// The JSON field with the network endpoints of a container create request.
     private static final String NETWORKING_CONFIG = "NetworkingConfig";
+    /// The label that marks Compose's objects, which are exempt from the validation of Panal's labels.
     private static final String COMPOSE_PROJECT = "com.docker.compose.project";
 
     /// A request body that was deserialized into a record.
@@ -106,6 +109,7 @@ public final class HostRequests {
         return Codec.JSON.bind(tree.isObject() ? tree : JsonNodeFactory.instance.objectNode(), type);
     }
 
+    /// Parses a JSON body, and validates the fields against a record type. A blank body counts as `{}`.
     private static JsonShape.ValidatedBody parseBody(String text, Class<? extends Record> type) {
         return Bodies.parseWithWarnings(text.isBlank() ? "{}" : text, type, "invalid JSON: ");
     }

@@ -20,6 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///     a private key
 /// @param availability the availability of this node; empty for no change
 public record InitSettings(String spec, Optional<Node.Availability> availability) {
+    /// The settings of a `swarm init` without options.
     public static final InitSettings NONE = new InitSettings("{}", Optional.empty());
 
     /// Returns a swarm spec with the non-zero values of these settings merged in.
@@ -31,6 +32,7 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
         return Codec.JSON.bind(whole, Cluster.ClusterSpec.class);
     }
 
+    /// Parses the partial swarm spec from `swarm init` into a JSON tree.
     private ObjectNode parseSpec() {
         return Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), ObjectNode.class);
     }
@@ -40,8 +42,8 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
         return SigningCa.of(parseSpec());
     }
 
-    /// Returns whether the settings specify a signing CA or external CAs, which only a new swarm accepts in this
-    /// way.
+    /// Returns whether the options specify a signing CA or external CAs. `swarm init` accepts these options only
+    /// for a new swarm.
     public boolean specifiesCa() {
         return !signingCa().equals(new SigningCa("", ""))
                 || !applyTo(Cluster.ClusterSpec.DEFAULT)

@@ -6,10 +6,12 @@ import java.util.List;
 
 /// Validates a service's isolation and security settings, and rejects settings that no node supports.
 final class Isolation {
+    /// The kernel's limit for the absolute value of `oom_score_adj`.
     private static final int OOM_SCORE_ADJ_MAX = 1000;
 
     private Isolation() {}
 
+    /// Rejects a service's unsupported isolation mode, OOM score adjustment or security options.
     static void check(ContainerSpec container) {
         if (!List.of("", "default").contains(container.isolation())) {
             throw ApiRefusal.invalid(
@@ -22,6 +24,7 @@ final class Isolation {
         container.privileges().ifPresent(Isolation::check);
     }
 
+    /// Rejects Windows credential specs, SELinux contexts, and invalid seccomp or AppArmor settings.
     private static void check(ContainerSpec.Privileges privileges) {
         if (privileges.credentialSpec().stream()
                 .flatMap(spec -> spec.values().stream())
@@ -43,6 +46,7 @@ final class Isolation {
         });
     }
 
+    /// Validates a service's seccomp mode. A Base64 profile is required for `custom`, and forbidden otherwise.
     private static void checkSeccomp(ContainerSpec.Privileges.Profile seccomp) {
         if (!List.of("", "default", "unconfined", "custom").contains(seccomp.mode())) {
             throw ApiRefusal.invalid(

@@ -31,8 +31,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// Without these checks, the API would return invalid values to Docker's clients, and a single unreadable value
 /// makes the whole response unreadable.
 final class JsonShape {
+    /// Limits the warnings about ignored fields for one request body.
     private static final int WARNINGS_MAX = 20;
+    /// The length at which a field's path is truncated in a warning.
     private static final int PATH_CHARACTERS_MAX = 200;
+    /// The text between the field's name and the reason in a warning about an ignored field.
     private static final String IGNORED = " is ignored: ";
 
     /// A request body that has been validated against a record type.
@@ -40,8 +43,8 @@ final class JsonShape {
     /// @param tree the body with field names spelled as in the record; unknown fields are kept
     /// @param warnings the warnings for the client about fields that have a value but no effect
     record ValidatedBody(ObjectNode tree, List<String> warnings) {
-        /// Returns a copy without the warning about a body field that merely repeats an effective query
-        /// parameter.
+        /// Returns a copy without the "ignored" warning for a field. Used when a client repeats a query
+        /// parameter in the body.
         ValidatedBody withoutWarningFor(String name) {
             return new ValidatedBody(
                     tree,
@@ -58,19 +61,21 @@ final class JsonShape {
     /// @param unsigned whether a number must be at least 0
     /// @param warnings the collector for the warnings of the whole body
     private record FieldPosition(String struct, String path, boolean unsigned, Set<String> warnings) {
+        /// Returns the position of a nested JSON field, for error messages.
         FieldPosition child(Class<?> record, String name, boolean isUnsigned) {
             return new FieldPosition(
                     isHostRequest() ? struct : structOf(record), childPath(name), isUnsigned, warnings);
         }
 
+        /// Adds a warning for the client that a field is ignored, unless there are too many warnings.
         void warn(String name, String reason) {
             if (warnings.size() < WARNINGS_MAX) {
                 warnings.add(name.substring(0, Math.min(name.length(), PATH_CHARACTERS_MAX)) + IGNORED + reason + ".");
             }
         }
 
-        /// Returns whether the body has a qualified Go type name, as host requests do. For these newer parts
-        /// of Docker, error messages name the whole body's struct.
+        /// Returns whether JSON errors must use Docker's wording for non-swarm requests, which names the
+        /// top-level Go struct. Such requests are recognized by a package-qualified Go type name.
         private boolean isHostRequest() {
             return struct.contains(".");
         }
@@ -81,10 +86,12 @@ final class JsonShape {
             return record.equals(ServiceSpec.Mode.Replicated.class) ? "ReplicatedService" : record.getSimpleName();
         }
 
+        /// Returns the dotted JSON path of a nested field.
         String childPath(String name) {
             return path.isEmpty() ? name : path + "." + name;
         }
 
+        /// Creates a 400 error with Go's "cannot unmarshal" message for this field.
         ApiRefusal typeMismatchError(String found, Type expected) {
             String type = goType(expected, unsigned);
             String place = path.isEmpty()
@@ -117,6 +124,7 @@ final class JsonShape {
         return validateValue(tree, type, new FieldPosition("", "", false, new LinkedHashSet<>()));
     }
 
+    /// Validates a JSON value against a Java type, and returns the value with normalized field names.
     private static JsonNode validateValue(JsonNode tree, Type type, FieldPosition place) {
         if (tree.isNull()) {
             return tree;
@@ -128,6 +136,8 @@ final class JsonShape {
         };
     }
 
+    /// Validates JSON against an `Optional`, `List` or `Map` type, including the elements, and returns the
+    /// normalized value.
     private static JsonNode validateGeneric(JsonNode tree, ParameterizedType type, FieldPosition place) {
         Type inner = type.getActualTypeArguments()[type.getActualTypeArguments().length - 1];
         if (type.getRawType() == Optional.class) {
@@ -156,6 +166,7 @@ final class JsonShape {
                 : validateValue(tree, type, place);
     }
 
+    /// Validates JSON against a scalar, record or sealed type, and returns the normalized value.
     private static JsonNode validateNonGeneric(JsonNode tree, Class<?> type, FieldPosition place) {
         if (type == String.class || type == Id.class || type.isEnum()) {
             require(tree.isString(), tree, type, place);
@@ -177,6 +188,7 @@ final class JsonShape {
         return tree;
     }
 
+    /// Rejects a JSON value that is not an integer in the field's range.
     private static void validateInteger(JsonNode tree, Class<?> type, FieldPosition place) {
         require(tree.isNumber(), tree, type, place);
         boolean isInRange =
@@ -186,6 +198,8 @@ final class JsonShape {
         }
     }
 
+    /// Validates a JSON object against a record type, and returns a copy with normalized field names. Unknown
+    /// fields cause warnings.
     private static ObjectNode validateRecord(JsonNode tree, Class<?> type, FieldPosition place) {
         require(tree.isObject(), tree, type, place);
         RecordFields fields = RecordFields.of(type);
@@ -209,8 +223,8 @@ final class JsonShape {
         return fitted;
     }
 
-    /// Adds a warning, where appropriate, for a non-blank field for which the record has no component
-    /// (docs/decisions/unknown-fields.md).
+    /// Warns the client that a JSON field of the request has no effect, because the record has no such component.
+    /// Blank fields and some known fields cause no warning (docs/decisions/unknown-fields.md).
     private static void warnAboutIgnoredField(String name, JsonNode value, RecordFields fields, FieldPosition place) {
         if (BlankFields.isBlank(value) || fields.refused().containsKey(name)) {
             return;
@@ -236,6 +250,7 @@ final class JsonShape {
         }
     }
 
+    /// Validates a JSON field against a record component's type and annotations, and returns the normalized value.
     private static JsonNode validateComponent(JsonNode tree, RecordComponent component, FieldPosition place) {
         boolean unsigned = component.isAnnotationPresent(Unsigned.class);
         JsonFormat form = component.getAccessor().getAnnotation(JsonFormat.class);
@@ -271,6 +286,7 @@ final class JsonShape {
         return fitted;
     }
 
+    /// Returns the known name that equals a key ignoring case, or else the key.
     private static String canonicalSpelling(String key, Iterable<String> names) {
         for (String name : names) {
             if (name.equalsIgnoreCase(key)) {
@@ -280,12 +296,14 @@ final class JsonShape {
         return key;
     }
 
+    /// Throws Go's type mismatch error for a JSON value unless `fits` is true.
     private static void require(boolean fits, JsonNode tree, Type expected, FieldPosition place) {
         if (!fits) {
             throw place.typeMismatchError(jsonTypeName(tree), expected);
         }
     }
 
+    /// Returns the name of a JSON value's type as in Go's error messages, such as `bool`.
     static String jsonTypeName(JsonNode tree) {
         return switch (tree.getNodeType()) {
             case ARRAY -> "array";
@@ -297,6 +315,7 @@ final class JsonShape {
         };
     }
 
+    /// Returns the Go equivalent of a Java type, such as `[]string`, for Docker-compatible error messages.
     private static String goType(@Nullable Type type, boolean unsigned) {
         if (type instanceof ParameterizedType generic) {
             Type[] inner = generic.getActualTypeArguments();
@@ -328,6 +347,7 @@ final class JsonShape {
         return type instanceof Class<?> plain ? goName(plain) : "interface {}";
     }
 
+    /// Returns the qualified name of Docker's Go type for a class, such as `swarm.ServiceSpec`.
     private static String goName(Class<?> type) {
         GoName annotation = type.getAnnotation(GoName.class);
         boolean isOfHost = type.getName().startsWith(HostConfig.class.getPackageName());

@@ -73,10 +73,12 @@ public final class Lookup {
                 "task", name, name.isEmpty() ? List.of() : view.tasks().findByIdPrefix(name)));
     }
 
+    /// Returns the secret with this ID, name or ID prefix; throws if missing or ambiguous.
     static Secret secret(View view, String name) {
         return require("secret", view.secrets(), name, secret -> secret.spec().name());
     }
 
+    /// Returns the config with this ID, name or ID prefix; throws if missing or ambiguous.
     static Config config(View view, String name) {
         return require("config", view.configs(), name, config -> config.spec().name());
     }
@@ -88,13 +90,15 @@ public final class Lookup {
         return requireSingleMatch("secret", name, live.isEmpty() ? findPruned(Secret.class, name, view) : live);
     }
 
-    /// Resolves a config, falling back to the pruned configs that the stacks' release histories retain.
+    /// Looks up a config by ID, name or ID prefix. Falls back to the removed configs that stacks keep for
+    /// rollbacks.
     static Config configOrPruned(View view, String name) {
         List<Config> live =
                 findMatches(view.configs(), name, config -> config.spec().name());
         return requireSingleMatch("config", name, live.isEmpty() ? findPruned(Config.class, name, view) : live);
     }
 
+    /// Returns the swarm network with this ID, name or ID prefix; throws if missing or ambiguous.
     static Network network(View view, String name) {
         return findNetwork(view, name).orElseThrow(() -> ApiRefusal.notFound("network", name));
     }
@@ -109,11 +113,13 @@ public final class Lookup {
         return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
     }
 
+    /// Returns the object with this ID, name or ID prefix; throws 404 if missing, or 400 if ambiguous.
     private static <T extends Stored<T>> T require(
             String kind, Table<T> table, String name, Function<T, String> nameOf) {
         return requireSingleMatch(kind, name, findMatches(table, name, nameOf));
     }
 
+    /// Returns the only result of a name lookup; throws 404 without a result, or 400 for several.
     private static <T> T requireSingleMatch(String kind, String name, Collection<T> found) {
         if (found.isEmpty()) {
             throw ApiRefusal.notFound(kind, name);
@@ -124,6 +130,7 @@ public final class Lookup {
         return found.iterator().next();
     }
 
+    /// Returns the objects that match by exact ID, otherwise by name, otherwise by ID prefix.
     private static <T extends Stored<T>> List<T> findMatches(Table<T> table, String name, Function<T, String> nameOf) {
         if (name.isEmpty()) {
             return List.of();
@@ -138,8 +145,9 @@ public final class Lookup {
         return named.isEmpty() ? List.copyOf(table.findByIdPrefix(name)) : named;
     }
 
-    /// Finds pruned secrets or configs by ID or name, with a single match per stack, because a removal deletes all
-    /// versions of that name from the stack's history.
+    /// Finds pruned secrets or configs in the stacks' deployment histories, by ID or name.
+    ///
+    /// Returns one match per stack, because a removal deletes all versions of the name from that stack's history.
     private static <T extends Stored<T>> Collection<T> findPruned(Class<T> type, String name, View view) {
         Comparator<T> byStack = Comparator.comparing(file -> Stacks.of(file, view));
         return PrunedFile.all(type, view)

@@ -11,10 +11,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the `/nodes` routes: list, inspect, update and remove.
 final class NodeCalls {
+    /// The filter keys that `GET /nodes` accepts.
     private static final List<String> FILTERS = List.of("id", "label", "membership", "name", "node.label", "role");
 
     private NodeCalls() {}
 
+    /// Responds to `GET /nodes` with the nodes that match the filters.
     static ApiResult list(RequestContext context) {
         Filters filters = Filters.of(context.query(), FILTERS);
         validateFilterValues(filters, "role", List.of("manager", "worker"));
@@ -35,6 +37,7 @@ final class NodeCalls {
         return ApiResult.HttpResult.json(200, hasMembers ? json.put("HasMembers", true) : json);
     }
 
+    /// Throws a 400 error if a filter key has a value outside the allowed list.
     private static void validateFilterValues(Filters filters, String key, List<String> allowedValues) {
         for (String value : filters.all(key)) {
             if (!allowedValues.contains(value)) {
@@ -43,6 +46,7 @@ final class NodeCalls {
         }
     }
 
+    /// Returns whether a node passes all filters of `GET /nodes`.
     private static boolean matchesFilters(Node node, Filters filters) {
         Map<String, String> engine = node.description()
                 .map(description -> description.engine().labels())
@@ -55,6 +59,7 @@ final class NodeCalls {
                 && filters.matchesExactly("membership", "accepted");
     }
 
+    /// Validates `POST /nodes/{id}/update`, and returns the command for the leader.
     static ApiResult update(RequestContext context, String name) {
         ObjectNode tree = Bodies.parseObject(context.request(), Node.NodeSpec.class);
         long version = Bodies.parseVersion(context.request(), "node");
@@ -74,6 +79,7 @@ final class NodeCalls {
         tree.put(key, value.toLowerCase(Locale.ROOT));
     }
 
+    /// Converts `DELETE /nodes/{id}` to a command for the leader.
     static ApiResult remove(RequestContext context, String name) {
         Node node = Lookup.node(context.view(), name);
         return new Submit(

@@ -13,6 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Source: the observed behaviour of dockerd 28.5, which supports 1.24 to 1.51, and moby's `api/docs/CHANGELOG.md`
 /// for 1.52.
 final class OlderVersions {
+    /// The prefixes of a mount's type-specific fields, such as `BindOptions`.
     private static final List<String> MOUNT_KINDS = List.of("Bind", "Volume", "Tmpfs");
 
     private OlderVersions() {}
@@ -91,6 +92,8 @@ final class OlderVersions {
         }
     }
 
+    /// Adapts the network settings of a container create request from a client before API 1.44. Those versions
+    /// allow only one network, and only a container-wide MAC address.
     private static void adaptNetworks(ObjectNode body) {
         JsonNode endpoints = body.path("NetworkingConfig").path("EndpointsConfig");
         if (endpoints.size() > 1) {
@@ -105,6 +108,7 @@ final class OlderVersions {
         }
     }
 
+    /// Rejects a create request whose container-wide MAC address differs from the main network endpoint's address.
     private static void rejectConflictingMacs(ObjectNode body) {
         String network = body.path("HostConfig").path("NetworkMode").asString("");
         JsonNode endpoint =
@@ -116,6 +120,7 @@ final class OlderVersions {
                 "the container-wide MAC address must match the endpoint-specific MAC address for the main network, or be left empty");
     }
 
+    /// Rejects or drops the mount options that are invalid at the client's minor API version, in place.
     private static void adaptMount(ObjectNode mount, int minor) {
         String type = mount.path("Type").asString("");
         for (String kind : MOUNT_KINDS) {
@@ -133,6 +138,7 @@ final class OlderVersions {
         }
     }
 
+    /// Rewrites `BindOptions` in place to keep the behaviour before API 1.44, such as writable submounts.
     private static void adaptBind(ObjectNode options, int minor) {
         require(
                 !options.path("ReadOnlyForceRecursive").asBoolean(false),
@@ -147,6 +153,7 @@ final class OlderVersions {
         }
     }
 
+    /// Throws a 400 error with the message unless the condition holds.
     private static void require(boolean condition, String errorMessage) {
         if (!condition) {
             throw new ApiRefusal(400, errorMessage);

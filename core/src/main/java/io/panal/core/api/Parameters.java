@@ -34,6 +34,8 @@ public final class Parameters {
         return Codec.JSON.bind(tree, type);
     }
 
+    /// Adds a JSON field for each record component that has a query parameter, if the client's minor API version
+    /// supports that parameter.
     private static void addComponentValues(ObjectNode tree, Query query, Class<?> type, int minor) {
         for (RecordComponent component : type.getRecordComponents()) {
             Parameter annotation = component.getAnnotation(Parameter.class);
@@ -47,6 +49,7 @@ public final class Parameters {
         }
     }
 
+    /// Returns whether a query parameter is present and not empty.
     private static boolean hasValue(Query query, String name, Type type, @Nullable Parameter annotation) {
         return isRepeated(type, annotation)
                 ? query.all(name).stream().anyMatch(text -> !text.isEmpty())
@@ -59,6 +62,8 @@ public final class Parameters {
         return annotation == null || annotation.value().isEmpty() ? component.getName() : annotation.value();
     }
 
+    /// Converts a query parameter to JSON according to the target type: string, boolean, number, list or JSON
+    /// document.
     private static JsonNode parseValue(Query query, String name, Type type, @Nullable Parameter annotation) {
         if (type == String.class) {
             return JSON.stringNode(query.text(name));
@@ -93,6 +98,7 @@ public final class Parameters {
                 && List.<Type>of(String.class, PlatformSpec.class).contains(list.getActualTypeArguments()[0]);
     }
 
+    /// Parses an integer query parameter; throws a 400 error with Go's message if invalid.
     private static JsonNode parseNumber(String text, String errorPrefix) {
         try {
             return JSON.numberNode(Long.parseLong(text));
@@ -102,6 +108,7 @@ public final class Parameters {
         }
     }
 
+    /// Parses a query parameter that contains JSON, and validates the value against a type.
     private static JsonNode parseJson(String text, Type type, String errorPrefix) {
         Optional<String> syntaxError = SyntaxErrors.find(text);
         if (syntaxError.isPresent()) {

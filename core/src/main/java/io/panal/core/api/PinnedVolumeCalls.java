@@ -29,7 +29,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Handles the `/panal/volumes` routes for the swarm's pinned volumes. Docker has no such routes.
+/// Handles the `/panal/volumes` routes for the volumes that the swarm binds (pins) to one node. Docker has no such
+/// routes.
 ///
 /// `POST NAME/move?node=`, `NAME/backup?repository=&acceptSize=` and `NAME/verify?repository=&command=` respond
 /// with the `ID` of the started operation. The volume shows the operation as `Transfer` or `Backup`, and later as
@@ -38,6 +39,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class PinnedVolumeCalls {
     private PinnedVolumeCalls() {}
 
+    /// Responds to `GET /panal/volumes` with the node-bound volumes that the user may see, sorted by name.
     static ApiResult list(RequestContext context) {
         View view = context.view();
         Map<String, ObjectNode> standbys = new TreeMap<>();
@@ -47,28 +49,32 @@ final class PinnedVolumeCalls {
                 .map(volume -> toJson(volume, view, standbys)));
     }
 
+    /// Responds to `GET /panal/volumes/{name}` with the status of a node-bound volume.
     static ApiResult inspect(View view, String name) {
         return ApiResult.HttpResult.json(200, toJson(require(view, name), view, new TreeMap<>()));
     }
 
+    /// Returns the swarm's volume with this name, or throws a 404 error.
     private static Volume require(View view, String name) {
         return view.volumeNamed(name)
                 .orElseThrow(() -> new ApiRefusal(
                         404, "volume %s not found: `panal volume ls` lists the pinned volumes".formatted(name)));
     }
 
+    /// Submits a volume operation, such as a move or backup, to the leader, and responds with the resulting ID.
     static ApiResult submit(String name, VolumeRequest request) {
         return new ApiResult.Submit(
                 new Command.ChangeVolume(name, request),
                 done -> ApiResult.HttpResult.json(200, Map.of("ID", done.id())));
     }
 
-    /// Serializes a pinned volume with its tasks, transfers, backups and standby.
+    /// Serializes a node-bound volume for the API, with tasks, transfers, backups and the standby replica.
     ///
     /// `State` is `ready`, `expected`, `missing`, `removing`, `down`, `node removed` or `no node`. `Problem`
     /// explains why the data cannot be read, and `Notice` why the owner is waiting.
     ///
-    /// @param standbys a cache of the standbys serialized for this response, by the first volume of each group
+    /// @param standbys a cache of the replica statuses serialized for this response, by the first volume of each
+    ///     group
     private static ObjectNode toJson(Volume volume, View view, Map<String, ObjectNode> standbys) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
@@ -139,11 +145,11 @@ final class PinnedVolumeCalls {
         return node;
     }
 
-    /// Serializes the replication and failover status of a volume group's standby.
+    /// Serializes the replication and failover status of volumes that share a standby replica on another node.
     ///
     /// `Obstacle` explains why a failover is not possible at all, `Refusal` why not at present, and `Error` why
-    /// the last round failed. `LossSeconds` is the period whose writes the standby may lack, and is absent while a
-    /// task may be writing.
+    /// the last replication failed. `LossSeconds` is the period whose writes the replica may lack, and is absent
+    /// while a task may be writing.
     private static ObjectNode describeStandby(StandbyGroup group, View view) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         Optional<Id<Node>> place = group.standby().map(Standby::node);
@@ -206,11 +212,15 @@ final class PinnedVolumeCalls {
         }
     }
 
+    /// Returns the services' names as a sorted JSON array.
     private static JsonNode names(Collection<Service> services) {
         return Codec.JSON.tree(
                 services.stream().map(service -> service.spec().name()).sorted().toList());
     }
 
+    /// Serializes the outcome of a volume's transfer, backup or verification.
+    ///
+    /// @param resultField the JSON field for the result: `NodeID` or `Snapshot`
     private static ObjectNode toJson(Volume.Outcome outcome, String resultField) {
         return JsonNodeFactory.instance
                 .objectNode()
@@ -227,6 +237,7 @@ final class PinnedVolumeCalls {
                 .set("At", Codec.JSON.tree(outcome.at()));
     }
 
+    /// Returns a volume's `State` for the API, such as `ready`, or `down` if the volume's node is not ready.
     private static String state(Volume volume, View view) {
         Optional<Node> owner = volume.owner().flatMap(view.nodes()::find);
         if (owner.isEmpty()) {

@@ -10,6 +10,7 @@ public final class PortAddresses {
     /// The description of a valid address, for error messages.
     public static final String EXPECTED = "an address that a node can have, such as 127.0.0.1 or ::1";
 
+    /// Matches a unicast IPv4 address in dotted decimal form, without leading zeros.
     private static final Pattern IPV4 = Pattern.compile(
             "(22[0-3]|2[01][0-9]|1[0-9]{2}|[1-9][0-9]?)(\\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}");
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 ///
 /// @param parameters the values for each name; a name without `=` has an empty string as value
 public record Query(Map<String, List<String>> parameters) {
+    /// The query parameter values that Docker treats as false.
     private static final List<String> FALSE_WORDS = List.of("", "0", "no", "false", "none");
 
     /// Stores a deep, immutable copy of the parameters.

@@ -25,6 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class RebalanceCalls {
     private RebalanceCalls() {}
 
+    /// Resolves the comma-separated `services` parameter to the IDs of the services to rebalance.
     static List<Id<Service>> requestedServices(RequestContext context) {
         return Stream.of(context.query().text("services").split(","))
                 .filter(name -> !name.isEmpty())
@@ -32,6 +33,7 @@ final class RebalanceCalls {
                 .toList();
     }
 
+    /// Responds with the progress of each service's latest redistribution of tasks across nodes.
     static ApiResult list(RequestContext context) {
         List<Id<Service>> requested = requestedServices(context);
         return new ApiResult.StreamedList(context.view().services().all().stream()
@@ -43,11 +45,13 @@ final class RebalanceCalls {
                                 .stream()));
     }
 
+    /// Responds with the task moves that a rebalance would make, without changing anything.
     static ApiResult previewPlan(RequestContext context) {
         return HttpResult.json(
                 200, planJson(Rebalancer.propose(requestedServices(context), context.view()), context.view()));
     }
 
+    /// Serializes a proposed rebalance: the tasks to move, and the reasons why other services stay.
     private static ObjectNode planJson(Rebalancer.Proposal proposal, View view) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         ArrayNode moves = node.putArray("Moves");
@@ -63,6 +67,7 @@ final class RebalanceCalls {
         return node.put("Partial", proposal.moves().isPartial());
     }
 
+    /// Serializes a task's move between nodes: the task's name and both hostnames.
     private static ObjectNode moveJson(Service service, Rebalance.Move move, View view) {
         return JsonNodeFactory.instance
                 .objectNode()
@@ -71,10 +76,12 @@ final class RebalanceCalls {
                 .put("To", hostname(move.to(), view));
     }
 
+    /// Returns a node's hostname, or the ID if the node was removed.
     private static String hostname(Id<Node> node, View view) {
         return view.nodes().find(node).map(Node::hostname).orElse(node.value());
     }
 
+    /// Serializes the progress of a service's rebalance, with the state of each task's move.
     private static ObjectNode progressJson(Service service, Rebalance rebalance, View view) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
@@ -102,6 +109,7 @@ final class RebalanceCalls {
         return node;
     }
 
+    /// Derives the state of a task's move from the replacement task: `failed`, `starting`, `stayed` or `moved`.
     private static String moveState(Task replacement, Rebalance.Move move) {
         if (!replacement.isLive()) {
             return "failed";

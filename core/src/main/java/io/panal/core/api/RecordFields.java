@@ -16,6 +16,7 @@ import java.util.TreeMap;
 /// @param refused the fields that Docker supports and Panal does not
 record RecordFields(
         Map<String, RecordComponent> components, Map<String, Ignored> ignored, Map<String, Refused> refused) {
+    /// An empty field index, in which every JSON field is unknown.
     static final RecordFields NONE = new RecordFields(Map.of(), Map.of(), Map.of());
 
     /// Caches the field index of each record type, because reflection costs more than parsing a body.
@@ -37,6 +38,8 @@ record RecordFields(
         return new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     }
 
+    /// Indexes a record's JSON fields, including embedded records and the fields annotated as ignored or
+    /// unsupported.
     private void addFieldsOf(Class<?> type) {
         for (RecordComponent component : type.getRecordComponents()) {
             if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
@@ -55,6 +58,7 @@ record RecordFields(
         }
     }
 
+    /// Returns the record component for a JSON field name, ignoring case.
     Optional<RecordComponent> component(String name) {
         return Optional.ofNullable(components.get(name));
     }

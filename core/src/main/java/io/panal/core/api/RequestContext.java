@@ -18,16 +18,18 @@ record RequestContext(
         Supplier<String> freshName,
         KeyMaker keys,
         Optional<Visibility> visibility) {
-    /// Returns whether the requesting user may see an object. Lets a long list skip objects that the access gate
-    /// would drop anyway.
+    /// Returns whether the requesting user may see an object. Long lists use this check to skip hidden objects
+    /// before the response is filtered.
     boolean isVisible(Stored<?> object) {
         return visibility.isEmpty() || visibility.get().isVisible(object);
     }
 
+    /// Returns the request's URL query parameters.
     Query query() {
         return request.query();
     }
 
+    /// Returns the result that passes this request from the cluster API to the host's local API.
     ApiResult deferToHost() {
         return new ApiResult.ForHost();
     }

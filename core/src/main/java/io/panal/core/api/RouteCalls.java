@@ -24,6 +24,7 @@ final class RouteCalls {
                 .orElseGet(() -> ApiResult.HttpResult.error(404, "the swarm creates its CA with its first route"));
     }
 
+    /// Asks the leader to renew a hostname's TLS certificate at once. Fails unless Panal manages that certificate.
     static ApiResult renewCertificate(String host, View view) {
         return switch (Routes.hosts(view).get(host)) {
             case null -> ApiResult.HttpResult.error(404, "no route has the host name " + Printable.line(host, 253));

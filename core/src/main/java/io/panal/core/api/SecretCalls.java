@@ -19,13 +19,18 @@ import java.util.stream.Stream;
 /// Handles the `/secrets` and `/configs` routes. Secrets differ from configs only in that users cannot read the
 /// content.
 final class SecretCalls {
+    /// The filter keys that `GET /secrets` and `GET /configs` accept.
     private static final List<String> FILTERS = List.of("pruned", "id", "label", "name", "names");
+    /// Matches a valid name of a secret or config.
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9-_.]{0,62}[a-zA-Z0-9])?");
+    /// The exclusive upper bound for a secret's decoded size.
     private static final int SECRET_BYTES_LIMIT = 512_000;
+    /// The exclusive upper bound for a config's decoded size.
     private static final int CONFIG_BYTES_LIMIT = 1_024_000;
 
     private SecretCalls() {}
 
+    /// Responds to `GET /secrets`. The `pruned` filter selects the secrets retained in stacks' histories instead.
     static ApiResult listSecrets(RequestContext context) {
         Filters filters = Filters.of(context.query(), FILTERS);
         Stream<Secret> listed = filters.flag("pruned").orElse(false)
@@ -37,6 +42,7 @@ final class SecretCalls {
                 .map(ApiJson::secret));
     }
 
+    /// Responds to `GET /configs`. The `pruned` filter selects the configs retained in stacks' histories instead.
     static ApiResult listConfigs(RequestContext context) {
         Filters filters = Filters.of(context.query(), FILTERS);
         Stream<Config> listed = filters.flag("pruned").orElse(false)
@@ -48,6 +54,7 @@ final class SecretCalls {
                 .map(ApiJson::config));
     }
 
+    /// Returns whether a secret or config passes the ID, name and label filters of a list request.
     private static boolean matchesFilters(Id<?> id, String name, Map<String, String> labels, Filters filters) {
         return filters.matchesPrefix("id", id.value())
                 && filters.matchesPrefix("name", name)
@@ -55,6 +62,7 @@ final class SecretCalls {
                 && filters.matchesLabels("label", labels);
     }
 
+    /// Validates `POST /secrets/create`, and returns the command for the leader.
     static ApiResult createSecret(RequestContext context) {
         Secret.SecretSpec spec =
                 Bodies.bind(Bodies.parseObject(context.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
@@ -77,6 +85,7 @@ final class SecretCalls {
                 done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
     }
 
+    /// Validates `POST /configs/create`, and returns the command for the leader.
     static ApiResult createConfig(RequestContext context) {
         Config.ConfigSpec spec =
                 Bodies.bind(Bodies.parseObject(context.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
@@ -93,6 +102,7 @@ final class SecretCalls {
                 done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
     }
 
+    /// Handles `POST /secrets/{id}/update`, which may change only labels.
     static ApiResult updateSecret(RequestContext context, String name) {
         Secret.SecretSpec spec =
                 Bodies.bind(Bodies.parseObject(context.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
@@ -102,6 +112,7 @@ final class SecretCalls {
         return new Submit(new Command.UpdateSecret(secret.id(), version, spec.labels()), _ -> HttpResult.empty(200));
     }
 
+    /// Handles `POST /configs/{id}/update`, which may change only labels.
     static ApiResult updateConfig(RequestContext context, String name) {
         Config.ConfigSpec spec =
                 Bodies.bind(Bodies.parseObject(context.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
@@ -119,6 +130,7 @@ final class SecretCalls {
         }
     }
 
+    /// Rejects an empty or malformed name of a secret or config.
     private static void checkName(String name) {
         if (name.isEmpty()) {
             throw ApiRefusal.invalid("name must be provided");
@@ -147,6 +159,7 @@ final class SecretCalls {
         });
     }
 
+    /// Returns the decoded size of Base64 data in bytes; throws a 400 error for invalid Base64.
     private static int decodedLength(String data) {
         try {
             return Base64.getDecoder().decode(data).length;

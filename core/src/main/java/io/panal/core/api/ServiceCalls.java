@@ -26,10 +26,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the `/services` routes: list, inspect, create, update and remove.
 final class ServiceCalls {
+    /// The filter keys that `GET /services` accepts.
     private static final List<String> FILTERS = List.of("id", "label", "mode", "name", "runtime");
 
     private ServiceCalls() {}
 
+    /// Responds to `GET /services` with the visible services that match the filters.
     static ApiResult list(RequestContext context) {
         Filters filters = Filters.of(context.query(), FILTERS);
         boolean defaults = context.query().isSet("insertDefaults");
@@ -45,6 +47,7 @@ final class ServiceCalls {
                 }));
     }
 
+    /// Returns whether a service passes all filters of `GET /services`.
     private static boolean matchesFilters(Service service, Filters filters) {
         ServiceSpec spec = service.spec();
         String mode = switch (spec.mode()) {
@@ -60,14 +63,15 @@ final class ServiceCalls {
                 && filters.matchesExactly("runtime", "container");
     }
 
+    /// Responds to `GET /services/{id}`, for a service's name, ID or ID prefix.
     static HttpResult inspect(RequestContext context, String name) {
         Service service = Lookup.service(context.view(), name);
         return HttpResult.json(
                 200, ApiJson.service(context.view(), service, context.query().isSet("insertDefaults")));
     }
 
-    /// Validates and authorizes a service spec as a dry run, and responds with 403 if the leader would deny the
-    /// deployer. The spec may refer only to existing objects.
+    /// Validates and authorizes a service spec as a dry run, and responds with 403 if the spec exceeds a non-admin
+    /// user's rights. The spec may refer only to existing objects.
     static HttpResult check(RequestContext context) {
         ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(
                 context,
@@ -86,6 +90,7 @@ final class ServiceCalls {
                 .orElseGet(() -> HttpResult.json(200, Map.of()));
     }
 
+    /// Validates `POST /services/create`, and returns the command for the leader.
     static ApiResult create(RequestContext context) {
         JsonShape.ValidatedBody body = Bodies.parseWithWarnings(context.request(), ServiceSpec.class);
         ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(context, body.tree()));
@@ -98,10 +103,11 @@ final class ServiceCalls {
                 done -> creationResponse(done.id(), withLeaderWarnings(warnings, done)));
     }
 
-    /// Reads the stack deployment to which a request belongs from the query parameters.
+    /// Parses the query parameters that link a service request to a run of `stack deploy`.
     ///
-    /// `panal stack deploy` sends the run's ID in `deployment`, and the file's services that share a volume with
-    /// this service in `companions` and `neighbours`. For the stock client, the daemon fills in `deployment`.
+    /// `panal stack deploy` sends the run's ID in `deployment`. `companions` and `neighbours` list the compose
+    /// file's services that share a volume with this service. For the stock client, the daemon fills in
+    /// `deployment`.
     private static Deployment parseDeployment(RequestContext context) {
         return new Deployment(
                 Printable.line(context.query().text("deployment"), 64),
@@ -110,12 +116,14 @@ final class ServiceCalls {
                 context.query().first("companions").isPresent());
     }
 
+    /// Splits a query parameter at commas, and drops empty items.
     private static List<String> commaSeparatedParameter(RequestContext context, String key) {
         return Stream.of(context.query().text(key).split(","))
                 .filter(name -> !name.isEmpty())
                 .toList();
     }
 
+    /// Builds the 201 response with a new service's ID and any warnings.
     static HttpResult creationResponse(String id, List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", id);
@@ -125,6 +133,8 @@ final class ServiceCalls {
         return HttpResult.json(201, node);
     }
 
+    /// Validates `POST /services/{id}/update`, which may request a rollback, and returns the command for the
+    /// leader.
     static ApiResult update(RequestContext context, String name) {
         // dockerode sends its one object both as the query and as the body.
         JsonShape.ValidatedBody body =
@@ -152,12 +162,14 @@ final class ServiceCalls {
                 done -> updateResponse(withLeaderWarnings(warnings, done)));
     }
 
+    /// Builds the 200 response to a service update; `Warnings` is null if there are none.
     static HttpResult updateResponse(List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.set("Warnings", warnings.isEmpty() ? JsonNodeFactory.instance.nullNode() : Codec.JSON.tree(warnings));
         return HttpResult.json(200, node);
     }
 
+    /// Converts `DELETE /services/{id}` to a command for the leader.
     static ApiResult remove(RequestContext context, String name) {
         Service service = Lookup.service(context.view(), name);
         return new Submit(
@@ -183,6 +195,7 @@ final class ServiceCalls {
         return warnings;
     }
 
+    /// Returns the request's validation warnings, followed by the warnings in the leader's response.
     private static List<String> withLeaderWarnings(List<String> warnings, Response.Done done) {
         return Stream.concat(warnings.stream(), done.warnings().stream()).toList();
     }

@@ -10,6 +10,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class ServiceNodeCalls {
     private ServiceNodeCalls() {}
 
+    /// Responds with the nodes that would accept another task of a service, and the reasons why the others would
+    /// not.
     static ApiResult listNodeSuitability(RequestContext context, String name) {
         return HttpResult.json(
                 200,
@@ -18,6 +20,7 @@ final class ServiceNodeCalls {
                         .toList()));
     }
 
+    /// Serializes a node's ID and hostname, and any reason why the node cannot run the service.
     private static ObjectNode toJson(RequestContext context, NodeSuitability.NodeVerdict suitability) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", suitability.node().value());

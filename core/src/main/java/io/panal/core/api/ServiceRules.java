@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 /// Validates a service spec without the cluster state, with swarmkit's order of checks and error messages
 /// (manager/controlapi/service.go).
 public final class ServiceRules {
+    /// Matches a valid service or network name: a DNS label that may also contain underscores.
     private static final Pattern DNS_NAME = Pattern.compile("[a-zA-Z0-9](?:[-_A-Za-z0-9]*[A-Za-z0-9])?");
+    /// Matches an image reference with an optional registry, tag and digest.
     private static final Pattern IMAGE = Pattern.compile(
             "(?:(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9.-]*[a-zA-Z0-9]|\\[[0-9a-fA-F:]+\\])(?::[0-9]+)?/)?"
                     + "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*(?:/[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*)*"
@@ -31,10 +33,13 @@ public final class ServiceRules {
     /// component. The limit exceeds the longest name with a tag and a digest.
     private static final int IMAGE_CHARACTERS_MAX = 600;
 
+    /// The lowest non-zero CPU limit or reservation of a task: 0.001 CPUs.
     private static final long NANO_CPUS_MIN = 1_000_000;
+    /// The lowest non-zero memory limit or reservation of a task.
     static final long MEMORY_BYTES_MIN = 4L << 20;
     private static final int SWAPPINESS_MAX = 100;
 
+    /// The advice appended to errors about an invalid template.
     private static final String PLACEHOLDER_HINT =
             "use placeholders such as {{.Task.Slot}}, or {{\"{{\"}} for two braces";
 
@@ -51,6 +56,7 @@ public final class ServiceRules {
         }
     }
 
+    /// Validates a service spec without the cluster state, and throws an API error for the first invalid field.
     static void check(ServiceSpec spec) {
         checkName(spec.name());
         checkTask(spec.taskTemplate());
@@ -78,6 +84,7 @@ public final class ServiceRules {
         }
     }
 
+    /// Validates a task template's resources, restart policy, placement constraints and container spec.
     private static void checkTask(TaskSpec task) {
         task.resources().ifPresent(resources -> {
             resources.limits().ifPresent(limit -> checkMinimumResources(limit.nanoCpus(), limit.memoryBytes()));
@@ -92,6 +99,7 @@ public final class ServiceRules {
         task.containerSpec().ifPresent(ServiceRules::checkContainer);
     }
 
+    /// Rejects a CPU or memory amount below Docker's minimum; 0 means unset.
     private static void checkMinimumResources(long nanoCpus, long memoryBytes) {
         if (nanoCpus != 0 && nanoCpus < NANO_CPUS_MIN) {
             throw ApiRefusal.invalid(
@@ -102,6 +110,7 @@ public final class ServiceRules {
         }
     }
 
+    /// Rejects a swap limit or swappiness out of range, and a swap limit without a memory limit.
     private static void checkSwap(TaskSpec.ResourceRequirements resources) {
         long memory = resources.limits().map(TaskSpec.Limit::memoryBytes).orElse(0L);
         long swap = resources.swapBytes().orElse(-1L);
@@ -119,12 +128,14 @@ public final class ServiceRules {
         }
     }
 
+    /// Formats a number with up to six significant digits and no exponent, for an error message.
     private static String formatDecimal(double value) {
         return new BigDecimal(String.format(Locale.ROOT, "%.6g", value))
                 .stripTrailingZeros()
                 .toPlainString();
     }
 
+    /// Throws a 400 error with the message `refusal` if the duration is negative.
     private static void refuseNegative(Optional<Duration> duration, String refusal) {
         if (duration.filter(Duration::isNegative).isPresent()) {
             throw ApiRefusal.invalid(refusal);
@@ -141,10 +152,12 @@ public final class ServiceRules {
         }
     }
 
+    /// Creates a 500 error in swarmkit's format, with the gRPC code `Unknown`.
     private static ApiRefusal unknownRpcError(String reason) {
         return new ApiRefusal(500, "Unknown", reason);
     }
 
+    /// Validates a container spec's image, mount targets, secrets, configs, health check and security options.
     private static void checkContainer(ContainerSpec container) {
         if (container.image().isEmpty()) {
             throw ApiRefusal.invalid("ContainerSpec: image reference must be provided");
@@ -214,6 +227,7 @@ public final class ServiceRules {
         }
     }
 
+    /// Validates the durations and the retry count of a service's health check.
     private static void checkHealth(ContainerSpec.HealthConfig health) {
         checkHealthDuration("Interval", health.interval());
         checkHealthDuration("Timeout", health.timeout());
@@ -223,6 +237,7 @@ public final class ServiceRules {
         checkHealthDuration("StartPeriod", health.startPeriod());
     }
 
+    /// Rejects a non-zero health check duration below 1 ms.
     private static void checkHealthDuration(String field, Optional<Duration> duration) {
         if (duration.filter(value -> !value.isZero() && value.compareTo(Duration.ofMillis(1)) < 0)
                 .isPresent()) {
@@ -230,6 +245,7 @@ public final class ServiceRules {
         }
     }
 
+    /// Rejects update or rollback settings with a negative duration, or a failure ratio outside 0 to 1.
     private static void checkUpdate(ServiceSpec.UpdateConfig update) {
         refuseNegative(update.delay(), "TaskSpec: update-delay cannot be negative");
         refuseNegative(update.monitor(), "TaskSpec: update-monitor cannot be negative");
@@ -238,6 +254,7 @@ public final class ServiceRules {
         }
     }
 
+    /// Validates a service's published ports: ranges, protocols, modes, addresses and duplicates.
     private static void checkEndpoint(ServiceSpec.EndpointSpec endpoint) {
         Map<Integer, List<PortConfig>> published = new TreeMap<>();
         for (PortConfig port : endpoint.ports()) {
@@ -260,6 +277,7 @@ public final class ServiceRules {
         }
     }
 
+    /// Rejects a published port whose host IP address is unusable, or not in canonical form.
     private static void checkAddress(PortConfig port) {
         port.explicitAddress().ifPresent(written -> {
             String address = PortAddresses.canonical(written)

@@ -14,6 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Converts a service spec between the clients' JSON and the model, following moby's
 /// daemon/cluster/convert/service.go.
 final class ServiceSpecJson {
+    /// The accepted values of a mount's `Type` in a service spec.
     private static final List<String> MOUNT_TYPES = List.of("bind", "volume", "tmpfs", "npipe", "cluster");
 
     private ServiceSpecJson() {}
@@ -38,10 +39,12 @@ final class ServiceSpecJson {
         return Bodies.bind(tree, ServiceSpec.class);
     }
 
+    /// Creates Docker's error for a service spec without `TaskTemplate` or `ContainerSpec`.
     private static ApiRefusal runtimeMismatchError() {
         return new ApiRefusal(400, "mismatched Runtime and *Spec fields");
     }
 
+    /// Rejects unknown values in a service spec's enum fields, and normalizes mount types in place.
     private static void checkEnumFields(ObjectNode tree, ObjectNode task, ObjectNode container) {
         for (JsonNode mount : container.path("Mounts")) {
             // Docker reads a missing type as the first of its list.
@@ -73,6 +76,7 @@ final class ServiceSpecJson {
         }
     }
 
+    /// Throws a 400 error if a JSON field is set to a value outside the allowed list.
     private static void checkEnumField(JsonNode node, String key, List<String> allowedValues, String errorFormat) {
         String value = node.path(key).asString("");
         if (!value.isEmpty() && !allowedValues.contains(value)) {
@@ -80,6 +84,7 @@ final class ServiceSpecJson {
         }
     }
 
+    /// Throws a 400 error if a JSON field's lowercased value is neither empty nor allowed.
     private static void checkEnumFieldIgnoringCase(
             JsonNode node, String key, List<String> allowedValues, String errorFormat) {
         if (!allowedValues.contains(node.path(key).asString("").toLowerCase(Locale.ROOT))) {
@@ -122,14 +127,17 @@ final class ServiceSpecJson {
         }
     }
 
+    /// Returns a nested JSON object; empty if the field is missing or has another type.
     private static Optional<ObjectNode> child(ObjectNode tree, String key) {
         return tree.path(key) instanceof ObjectNode found ? Optional.of(found) : Optional.empty();
     }
 
+    /// Returns a nested JSON object, creating the object if missing.
     private static ObjectNode ensureChild(ObjectNode tree, String key) {
         return child(tree, key).orElseGet(() -> tree.putObject(key));
     }
 
+    /// Sets a JSON field to a default value if the field is missing or null.
     private static void putIfAbsent(ObjectNode tree, String key, Object value) {
         if (tree.path(key).isMissingNode() || tree.path(key).isNull()) {
             tree.set(key, Codec.JSON.tree(value));
@@ -152,6 +160,7 @@ final class ServiceSpecJson {
         return (ObjectNode) Codec.JSON.tree(Codec.JSON.bind(tree, ServiceSpec.class));
     }
 
+    /// Copies each top-level field of `defaults` that is missing or null in the tree.
     private static void fillDefaults(ObjectNode tree, JsonNode defaults) {
         for (Map.Entry<String, JsonNode> entry : defaults.properties()) {
             putIfAbsent(tree, entry.getKey(), entry.getValue());

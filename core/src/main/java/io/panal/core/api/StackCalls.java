@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class StackCalls {
     private StackCalls() {}
 
-    /// The response body that lists a stack's releases, newest first.
+    /// The response body that lists a stack's releases (recorded deployments), newest first.
     record HistoryResponse(String stack, List<ReleaseJson> releases) {}
 
     /// The response body of a stack rollback.
@@ -45,6 +45,7 @@ final class StackCalls {
             Map<String, String> images,
             List<String> changed) {}
 
+    /// Responds with a stack's recorded deployments, newest first.
     static ApiResult listReleases(RequestContext context, String stack) {
         StackHistory history = requireVisibleHistory(context, stack);
         List<ReleaseJson> releases = new ArrayList<>();
@@ -58,6 +59,8 @@ final class StackCalls {
         return HttpResult.json(200, new HistoryResponse(stack, releases));
     }
 
+    /// Summarizes a stack's recorded deployment: outcome, images, and the services changed since the previous
+    /// deployment.
     private static ReleaseJson toJson(
             StackRelease release, Map<String, ServiceSpec> specs, Map<String, ServiceSpec> previous) {
         Map<String, String> images = new TreeMap<>();
@@ -78,6 +81,8 @@ final class StackCalls {
                         .toList());
     }
 
+    /// Asks the leader to restore the requested deployment of a stack, or by default an earlier successful
+    /// deployment.
     static ApiResult rollBack(RequestContext context, String stack) {
         StackHistory history = requireVisibleHistory(context, stack);
         String requested = context.query().text("release");
@@ -98,6 +103,7 @@ final class StackCalls {
                 done -> HttpResult.json(200, new RollbackResponse(number, done.warnings())));
     }
 
+    /// Returns a stack's deployment history; throws a 404 error if the history is empty or hidden from the user.
     private static StackHistory requireVisibleHistory(RequestContext context, String stack) {
         var history = new StackHistory(stack, context.view());
         if (history.releases().isEmpty()

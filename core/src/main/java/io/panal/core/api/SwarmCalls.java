@@ -12,14 +12,18 @@ import tools.jackson.databind.node.ObjectNode;
 /// Handles the `/swarm` routes that inspect and update an existing swarm. The host handles init, join, leave and
 /// unlock.
 final class SwarmCalls {
+    /// The shortest lifetime of node certificates that `swarm update` accepts.
     private static final Duration CERTIFICATE_EXPIRY_MIN = Duration.ofHours(1);
 
     private SwarmCalls() {}
 
+    /// Returns the object with the swarm's settings, or throws a 404 error.
     static Cluster requireCluster(RequestContext context) {
         return context.view().cluster().orElseThrow(() -> ApiRefusal.notFound("cluster", "default"));
     }
 
+    /// Validates `POST /swarm/update`, generates any requested tokens and keys, and returns the command for the
+    /// leader.
     static ApiResult update(RequestContext context) {
         ObjectNode tree = Bodies.parseObject(context.request(), Cluster.ClusterSpec.class);
         long version = Bodies.parseVersion(context.request(), "swarm");
@@ -58,6 +62,7 @@ final class SwarmCalls {
         return new Submit(new Command.UpdateCluster(version, settled, fresh), _ -> HttpResult.empty(200));
     }
 
+    /// Prepares a root CA rotation if the update changes `ForceRotate` or supplies a CA certificate.
     private static Optional<Cluster.Rotation> caRotationIfRequested(
             RequestContext context, Cluster cluster, Cluster.ClusterSpec spec, SigningCa signingCa) {
         signingCa.check(spec);
@@ -73,6 +78,7 @@ final class SwarmCalls {
                 : Optional.empty();
     }
 
+    /// Generates an unlock key if autolock is on, and the swarm has no key or the request rotates the key.
     private static Optional<String> newUnlockKeyIfNeeded(
             RequestContext context, Cluster cluster, Cluster.ClusterSpec spec) {
         boolean needsKey = context.query().isSet("rotateManagerUnlockKey")

@@ -14,7 +14,9 @@ public final class SyntaxErrors {
         }
     }
 
+    /// The JSON document being checked.
     private final String text;
+    /// The index of the next unread character of the JSON document.
     private int position;
 
     private SyntaxErrors(String text) {
@@ -35,6 +37,10 @@ public final class SyntaxErrors {
         }
     }
 
+    /// Consumes one JSON value, and throws at the first syntax error.
+    ///
+    /// @param context the phrase for Go's error message
+    /// @param depth the nesting level
     private void scanValue(String context, int depth) {
         char first = nextNonSpace();
         if (depth > 500) {
@@ -52,6 +58,7 @@ public final class SyntaxErrors {
         }
     }
 
+    /// Consumes and checks a JSON object, after the opening brace.
     private void scanObject(int depth) {
         char head = nextNonSpace();
         while (head != '}') {
@@ -73,6 +80,7 @@ public final class SyntaxErrors {
         }
     }
 
+    /// Consumes and checks a JSON array, after the opening bracket.
     private void scanArray(int depth) {
         if (nextNonSpace() == ']') {
             return;
@@ -90,6 +98,7 @@ public final class SyntaxErrors {
         }
     }
 
+    /// Consumes and checks a JSON string, after the opening quote.
     private void scanString() {
         while (true) {
             char c = nextCharacter();
@@ -108,6 +117,7 @@ public final class SyntaxErrors {
         }
     }
 
+    /// Consumes the rest of `true`, `false` or `null`, after the first letter.
     private void scanLiteral(String word) {
         for (int i = 1; i < word.length(); i++) {
             char c = nextCharacter();
@@ -138,6 +148,7 @@ public final class SyntaxErrors {
         }
     }
 
+    /// Consumes and returns a digit, or throws a syntax error that ends with `context`.
     private char expectDigit(String context) {
         char c = nextCharacter();
         if (c < '0' || c > '9') {
@@ -152,10 +163,12 @@ public final class SyntaxErrors {
         }
     }
 
+    /// Returns whether the next character is any of these characters, without consuming input.
     private boolean isNext(String characters) {
         return position < text.length() && characters.indexOf(text.charAt(position)) >= 0;
     }
 
+    /// Skips whitespace and consumes the expected character, or throws a syntax error that ends with `context`.
     private void expect(char expected, String context) {
         char c = nextNonSpace();
         if (c != expected) {
@@ -163,6 +176,7 @@ public final class SyntaxErrors {
         }
     }
 
+    /// Skips whitespace, and returns whether the JSON input is exhausted.
     private boolean isAtEnd() {
         skipSpace();
         return position >= text.length();
@@ -174,11 +188,13 @@ public final class SyntaxErrors {
         }
     }
 
+    /// Skips whitespace, then consumes and returns the next character.
     private char nextNonSpace() {
         skipSpace();
         return nextCharacter();
     }
 
+    /// Consumes and returns the next character; throws "unexpected EOF" at the end.
     private char nextCharacter() {
         if (position >= text.length()) {
             throw new SyntaxException("unexpected EOF");
@@ -186,6 +202,7 @@ public final class SyntaxErrors {
         return text.charAt(position++);
     }
 
+    /// Creates Go's "invalid character" error, with a context such as `after object key`.
     private static SyntaxException invalidCharacter(char c, String context) {
         return new SyntaxException("invalid character %s %s".formatted(quote(c), context));
     }

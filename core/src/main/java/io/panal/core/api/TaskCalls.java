@@ -20,13 +20,16 @@ import java.util.stream.Stream;
 
 /// Handles `GET /tasks`, which lists the swarm's tasks with filters.
 final class TaskCalls {
+    /// The filter keys that `GET /tasks` accepts.
     private static final List<String> FILTERS =
             List.of("_up-to-date", "desired-state", "id", "label", "name", "node", "runtime", "service");
+    /// The valid values of the `desired-state` filter.
     private static final List<String> STATES =
             Arrays.stream(TaskState.values()).map(TaskState::word).toList();
 
     private TaskCalls() {}
 
+    /// Responds to `GET /tasks` with the visible tasks that match the filters.
     static ApiResult list(RequestContext context) {
         Filters filters = resolveFilterNames(context, Filters.of(context.query(), FILTERS));
         for (String state : filters.all("desired-state")) {
@@ -65,6 +68,7 @@ final class TaskCalls {
         return view.tasks().all().stream();
     }
 
+    /// Merges collections of tasks, sorted by ID and without duplicates.
     private static Stream<Task> unionById(Stream<Collection<Task>> groups) {
         NavigableSet<Task> all = new TreeSet<>(Comparator.comparing(Task::id));
         groups.forEach(all::addAll);
@@ -98,6 +102,7 @@ final class TaskCalls {
         return new Filters(values);
     }
 
+    /// Returns whether a task passes all filters of `GET /tasks`.
     private static boolean matchesFilters(View view, Task task, Filters filters) {
         return filters.matchesExactly("service", task.serviceId().value())
                 && filters.matchesExactly(

@@ -16,8 +16,11 @@ import java.util.regex.Pattern;
 /// Accepts the names that `docker service ps` and `docker ps` show: `web.2`, `web.2.TASK`, for global services
 /// `web.NODE` and `web.NODE.TASK`, a task ID or a container ID. IDs may be shortened as in `docker`'s output.
 public final class TaskNames {
+    /// Matches a full or shortened container ID.
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{12,64}");
+    /// The shortest prefix accepted for a task ID or container ID.
     private static final int ID_LENGTH_MIN = 12;
+    /// The number of hexadecimal digits in a full container ID.
     private static final int CONTAINER_ID_LENGTH = 64;
     /// Ranks matching tasks so that the maximum is a running task if possible, and then the most recently updated.
     private static final Comparator<Task> PREFERENCE = Comparator.<Task, Boolean>comparing(
@@ -37,6 +40,7 @@ public final class TaskNames {
         return parts.size() == 1 ? findById(view, name) : findByName(view, parts);
     }
 
+    /// Resolves a task name such as `web.2` or `web.2.TASK`, already split at the dots.
     private static Optional<Found> findByName(View view, List<String> parts) {
         if (parts.size() > 3) {
             return Optional.empty();
@@ -62,6 +66,7 @@ public final class TaskNames {
                 : Integer.toString(task.origin().slot()).equals(place);
     }
 
+    /// Resolves a prefix of a task ID, or else an unambiguous prefix of a container ID.
     private static Optional<Found> findById(View view, String id) {
         if (id.length() < ID_LENGTH_MIN) {
             return Optional.empty();
@@ -80,6 +85,7 @@ public final class TaskNames {
         return claiming.size() == 1 ? bestMatch(claiming, _ -> true) : Optional.empty();
     }
 
+    /// Selects a matching task that has a container, preferring running tasks, then the most recently updated.
     private static Optional<Found> bestMatch(Collection<Task> tasks, Predicate<Task> matches) {
         return tasks.stream()
                 .filter(task ->
@@ -89,6 +95,7 @@ public final class TaskNames {
                 .map(task -> new Found(task, validContainerId(task).orElseThrow()));
     }
 
+    /// Returns the container ID that a task's node has reported, if the ID is well-formed.
     private static Optional<String> validContainerId(Task task) {
         return task.status()
                 .containerId()

@@ -17,7 +17,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the `/panal/users` routes, which list, create, update and remove the swarm's users.
 public final class UserCalls {
+    /// Matches the name of a stack, network or secret in a user's rights.
     private static final String NAME_PATTERN = "[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}";
+    /// Limits each list in a user's rights, such as the granted stacks or ports.
     private static final int LIST_ENTRIES_MAX = 1000;
 
     private UserCalls() {}
@@ -43,6 +45,7 @@ public final class UserCalls {
                 .set("Key", Codec.JSON.tree(user.key()));
     }
 
+    /// Responds to `GET /panal/users` with the current users, sorted by name.
     static ApiResult list(RequestContext context) {
         return new ApiResult.StreamedList(context.view().users().all().stream()
                 .filter(user -> !user.isRemoved())
@@ -50,27 +53,34 @@ public final class UserCalls {
                 .map(UserCalls::toJson));
     }
 
+    /// Returns the user with this name, or throws a 404 error.
     static User require(RequestContext context, String name) {
         return context.view().userNamed(name).orElseThrow(() -> ApiRefusal.notFound("user", name));
     }
 
+    /// Validates a new user's name, rights and key, and returns the command for the leader.
     static ApiResult create(RequestContext context, String name) {
         requireAllMatch(
                 List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", "name for a user: use lower-case letters, digits and _.-");
         return submitUser(parseUser(context, new Id<>(context.freshName().get()), Meta.UNSTAMPED, name), 0);
     }
 
+    /// Returns the command that replaces a user's rights and key with the request's values.
     static ApiResult update(RequestContext context, String name) {
         User user = require(context, name);
         return submitUser(
                 parseUser(context, user.id(), user.meta(), name), Bodies.parseVersion(context.request(), "user"));
     }
 
+    /// Returns the command that marks a user as removed.
     static ApiResult remove(RequestContext context, String name) {
         User user = require(context, name);
         return submitUser(user.markRemoved(), user.meta().version().index());
     }
 
+    /// Asks the leader to store a user.
+    ///
+    /// @param version the expected version of the stored user; 0 for a new user
     private static ApiResult submitUser(User user, long version) {
         return new ApiResult.Submit(
                 new Command.PutUser(user, version),
@@ -82,6 +92,7 @@ public final class UserCalls {
                                 .set("Warnings", Codec.JSON.tree(done.warnings()))));
     }
 
+    /// Builds a user from the request body, and validates the rights, quotas and key.
     private static User parseUser(RequestContext context, Id<User> id, Meta meta, String name) {
         Body body = Codec.JSON.readStrict(context.request().body().getBytes(UTF_8), Body.class);
         User.Rights rights = body.rights().orElseThrow(() -> new ApiRefusal(400, "a user needs Rights"));
@@ -124,6 +135,7 @@ public final class UserCalls {
         return new User(id, meta, name, rights.withFeatures(features), key, false);
     }
 
+    /// Throws a 400 error if a list is too long, or any value does not match the regular expression.
     private static void requireAllMatch(List<String> values, String pattern, String description) {
         if (values.size() > LIST_ENTRIES_MAX) {
             throw new ApiRefusal(400, "a user's lists have at most %d entries".formatted(LIST_ENTRIES_MAX));

@@ -19,6 +19,7 @@ final class WhatIfCalls {
 
     private WhatIfCalls() {}
 
+    /// Responds with the predicted consequences of losing or draining the named node.
     static ApiResult forecast(RequestContext context, String name) {
         Node node = Lookup.node(context.view(), name);
         boolean isDrain = context.query().isSet("drain");
@@ -39,8 +40,8 @@ final class WhatIfCalls {
         });
     }
 
-    /// Returns a consequence as the requesting user may see it; empty if hidden. Consequences for managers and
-    /// addresses stay visible, because every user may list both.
+    /// Redacts a predicted consequence of a node's loss for the requesting user; empty if hidden. Consequences for
+    /// managers and floating IP addresses stay visible, because every user may list both.
     private static Optional<Consequence> filterForUser(Consequence consequence, RequestContext context) {
         if (context.visibility().isEmpty()) {
             return Optional.of(consequence);

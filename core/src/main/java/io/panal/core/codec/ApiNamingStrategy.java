@@ -23,6 +23,7 @@ final class ApiNamingStrategy extends PropertyNamingStrategies.NamingBase {
         return spelled.toString();
     }
 
+    /// Returns the Engine API's spelling of a word in a field name, such as `ID` for `Id`.
     private static String capitalizeAcronym(String word) {
         return switch (word) {
             case "Id", "Os", "Tty", "Uid", "Gid", "Pid", "Tls" -> word.toUpperCase(Locale.ROOT);

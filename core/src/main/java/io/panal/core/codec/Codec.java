@@ -71,17 +71,20 @@ public final class Codec {
     /// The estimated heap overhead of a string, number, list or map entry, excluding characters.
     private static final int VALUE_BYTES = 48;
 
-    /// The length up to which a property name is assumed to be a record's field name, whose characters take no
-    /// heap.
+    /// The longest property name whose characters are left out of a message's heap estimate. A name this short is
+    /// assumed to be a record's field name, which takes no extra heap.
     private static final int FIELD_CHARACTERS_MAX = 32;
 
     /// Limits the length of a string in a worker's message. An image's label may be this long; decoding takes six
     /// bytes per character.
     private static final int TEXT_CHARACTERS_MAX = 1 << 20;
 
+    /// Converts record component names to the Engine API's field names.
     private static final ApiNamingStrategy SPELLING = new ApiNamingStrategy();
 
+    /// The Jackson mapper for this codec's format, JSON or Smile.
     private final ObjectMapper mapper;
+    /// Creates parsers with a string length limit, for untrusted messages from workers.
     private final TokenStreamFactory limitedParserFactory;
 
     private Codec(ObjectMapper mapper) {
@@ -94,6 +97,8 @@ public final class Codec {
                 .build();
     }
 
+    /// Configures a Jackson mapper with Docker's field names, Go's time formats, and no coercion between scalar
+    /// types.
     private static <M extends ObjectMapper, B extends MapperBuilder<M, B>> M buildMapper(B builder) {
         JsonSetter.Value empties = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY, Nulls.AS_EMPTY);
         return builder.propertyNamingStrategy(new ApiNamingStrategy())
@@ -193,6 +198,8 @@ public final class Codec {
         }
     }
 
+    /// Estimates the heap that the current token takes once deserialized; rejects binary data and overlong
+    /// strings.
     private static int memoryBytes(JsonToken token, JsonParser parser) {
         return switch (token) {
             case START_OBJECT -> OBJECT_BYTES;
@@ -215,7 +222,9 @@ public final class Codec {
 
     /// A worker's serialized message whose estimated heap size is within the limits.
     public final class MeasuredMessage {
+        /// The worker's message, still serialized.
         private final byte[] bytes;
+        /// The estimated heap size of the message once deserialized.
         private final int memoryBytes;
 
         private MeasuredMessage(byte[] bytes, int memoryBytes) {
@@ -261,6 +270,7 @@ public final class Codec {
         }
     }
 
+    /// Names the JSON field at which deserialization failed, for the user's error message.
     private static String describeErrorPath(JacksonException failure) {
         String names = failure.getPath().stream()
                 .map(JacksonException.Reference::getPropertyName)

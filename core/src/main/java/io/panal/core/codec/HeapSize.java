@@ -17,16 +17,23 @@ import org.jspecify.annotations.Nullable;
 /// @param values the number of records, list elements and map entries, which determines the CPU time of a
 ///     traversal
 public record HeapSize(long bytes, long values) {
+    /// The estimated heap overhead of an object, without the referenced values.
     private static final int OBJECT_BYTES = 16;
+    /// The size of a compressed object reference.
     private static final int REFERENCE_BYTES = 4;
+    /// The estimated heap size of a string without the characters.
     private static final int STRING_OVERHEAD_BYTES = 40;
+    /// The estimated fixed heap overhead of a non-empty map.
     private static final int MAP_BYTES = 192;
+    /// The estimated heap overhead of a map entry, without key and value.
     private static final int MAP_ENTRY_BYTES = 40;
+    /// The highest character that the JVM's compact strings store in one byte.
     private static final int LATIN_1_MAX = 0xff;
-    /// The longest string that is scanned for two-byte characters. A longer string is assumed to be a file in
-    /// Base64.
+    /// Bounds the cost of estimating a string's heap size. A longer string is not scanned for two-byte characters,
+    /// and is assumed to be a file in Base64.
     private static final int SCANNED_CHARACTERS_MAX = 64 << 10;
 
+    /// Caches the accessors of each record class's non-primitive components.
     private static final ClassValue<List<Method>> ACCESSORS = new ClassValue<>() {
         @Override
         protected List<Method> computeValue(Class<?> type) {
@@ -49,9 +56,12 @@ public record HeapSize(long bytes, long values) {
 
     /// Adds up the estimated bytes and the number of values while traversing an object tree.
     private static final class SizeAccumulator {
+        /// The estimated heap size of the objects visited so far.
         private long bytes;
+        /// The number of records, list elements and map entries visited so far.
         private long values;
 
+        /// Adds the estimated heap size of a value and all nested values to the totals.
         @SuppressWarnings("IfChainToSwitch") // a switch over types is slower without the C2 compiler
         void add(@Nullable Object value) {
             bytes += REFERENCE_BYTES;
@@ -78,6 +88,7 @@ public record HeapSize(long bytes, long values) {
             }
         }
 
+        /// Adds the estimated heap size of a record, visiting the components by reflection.
         private void addRecord(Record record) {
             bytes += OBJECT_BYTES;
             values++;
@@ -90,6 +101,8 @@ public record HeapSize(long bytes, long values) {
             }
         }
 
+        /// Returns 1 if the JVM stores the string as Latin-1, otherwise 2. Very long strings are assumed to be
+        /// Latin-1.
         private static int bytesPerCharacter(String text) {
             int scanned = text.length() > SCANNED_CHARACTERS_MAX ? 0 : text.length();
             for (int i = 0; i < scanned; i++) {

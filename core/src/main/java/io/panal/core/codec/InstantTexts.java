@@ -11,13 +11,18 @@ import java.time.ZoneOffset;
 /// Each task in the Raft log has four instants. The common UTC form has a fast path here, because the JDK's
 /// general formatter is slow; the JDK handles all other forms.
 final class InstantTexts {
+    /// The layout of an RFC 3339 timestamp with nanoseconds and no zone; each `0` stands for a digit.
     private static final String TEMPLATE = "0000-00-00T00:00:00.000000000";
+    /// The position of the dot before a timestamp's fractional seconds.
     private static final int DECIMAL_POINT_INDEX = TEMPLATE.indexOf('.');
+    /// The first instant with a four-digit year; the JDK's slower formatter handles earlier instants.
     private static final Instant FAST_PATH_MIN = Instant.parse("0000-01-01T00:00:00Z");
+    /// The last instant with a four-digit year; the JDK's slower formatter handles later instants.
     private static final Instant FAST_PATH_MAX = Instant.parse("9999-12-31T23:59:59.999999999Z");
 
     private InstantTexts() {}
 
+    /// Formats an instant as RFC 3339 in UTC, without trailing zeros in the fraction.
     static String format(Instant moment) {
         if (moment.isBefore(FAST_PATH_MIN) || moment.isAfter(FAST_PATH_MAX)) {
             return moment.toString();
@@ -64,6 +69,7 @@ final class InstantTexts {
                 .toInstant(ZoneOffset.UTC);
     }
 
+    /// Returns whether a timestamp has the common UTC layout that the fast parser handles.
     private static boolean matchesUtcTemplate(String text) {
         int end = text.length() - 1;
         boolean matches = end >= DECIMAL_POINT_INDEX && end <= TEMPLATE.length() && text.charAt(end) == 'Z';

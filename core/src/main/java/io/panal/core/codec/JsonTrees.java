@@ -50,6 +50,7 @@ public final class JsonTrees {
         };
     }
 
+    /// Reads the current JSON integer as a `Long`, or as a `BigInteger` if too large.
     private static Object readInteger(JsonParser parser) {
         return switch (parser.getNumberType()) {
             case INT, LONG -> parser.getLongValue();

@@ -8,11 +8,16 @@ import org.jspecify.annotations.Nullable;
 /// Serializes a tree of plain maps and lists, as read by [JsonTrees], with the formatting of Go's `encoding/json`.
 /// An instance writes a single document.
 public final class JsonWriter {
+    /// The digits for Unicode escapes in JSON strings.
     private static final String HEXADECIMAL = "0123456789abcdef";
 
+    /// The JSON written so far.
     private final StringBuilder out = new StringBuilder();
+    /// The indentation per nesting level; empty for compact output.
     private final String indentation;
+    /// Enables escaping of `<`, `>` and `&` in strings, as in Go's default.
     private final boolean escapesMarkup;
+    /// The number of currently open objects and arrays, which sets the indentation.
     private int depth;
 
     /// Creates a writer for a single document.
@@ -30,6 +35,7 @@ public final class JsonWriter {
         return out.toString();
     }
 
+    /// Appends a map, collection, scalar or null as JSON; any other object becomes a string.
     private void writeValue(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             writeObject(map);
@@ -89,6 +95,7 @@ public final class JsonWriter {
         out.append(']');
     }
 
+    /// Starts an array element or object field: a comma unless first, then a line break if indenting.
     private void writeSeparator(boolean first) {
         if (!first) {
             out.append(',');
@@ -96,12 +103,14 @@ public final class JsonWriter {
         writeLineBreak();
     }
 
+    /// Starts a new indented line; does nothing for compact output.
     private void writeLineBreak() {
         if (!indentation.isEmpty()) {
             out.append('\n').repeat(indentation, depth);
         }
     }
 
+    /// Formats a number like Go's `encoding/json`, with an exponent only for very small or large values.
     private static String formatDouble(double number) {
         double size = Math.abs(number);
         if (size != 0 && (size < 1e-6 || size >= 1e21)) {
@@ -121,6 +130,7 @@ public final class JsonWriter {
         out.append('"');
     }
 
+    /// Appends one character of a JSON string, escaped if necessary.
     private void writeEscaped(char c) {
         switch (c) {
             case '"' -> out.append("\\\"");

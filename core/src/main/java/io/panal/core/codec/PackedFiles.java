@@ -19,21 +19,26 @@ import java.util.TreeMap;
 ///
 /// @param entries the root entry with an empty path, then the other entries, each after its parent directory
 public record PackedFiles(List<Entry> entries) {
-    /// Limits the entries of an archive, because even a tiny file takes a page of a node's memory.
+    /// Limits the number of files and directories packed into one config or secret. Once unpacked, even a tiny
+    /// file takes a page of a node's memory.
     public static final int ENTRIES_MAX = 2000;
 
+    /// The prefix that marks the content of a config or secret as an archive of files.
     private static final byte[] MAGIC = "\0panal files 1\n".getBytes(UTF_8);
+    /// The mode bits that an archive entry may have, which exclude setuid, setgid and sticky.
     private static final int PERMISSION_MASK = 0777;
 
     /// The file type of an archive entry, which is stored as the constant's first letter.
     public enum Kind {
         DIRECTORY,
         FILE,
+        /// A symlink, whose content is the target path.
         LINK
     }
 
     /// The numeric UID and GID of an archive entry.
     public record Owner(int user, int group) {
+        /// The ownership `root:root`.
         public static final Owner ROOT = new Owner(0, 0);
     }
 
@@ -85,6 +90,7 @@ public record PackedFiles(List<Entry> entries) {
                 && seen.get(entry.path().substring(0, Math.max(0, slash))) == Kind.DIRECTORY;
     }
 
+    /// Creates the error for an invalid archive in a config or secret.
     private static IllegalArgumentException corruptionError(String reason) {
         return new IllegalArgumentException("the packed files of a config or secret are damaged: " + reason);
     }
@@ -119,6 +125,7 @@ public record PackedFiles(List<Entry> entries) {
         return Optional.of(new PackedFiles(entries));
     }
 
+    /// Returns the file type for an archive entry's type byte; throws for an unknown letter.
     private static Kind decodeKind(byte letter) {
         return Arrays.stream(Kind.values())
                 .filter(kind -> encodeKind(kind) == letter)
@@ -126,10 +133,12 @@ public record PackedFiles(List<Entry> entries) {
                 .orElseThrow(() -> corruptionError("an entry has an unknown type"));
     }
 
+    /// Returns the type byte of an archive entry: `D`, `F` or `L`.
     private static byte encodeKind(Kind kind) {
         return (byte) kind.name().charAt(0);
     }
 
+    /// Reads a 32-bit length, then that many bytes.
     private static byte[] readLengthPrefixed(ByteBuffer in) {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {

@@ -25,6 +25,7 @@ final class RecordConstructors extends ValueInstantiators.Base {
 
     /// Instantiates a record by reflection, and falls back to Jackson's instantiator to report a failure.
     private static final class ReflectiveInstantiator extends StdValueInstantiator {
+        /// The record's constructor, called directly because Jackson's method handles are slower.
         private final Constructor<?> constructor;
 
         ReflectiveInstantiator(StdValueInstantiator defaultInstantiator, Constructor<?> constructor) {

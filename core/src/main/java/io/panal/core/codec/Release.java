@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Compares Panal versions and finds the version that a value requires, so that nodes of different releases can
-/// share a swarm during an upgrade.
+/// Supports swarms with mixed Panal versions during an upgrade. Compares versions, and finds the oldest version
+/// that can read a given object.
 public final class Release {
     /// The version of this build of Panal.
     public static final String CURRENT = "0.3.1";
@@ -78,6 +78,8 @@ public final class Release {
         }
     }
 
+    /// Adds the Panal versions that a value requires to `versions`, from the [Since] annotations of all nested
+    /// records and non-default fields.
     private static void collectSinceVersions(Object value, Set<String> versions) {
         if (value instanceof Optional<?> optional) {
             optional.ifPresent(element -> collectSinceVersions(element, versions));
@@ -110,6 +112,7 @@ public final class Release {
         }
     }
 
+    /// Returns whether a field has its default value: empty, false or zero.
     private static boolean isEmpty(Object value) {
         return switch (value) {
             case Optional<?> some -> some.isEmpty();

@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Marks a record component, or a case of a sealed type, with the first release that writes the element.
+/// Declares the Panal version that introduced a serialized record component, or a case of a sealed type.
 ///
 /// Older swarm members would ignore the element, and so diverge from newer members. The leader therefore rejects
 /// commands that need the element while the swarm has older members; see [Release#neededBy].

@@ -1,21 +1,27 @@
 package io.panal.core.decision;
 
-/// The reason why a moving (floating) IP address has a new holder, as far as the leader can determine when the new
-/// holder reports.
+/// The reason why a floating IP address has moved to another node, as inferred by the leader when that node
+/// reports the move.
 public enum AddressReason {
+    /// No node was known to have the floating IP address before.
     NO_HOLDER("it had no known holder"),
+    /// The node that had the floating IP address is down.
     HOLDER_DOWN("its holder is down"),
+    /// The node that had the floating IP address is drained.
     DRAIN("its holder is drained"),
+    /// The previous node has given up the floating IP address.
     RELEASED("its holder gave it up"),
+    /// The previous node has stopped advertising the floating IP address by VRRP.
     HOLDER_SILENT("its holder no longer announced it");
 
+    /// The phrase that explains a floating IP address's move in the log and the decision history.
     private final String sentence;
 
     AddressReason(String sentence) {
         this.sentence = sentence;
     }
 
-    /// Returns the reason as a phrase for the log and the decision history.
+    /// Returns the phrase that explains a floating IP address's move in the log and the decision history.
     public String sentence() {
         return sentence;
     }

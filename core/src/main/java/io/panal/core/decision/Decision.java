@@ -6,8 +6,8 @@ import java.time.Duration;
 
 /// An action that the leader takes on the swarm, such as a rollback or failover, with the reason.
 ///
-/// A step of the leader's turn passes the decision to `Turn.decide`. The decision is logged and recorded only if
-/// the turn is committed. Nodes appear by hostname, because the history outlives the nodes.
+/// A reconciliation pass submits the decision to `Turn.decide`. The decision is logged and recorded only if that
+/// pass is committed. Nodes appear by hostname, because the history outlives the nodes.
 public sealed interface Decision {
     /// The reason string for every decision that a user's command has caused.
     String USER_REQUEST = "a user asked for it";
@@ -18,10 +18,10 @@ public sealed interface Decision {
     /// Records that a node that was down is ready again.
     record NodeBack(String node) implements Decision {}
 
-    /// Records that a moving (floating) IP address has a new holder. The candidate nodes elect the holder by VRRP,
+    /// Records that a floating IP address has moved to another node. The candidate nodes elect that node by VRRP,
     /// and report the result to the leader.
     ///
-    /// @param from the previous holder; empty if unknown
+    /// @param from the previous node; empty if unknown
     record AddressMove(String address, String from, String to, AddressReason reason) implements Decision {}
 
     /// Records that tasks of a service were replaced outside an update.
@@ -31,8 +31,8 @@ public sealed interface Decision {
     /// @param error the last task's error; empty if none
     record Replacement(Service service, int tasks, ReplacementReason reason, String node, String error)
             implements Decision {
-        /// Merges a later replacement with the same service and reason: adds the task counts, and keeps the
-        /// later error.
+        /// Merges two history records about replaced tasks with the same service and reason. Adds the task
+        /// counts, and keeps the later error.
         public Replacement plus(Replacement later) {
             return new Replacement(
                     service, tasks + later.tasks, reason, node.equals(later.node) ? node : "", later.error);
@@ -67,20 +67,22 @@ public sealed interface Decision {
     /// Records that a volume has moved to another node without data loss.
     record Move(Volume volume, String from, String to, VolumeReason reason) implements Decision {}
 
-    /// Records a failback: a volume has returned from the standby's node to the previous owner.
+    /// Records a failback: after a failover to a replica, a volume has returned to the original node.
     record FailoverUndone(Volume volume, String from, String to, VolumeReason reason) implements Decision {}
 
-    /// Records that a volume's owner is lost, but the failover to the standby has to wait.
+    /// Records that a volume's node is lost, but the failover to the standby replica has to wait.
     ///
-    /// A step may repeat this decision in each turn; the history has a single entry per outage and reason.
+    /// Each reconciliation pass may repeat this decision; the history has a single entry per outage and reason.
     ///
-    /// @param node the hostname of the lost owner
+    /// @param node the hostname of the lost node
     /// @param reason a sentence that is stable for the same cause, and so must not contain a countdown
     record FailoverPostponed(Volume volume, String node, String reason) implements Decision {}
 
     /// The origin of a decision: the leader's automation, or a user's command.
     enum Initiator {
+        /// The leader has acted automatically.
         LEADER,
+        /// A user's command has caused the action.
         USER
     }
 }

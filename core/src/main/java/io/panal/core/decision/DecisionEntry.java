@@ -13,13 +13,15 @@ public record DecisionEntry(DecisionSummary summary, Instant firstAt, Instant la
         error = Printable.line(error, DecisionSummary.CHARACTERS_MAX);
     }
 
-    /// Creates the history entry for a single decision, which begins a new series.
+    /// Creates the history entry for a decision of the leader. Later repeats of the same decision can extend the
+    /// entry.
     public static DecisionEntry of(Decision decision, Instant at) {
         long count = decision instanceof Decision.Replacement replacement ? replacement.tasks() : 1;
         return new DecisionEntry(DecisionTexts.summarize(decision), at, at, count, DecisionTexts.findError(decision));
     }
 
-    /// Returns this series extended by a later equal decision, with the counts added and the later time and error.
+    /// Merges a repetition of the same leader decision into this history entry. The result has the sum of the
+    /// counts, and the time and error of `next`.
     public DecisionEntry continuedBy(DecisionEntry next) {
         return new DecisionEntry(summary, firstAt, next.lastAt, count + next.count, next.error);
     }
@@ -29,6 +31,8 @@ public record DecisionEntry(DecisionSummary summary, Instant firstAt, Instant la
         return new DecisionEntry(summary, firstAt, lastAt, count, "");
     }
 
+    /// Returns whether both history entries describe the same run of repeated decisions: equal summary and start
+    /// time.
     boolean isSameSeries(DecisionEntry other) {
         return firstAt.equals(other.firstAt) && summary.equals(other.summary);
     }

@@ -20,15 +20,17 @@ public final class DecisionHistory {
     /// Limits the number of history entries in each category of decisions.
     public static final int CATEGORY_ENTRIES_MAX = 1_000;
 
-    /// The fair share of entries per stack, node or address. In a full category, an owner above this share has
-    /// entries evicted before any other owner.
+    /// The soft quota of entries in the leader's decision history for each stack, node or floating IP address.
+    /// When a category of the history is full, entries over this quota are evicted first.
     private static final int OWNER_SHARE = 100;
 
+    /// The history of a swarm whose leader has recorded no decision yet.
     public static final DecisionHistory EMPTY = new DecisionHistory(TreePMap.empty(), 0);
 
-    /// The entries of each category, by owner (a stack, node or address), oldest first.
+    /// The leader's recorded decisions, by category and then by the affected stack, node or address, oldest first.
     private final TreePMap<Category, TreePMap<String, List<SequencedEntry>>> categories;
 
+    /// The number for the next history entry, which orders entries independently of clocks.
     private final long nextSequenceNumber;
 
     /// A history entry with a sequence number for ordering, because the clocks of two leaders may differ.
@@ -39,7 +41,7 @@ public final class DecisionHistory {
         this.nextSequenceNumber = additions;
     }
 
-    /// Returns all entries, ordered by each entry's last decision, oldest first.
+    /// Returns the whole history of the leader's decisions, with the least recently updated entry first.
     public List<DecisionEntry> entries() {
         return categories.keySet().stream()
                 .flatMap(this::stream)
@@ -53,18 +55,19 @@ public final class DecisionHistory {
         return stream(category).map(SequencedEntry::entry).filter(condition).count();
     }
 
-    /// Finds the latest entry with this summary.
+    /// Finds the latest recorded decision of the leader with an equal summary.
     public Optional<DecisionEntry> findLatest(DecisionSummary summary) {
         return findLatest(summary.category(), summary.subject(), summary::equals)
                 .map(SequencedEntry::entry);
     }
 
-    /// Finds the latest entry of a category about a subject.
+    /// Finds the leader's latest recorded decision of a category about an object, such as a node or volume.
     public Optional<DecisionEntry> findLatest(Category category, Subject subject) {
         return findLatest(category, subject, _ -> true).map(SequencedEntry::entry);
     }
 
-    /// Returns true if a category has an entry about a subject that is newer than each entry with this summary.
+    /// Returns whether the history has a decision of `category` about `subject` that is newer than the last
+    /// decision equal to `summary`. If `summary` is not in the history, a decision of any age counts.
     public boolean hasLater(Category category, Subject subject, DecisionSummary summary) {
         long number = findLatest(summary.category(), summary.subject(), summary::equals)
                 .map(SequencedEntry::number)
@@ -74,6 +77,7 @@ public final class DecisionHistory {
                 .isPresent();
     }
 
+    /// Finds the latest recorded decision about an object that has the category and satisfies the condition.
     private Optional<SequencedEntry> findLatest(
             Category category, Subject subject, Predicate<DecisionSummary> condition) {
         return ownersIn(category).getOrDefault(ownerOf(category, subject), List.of()).reversed().stream()
@@ -82,8 +86,8 @@ public final class DecisionHistory {
                 .findFirst();
     }
 
-    /// Returns a history with entries added. An entry replaces the earlier version of the same series, or may
-    /// evict an old entry from a full category.
+    /// Returns a copy of the decision history with entries added. An updated entry replaces its earlier version. A
+    /// new entry may evict an old entry if the category is full.
     public DecisionHistory withEntries(List<DecisionEntry> entries) {
         DecisionHistory next = this;
         for (DecisionEntry entry : entries) {
@@ -92,6 +96,7 @@ public final class DecisionHistory {
         return next;
     }
 
+    /// Returns a history with one decision added or updated, evicting an old entry if the category is full.
     private DecisionHistory withEntry(DecisionEntry entry) {
         Category category = entry.summary().category();
         String owner = ownerOf(category, entry.summary().subject());
@@ -103,8 +108,9 @@ public final class DecisionHistory {
                 categories.plus(category, continuesSeries ? owners : trim(owners)), nextSequenceNumber + 1);
     }
 
-    /// Evicts an entry if a category exceeds the limit: the oldest entry of the owner furthest above the fair
-    /// share, or else the oldest overall.
+    /// Keeps a category of the leader's decision history within the size limit, by evicting one entry. If any
+    /// stack, node or address has more than a fair share of entries, evicts the oldest entry of the worst
+    /// offender. Otherwise evicts the oldest entry overall.
     private static TreePMap<String, List<SequencedEntry>> trim(TreePMap<String, List<SequencedEntry>> owners) {
         if (owners.values().stream().mapToInt(List::size).sum() <= CATEGORY_ENTRIES_MAX) {
             return owners;
@@ -120,14 +126,18 @@ public final class DecisionHistory {
         return rest.isEmpty() ? owners.minus(loser.getKey()) : owners.plus(loser.getKey(), rest);
     }
 
+    /// Returns all history entries of a category, not in chronological order.
     private Stream<SequencedEntry> stream(Category category) {
         return ownersIn(category).values().stream().flatMap(List::stream);
     }
 
+    /// Returns the leader's recorded decisions of one category, grouped by the affected stack, node or address.
     private TreePMap<String, List<SequencedEntry>> ownersIn(Category category) {
         return categories.getOrDefault(category, TreePMap.empty());
     }
 
+    /// Returns the key by which the leader's decisions are grouped for the history's size limit. The key is the
+    /// name of the affected node or floating IP address, or else the stack.
     private static String ownerOf(Category category, Subject subject) {
         return category == Category.NODE ? subject.name() : subject.stack();
     }

@@ -19,15 +19,18 @@ public record DecisionSummary(
         Map<String, String> details,
         String reason,
         boolean isWarning) {
-    /// Limits the length of each string in a summary, because deployers and workers control parts of the strings.
+    /// Limits the length of each string in a recorded decision, because non-admin users and workers control parts
+    /// of the strings.
     static final int CHARACTERS_MAX = 300;
 
-    /// A group of decisions with a separate quota in the history, so that frequent decisions never evict rare
-    /// decisions.
+    /// A category of entries in the leader's decision log. Each category has a separate quota, so that frequent
+    /// decisions never evict rare decisions.
     public enum Category {
+        /// Contains the failovers and failbacks of volumes.
         FAILOVER,
+        /// Contains the volume failovers that had to wait.
         POSTPONEMENT,
-        /// Contains the decisions about nodes and moving addresses.
+        /// Contains the leader's decisions about nodes and floating IP addresses.
         NODE,
         /// Contains rollbacks, paused updates, rebalances and volume moves.
         CHANGE,

@@ -105,20 +105,26 @@ public final class DecisionTexts {
         return loss.isPositive() ? Durations.format(rounded.toNanos()) : "none";
     }
 
+    /// Identifies a service by name and stack, for the leader's decision history.
     private static Subject subjectOf(Service service) {
         return new Subject(
                 "service", service.spec().name(), service.spec().labels().getOrDefault(Deployment.STACK, ""));
     }
 
+    /// Identifies a volume by name and stack, for the leader's decision history.
     private static Subject subjectOf(Volume volume) {
         return new Subject("volume", volume.name(), volume.labels().getOrDefault(Deployment.STACK, ""));
     }
 
     /// Builds a [DecisionSummary], omitting empty details.
     private static final class Builder {
+        /// The section of the decision history in which the entry is kept.
         private final Category category;
+        /// The node, service or other object that the leader's decision concerns.
         private final Subject subject;
+        /// The event that happened to the object, such as `failed over`.
         private final String action;
+        /// The decision's key-value pairs, such as `from` and `to`, in display order.
         private final Map<String, String> details = new LinkedHashMap<>();
 
         Builder(Category category, Subject subject, String action) {
@@ -127,6 +133,7 @@ public final class DecisionTexts {
             this.action = action;
         }
 
+        /// Adds a sanitized key-value pair to the decision's summary, unless the value is empty.
         Builder withDetail(String key, Object detail) {
             if (!detail.toString().isEmpty()) {
                 details.put(key, Printable.line(detail.toString(), DecisionSummary.CHARACTERS_MAX));
@@ -134,22 +141,27 @@ public final class DecisionTexts {
             return this;
         }
 
+        /// Adds the old and new value, such as a node or replica count, to the decision's summary.
         Builder withFromAndTo(Object from, Object to) {
             return withDetail("from", from).withDetail("to", to);
         }
 
+        /// Adds `by=leader` or `by=user` to the decision's summary.
         Builder withInitiator(Decision.Initiator initiator) {
             return withDetail("by", initiator.name().toLowerCase(Locale.ROOT));
         }
 
+        /// Builds the summary of a decision that needs no attention from an operator.
         DecisionSummary buildInfo(String reason) {
             return build(reason, false);
         }
 
+        /// Builds the summary of a decision that needs an operator's attention.
         DecisionSummary buildWarning(String reason) {
             return build(reason, true);
         }
 
+        /// Builds the history summary of the leader's decision from the collected details.
         DecisionSummary build(String reason, boolean isWarning) {
             return new DecisionSummary(category, subject, action, details, reason, isWarning);
         }

@@ -1,6 +1,7 @@
 package io.panal.core.decision;
 
-/// The reason why the leader replaced tasks. Only the sentence is stored, so a release may add constants.
+/// The reason why the leader replaced tasks. New constants are compatible with older Panal versions, because only
+/// a reason's text is stored.
 public enum ReplacementReason {
     FAILED("they failed"),
     REJECTED("their node could not start them"),
@@ -12,6 +13,7 @@ public enum ReplacementReason {
     VOLUME("their volume is moved or restored"),
     UNSUITABLE_NODE("their node no longer suits them");
 
+    /// The phrase that explains the replacement of tasks in the log and the decision history.
     private final String sentence;
 
     ReplacementReason(String sentence) {
@@ -23,7 +25,8 @@ public enum ReplacementReason {
         return sentence;
     }
 
-    /// Returns whether the tasks failed, were rejected or completed, which can recur on node after node.
+    /// Returns whether the tasks were replaced after ending on their own: failed, rejected or completed. Such an
+    /// end may repeat on every node.
     public boolean isExit() {
         return this == FAILED || this == REJECTED || this == COMPLETED;
     }

@@ -1,6 +1,6 @@
 package io.panal.core.decision;
 
-/// The reason why a pinned volume moved or failed over to another node. Only the sentence is stored, so a release
+/// The reason why a volume moved or failed over to another node. Only the text is stored, so a later Panal version
 /// may add constants.
 public enum VolumeReason {
     USER("a user asked for it"),
@@ -10,15 +10,18 @@ public enum VolumeReason {
     DISK_FAILED("the disk of its node takes no writes"),
     FILES_MISSING("its files are missing on its node"),
     NODE_IMPAIRED("its tasks cannot work on its node"),
+    /// The volume's original node returned after a failover, before any task had written to the promoted replica.
     OWNER_RETURNED("the owner returned before a task had written to the standby");
 
+    /// The phrase that explains a volume's move or failover in the log and the decision history.
     private final String sentence;
 
     VolumeReason(String sentence) {
         this.sentence = sentence;
     }
 
-    /// Returns the reason as a phrase for the log and the decision history.
+    /// Returns the phrase that explains why a volume moved or failed over, for the log and the history of the
+    /// leader's decisions.
     public String sentence() {
         return sentence;
     }

@@ -21,25 +21,27 @@ import java.util.stream.Stream;
 
 /// Limits the total size that a service's secrets, configs and templates reach when expanded for each task.
 public final class ExpansionBudget {
-    /// Limits the expanded templates of a deployer's stack, so that most of the swarm's budget remains for other
-    /// users.
+    /// Limits the size of the expanded templates in a non-admin user's stack, so that most of the swarm-wide
+    /// allowance remains for other users.
     private static final int STACK_BYTES_MAX = 8 << 20;
 
     /// Limits the secrets and configs of a single task, in Base64. A node keeps a copy in memory for each target
     /// path.
     private static final int FILES_BYTES_MAX = 64 << 20;
 
-    /// Limits the secrets and configs of all tasks in a deployer's stack, because no container's memory limit
-    /// covers these copies.
+    /// Limits the total size of all tasks' secrets and configs in a non-admin user's stack. No container's memory
+    /// limit covers these in-memory copies.
     private static final int STACK_FILES_BYTES_MAX = 128 << 20;
 
+    /// Limits the length of a non-admin user's template in a hostname or volume label.
     private static final int NAME_TEMPLATE_CHARACTERS_MAX = 256;
+    /// Matches the Go template actions that can loop or recurse, and so may be slow to expand.
     private static final Pattern REPEATING_ACTION = Pattern.compile("\\{\\{[-\\s]*(range|template|block)\\b");
 
     private ExpansionBudget() {}
 
-    /// Returns an error message if a spec's files or templates exceed the budget of a task or of the swarm;
-    /// otherwise empty. Expands no template, and reads no other service.
+    /// Returns an error message if a service's secrets, configs or templates exceed the size limit per task or per
+    /// swarm; otherwise empty. Expands no template, and reads no other service.
     public static Optional<String> refusal(ServiceSpec spec, View view) {
         TaskFileSizes files = TaskFileSizes.measure(spec.taskTemplate(), spec.labels(), view);
         if (files.copiedBytes() > FILES_BYTES_MAX) {
@@ -66,8 +68,8 @@ public final class ExpansionBudget {
                 : Optional.empty();
     }
 
-    /// Describes the template or file budget that a deployer's stack would exceed with this spec; empty if the
-    /// spec fits.
+    /// Describes the limit on templates, secrets or configs that a non-admin user's stack would exceed with this
+    /// spec; empty if the spec fits.
     public static Optional<String> excessOfStack(ServiceSpec spec, String stack, View view) {
         TaskTemplate template = TaskTemplate.forValidation(spec.labels()).withDeployerBudget();
         if (spec.taskTemplate().containerSpec().stream()
@@ -114,12 +116,14 @@ public final class ExpansionBudget {
                         || REPEATING_ACTION.matcher(text).find());
     }
 
+    /// Formats the part of an error message that states the size limit for expanded templates.
     private static String describeTemplates(int bytesMax) {
         return "templates that become more than %d MiB for all tasks together".formatted(bytesMax >> 20);
     }
 
-    /// Returns the services' total size after a change; 0 if the change adds nothing, so that a service over
-    /// budget can still be scaled down.
+    /// Returns the size to check against the limit on templates, secrets or configs: the total of all services
+    /// after one service's size changes to `bytes`. Returns 0 if that service does not grow, so that a service
+    /// over the limit can still be scaled down.
     private static long totalIfGrowing(
             long bytes, Optional<Service> previous, Collection<Service> services, ToLongFunction<Service> stored) {
         long growth =
@@ -127,8 +131,8 @@ public final class ExpansionBudget {
         return growth <= 0 ? 0 : growth + services.stream().mapToLong(stored).sum();
     }
 
-    /// Returns the bytes of secrets and configs that nodes write for all of a service's tasks. An update may pause
-    /// indefinitely, so tasks with larger files count until replaced.
+    /// Returns the total bytes of the secret and config files that nodes write for all of a service's tasks. Old
+    /// tasks with larger files count at the larger size until replaced, because an update may pause indefinitely.
     private static long measureCopies(ServiceSpec spec, TaskFileSizes files, View view) {
         return spec.peakTasks(view.nodes().size()) * files.copiedBytes()
                 + totalOverLiveTasks(
@@ -138,8 +142,9 @@ public final class ExpansionBudget {
                                 0, view.footprints().filesOf(revision.id()).copiedBytes() - files.copiedBytes()));
     }
 
-    /// Returns the expanded size in bytes of a new spec's templates over all tasks. Running tasks of earlier
-    /// revisions count too, because the new labels also apply to those tasks.
+    /// Returns the total size, in bytes, to which a new service spec's Go templates expand in all tasks. Also
+    /// considers running tasks of earlier revisions, because their templates are expanded with the new spec's
+    /// labels too.
     private static long measureTemplates(ServiceSpec spec, TaskFileSizes files, View view) {
         return Math.max(
                 Footprints.measureTemplates(spec, files, view.nodes().size()),
@@ -152,6 +157,8 @@ public final class ExpansionBudget {
                                         .templateBytes()));
     }
 
+    /// Returns how many bytes an existing service's Go templates expand to, summed over all tasks. Uses the total
+    /// of the desired tasks or of the live tasks, whichever is greater.
     private static long storedTemplateBytes(Service service, View view) {
         return Math.max(
                 view.footprints().of(service).templateBytesOn(view.nodes().size()),

@@ -19,8 +19,8 @@ public final class TaskPayloads {
 
     /// Returns the contents of a task's secrets and configs in Base64, by ID, with templates expanded.
     ///
-    /// @throws IllegalArgumentException if the templates exceed the budget, because an earlier release admitted
-    ///     the service or a global service has grown
+    /// @throws IllegalArgumentException if the expanded templates are too large. This can happen if an earlier
+    ///     Panal version admitted the service, or a global service has grown
     public static Map<String, String> of(Task task, Revision revision, View view) {
         Optional<ContainerSpec> container = revision.spec().containerSpec();
         if (container
@@ -63,6 +63,7 @@ public final class TaskPayloads {
         return Optional.of(files);
     }
 
+    /// Returns the expander for a task's placeholders; empty if the task's service or node is unknown.
     private static Optional<TaskTemplate> template(Task task, View view) {
         Optional<Node> node = task.nodeId().flatMap(view.nodes()::find);
         return view.services()

@@ -13,18 +13,23 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/// Builds the deployment warnings about a service's fence, or about a missing fence on shared storage. Each
-/// warning names the label.
+/// Builds the deployment warnings about fencing, which stops a task when its node loses the leader. Covers fenced
+/// services, and unfenced services on shared storage. Each warning names the label.
 public final class FenceWarnings {
+    /// Matches the types of network and cluster file systems, to which several nodes can write.
     private static final Pattern SHARED_FILE_SYSTEM = Pattern.compile(
             "(fuse\\.)?(nfs4?|cifs|smb3|ceph|ceph-fuse|glusterfs|lustre|gfs2|ocfs2|beegfs|9p|virtiofs|sshfs|rclone|s3fs|juicefs|seaweedfs|mfs|moosefs|davfs)");
+    /// Matches a placement constraint that restricts a service to one node, which rules out a second writer
+    /// elsewhere.
     private static final Pattern SINGLE_NODE_CONSTRAINT = Pattern.compile("\\s*node\\.(id|hostname)\\s*==.*");
+    /// The file system types, from a volume's `type` option, that count as local storage when warning about split
+    /// brain on shared storage.
     private static final List<String> UNSHARED_TYPES = List.of("", "none", "tmpfs", "ramfs", "overlay");
 
     private FenceWarnings() {}
 
-    /// Returns the quorum warning for a fenced service, or the warning about two writers for an unfenced service
-    /// on shared storage; otherwise empty.
+    /// Returns the deployment warning about split-brain protection (fencing), if any. A protected service stops
+    /// without a quorum; an unprotected service on shared storage risks two writers.
     public static Optional<String> of(ServiceSpec spec, View view, UnclaimedVolumes unclaimed) {
         if (spec.isFenced()) {
             return Optional.of(quorumWarning(spec, view));
@@ -38,8 +43,8 @@ public final class FenceWarnings {
                 .map(FenceWarnings::withRemedy);
     }
 
-    /// Returns a warning if an unfenced service writes to a bind mount on a shared file system, which only a host
-    /// can detect.
+    /// Warns if a service without split-brain protection (fencing) writes to a bind mount on a shared file system.
+    /// Only a host can detect the file system's type.
     ///
     /// @param typeOf the lookup of the file system type for an absolute path
     public static Optional<String> ofBinds(ServiceSpec spec, UnaryOperator<String> typeOf) {
@@ -56,8 +61,8 @@ public final class FenceWarnings {
                 .map(FenceWarnings::withRemedy);
     }
 
-    /// Returns the warning that a fenced service's tasks stop when the managers lose quorum, with notes about too
-    /// few managers and an overridden `start-first`.
+    /// Returns the warning that split-brain protection stops a service's tasks when the managers lose quorum. Adds
+    /// a note if the swarm has too few managers, and a note if the update order `start-first` is overridden.
     public static String quorumWarning(ServiceSpec spec, View view) {
         boolean isStartFirst = spec.updateConfig()
                 .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
@@ -73,13 +78,15 @@ public final class FenceWarnings {
                         isStartFirst ? ". It is updated stop-first, not start-first" : "");
     }
 
+    /// Extends a warning about two concurrent writers with advice to enable split-brain protection by label.
     private static String withRemedy(String danger) {
         return "%s. Give the service the label %s=true, or false if two writers do no harm"
                 .formatted(danger, Label.FENCE.key());
     }
 
-    /// Describes the risk of two concurrent writers if a single-replica service without the fence label writes to
-    /// shared storage and can change nodes; otherwise empty.
+    /// Describes the risk of two tasks writing to shared storage during a network partition; empty if there is no
+    /// risk. Applies to single-replica services that can change nodes and lack the label for split-brain
+    /// protection.
     public static Optional<String> findDoubleWriterRisk(ServiceSpec spec, Predicate<ContainerSpec.Mount> isShared) {
         if (spec.replicas() != 1
                 || spec.mounts().isEmpty()

@@ -16,53 +16,62 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Defines the lease timings, and queries the cluster state about fenced tasks, which are killed when their lease
-/// expires.
+/// Defines the timings and state queries for fencing, the protection against split brain. A fenced task is killed
+/// when the leader stops renewing its lease.
 public final class Fences {
-    /// The time for which a fenced task may run, counted from the sending of a request that the leader grants.
-    /// Must cover a daemon restart and a leader election.
+    /// The time for which a task with split-brain protection may run without a renewal from the leader.
+    ///
+    /// Counts from the sending of the last granted request. Must cover a daemon restart and a leader election.
     public static final Duration LEASE = Duration.ofSeconds(28);
 
-    /// The extra time that the leader waits after a lease, to allow for 5% drift of each clock and for the kill.
+    /// The extra time after a task's lease (permission to run) expires before the leader assumes that the task has
+    /// stopped. Allows for 5% drift of each clock, and for the kill.
     public static final Duration MARGIN = Duration.ofSeconds(5);
 
     /// The time that a node has to return after announcing a stop: three minutes of maintenance plus the startup.
-    /// Also the length of an extended lease.
+    /// The tasks' leases (permissions to run) are extended to this length.
     public static final Duration PLANNED_STOP_GRACE = Duration.ofSeconds(210);
 
-    /// The safety margin that replaces [#MARGIN] after an extended lease, during which clocks drift further apart.
+    /// The safety margin for clock drift after a fencing lease that was extended for a planned daemon stop. The
+    /// leader waits this much longer before assuming that the task has stopped. Exceeds [#MARGIN], because clocks
+    /// drift further during a longer lease.
     public static final Duration EXTENDED_MARGIN = Duration.ofSeconds(24);
 
+    /// The interval at which a node asks the leader to renew the tasks' leases (time-limited permissions to run).
     public static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(2);
 
-    /// The first Panal version whose nodes support leases.
+    /// The first Panal version that supports fencing: killing a task when its node loses the leader.
     public static final String RELEASE = "0.3.0";
 
-    /// The first Panal version that supports extended leases and volume handovers.
+    /// The first Panal version that can switch a volume over to its replica, and extend task leases for a planned
+    /// daemon stop.
     private static final String HANDOVER_RELEASE = "0.3.1";
 
     private Fences() {}
 
-    /// Returns whether all managers and the listed nodes support extended leases and volume handovers.
+    /// Returns whether all managers and the listed nodes run a Panal version that supports volume switchovers to a
+    /// standby replica. That version also supports extending task leases for a planned stop.
     public static boolean supportsHandovers(View view, List<Id<Node>> nodes) {
         return Stream.concat(
                         view.nodesWithRaftLog().stream(), nodes.stream().flatMap(id -> view.nodes().find(id).stream()))
                 .noneMatch(node -> Release.isOlder(node.release(), HANDOVER_RELEASE));
     }
 
-    /// Returns whether the task's node has confirmed that the task will be killed when the lease expires.
+    /// Returns whether the task's node has promised to kill the task if the leader stops renewing its lease
+    /// (permission to run).
     public static boolean isFenced(Task task, View view) {
         return view.tasks().find(task.id()).orElse(task).isLeased();
     }
 
-    /// Returns whether a fenced task has ended, and so is guaranteed to perform no more writes.
+    /// Returns whether a task with split-brain protection has ended, and so is guaranteed to perform no more
+    /// writes.
     public static boolean isCertainlyStopped(Task task, View view) {
         Task stored = view.tasks().find(task.id()).orElse(task);
         return stored.isLeased() && stored.isEnded();
     }
 
-    /// Returns the status for a task whose lease has expired. The state is SHUTDOWN rather than FAILED, so no
-    /// restart attempt is consumed.
+    /// Returns the status for a task that was killed because its node had no leader for too long. The state is
+    /// SHUTDOWN rather than FAILED, so no restart attempt is consumed.
     public static TaskStatus leaseExpiredStatus(Instant now) {
         return TaskStatus.of(now, TaskState.SHUTDOWN, "shutdown")
                 .withError(
@@ -71,15 +80,16 @@ public final class Fences {
                                 .formatted(LEASE.toSeconds()));
     }
 
-    /// Returns whether the node's Panal version supports fences; true if the version is not known yet.
+    /// Returns whether a node's Panal version supports fencing (killing a task when the node loses the leader);
+    /// true if the version is not known yet.
     public static boolean isSupportedBy(Node node) {
         return node.description()
                 .filter(description -> Release.isOlder(description.engine().engineVersion(), RELEASE))
                 .isEmpty();
     }
 
-    /// Returns a fenced task that must end before the waiting task is scheduled, if any. The predecessor may
-    /// belong to a removed service of the same name.
+    /// Returns an earlier task that must end before the waiting task is scheduled, to prevent split brain. That
+    /// task may belong to a removed service of the same name.
     public static Optional<Task> predecessor(Task waiting, View view) {
         Optional<ServiceSpec> spec = view.services().find(waiting.serviceId()).map(Service::spec);
         if (spec.isEmpty()) {

@@ -6,20 +6,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// A node's request to renew the leases of fenced tasks, which also confirms that the node kills each task at
-/// lease expiry.
+/// A node's request to renew tasks' leases: time-limited permissions to run, which prevent split brain. Also
+/// confirms that the node kills each task at lease expiry.
 ///
 /// @param sentAt a reading of the node's monotonic clock, opaque to the leader
-/// @param isExtended whether the node requests extended leases, or still holds an extended lease
+/// @param isExtended whether the node requests longer leases for a planned stop, or still holds such a lease
 public record LeaseRequest(Duration sentAt, List<Holder> holders, boolean isExtended) {
     public LeaseRequest {
         Objects.requireNonNull(sentAt, "a request for leases needs its time");
         holders = List.copyOf(holders);
     }
 
-    /// A fenced task for which a lease is requested.
+    /// A task for which a node requests a lease (time-limited permission to run) from the leader.
     ///
-    /// @param fence the number of the task's fence
+    /// @param fence the task's fencing number
     public record Holder(Id<Task> task, long fence) {
         public Holder {
             Objects.requireNonNull(task, "a lease needs a task");

@@ -23,20 +23,27 @@ import java.util.stream.Stream;
 /// Derives the status and problems of a moving (floating) IP address from the nodes' reports. Only reports from
 /// the address's VRRP group count.
 final class AddressProblems {
-    /// The time before a missing holder or a node's error is reported; longer than keepalived's startup and a
-    /// failover.
+    /// The delay before reporting that no node has a floating IP address, or that a node has an error. Exceeds
+    /// keepalived's startup and a failover.
     private static final Duration GRACE = Duration.ofSeconds(10);
 
+    /// The nodes' heartbeat interval if the swarm sets none.
     private static final Duration DEFAULT_HEARTBEAT = Duration.ofSeconds(5);
 
+    /// The floating IP address being diagnosed.
     private final MovingAddress address;
+    /// The swarm's settings, which supply the heartbeat interval and the time of the last change.
     private final Cluster cluster;
+    /// The nodes in the floating IP address's VRRP group, including currently ineligible nodes.
     private final List<Node> vrrpGroup;
+    /// The nodes that are eligible to take the floating IP address, whether up or down.
     private final List<Node> candidates;
+    /// The nodes that are eligible to take the floating IP address, and are not down.
     private final List<Node> liveCandidates;
+    /// The nodes that currently have the floating IP address, newest last; normally exactly one.
     private final List<Node> holders;
 
-    /// A fault of a moving address that becomes a problem after a grace period.
+    /// A fault of a floating IP address, reported after a grace period.
     ///
     /// @param condition the condition, whose cause does not name the address yet
     /// @param witnesses the nodes that must stay unchanged for `grace` before the fault is reported
@@ -52,14 +59,17 @@ final class AddressProblems {
         holders = findHolders();
     }
 
+    /// Returns the current problems of all floating IP addresses in the swarm.
     static List<Problem> of(Observation observation) {
         return observation.view().movingAddresses().stream()
                 .flatMap(address -> new AddressProblems(address, observation.view()).problems(observation).stream())
                 .toList();
     }
 
-    /// Returns the nodes that hold the address, newest last. A node whose daemon is down still counts as the
-    /// holder if another candidate is standing by, and so receives VRRP advertisements.
+    /// Returns the nodes that currently have the floating IP address, with the most recent holder last.
+    ///
+    /// The result may be a node whose daemon is down. That node is assumed to keep the address while another node
+    /// stays in VRRP's backup state, which shows that advertisements still arrive.
     private List<Node> findHolders() {
         List<Node> claiming = vrrpGroup.stream()
                 .filter(node -> reportedState(node).heldSince().isPresent())
@@ -78,12 +88,14 @@ final class AddressProblems {
                 .toList();
     }
 
+    /// Returns a node's last reported VRRP state for the floating IP address; not ready if unreported.
     private AddressReport.State reportedState(Node node) {
         return node.addressReport()
                 .stateOf(address.address())
                 .orElseGet(() -> new AddressReport.State(address.address(), Optional.empty(), false, ""));
     }
 
+    /// Summarizes the floating IP address for the API: current node, eligible nodes and faults.
     AddressStatus status() {
         Optional<Node> holder = holders.reversed().stream().findFirst();
         boolean isStarting = liveCandidates.stream()
@@ -105,6 +117,8 @@ final class AddressProblems {
                 faults.isEmpty() ? healthyStatus : faults);
     }
 
+    /// Returns the problems to report for a floating IP address. A fault is reported only after a grace period.
+    /// Also reports if workers could get the secret of the failover webhook.
     private List<Problem> problems(Observation observation) {
         var object = new Problem.Subject("address", address.address(), address.address());
         List<Problem> found = new ArrayList<>();
@@ -126,8 +140,10 @@ final class AddressProblems {
         return found;
     }
 
-    /// Returns the condition for an address from release 0.3.0, whose hook secret is sent to workers. An upgrade
-    /// keeps the candidates, because the address might otherwise lose its holder.
+    /// Reports that workers can receive the secret of a floating IP address's failover webhook.
+    ///
+    /// Affects addresses created by Panal 0.3.0. An upgrade keeps workers eligible, because the address might
+    /// otherwise lose its node.
     private Condition describeExposedHook(Observation observation) {
         List<Node> workers =
                 candidates.stream().filter(node -> !node.isManager()).toList();
@@ -143,6 +159,8 @@ final class AddressProblems {
                 "remove the address, and add it again: with a new token for managers only, or with --hook-on-workers");
     }
 
+    /// Lists everything wrong with the floating IP address, such as no active node, several active nodes, or
+    /// blocked ports.
     private List<Fault> faults() {
         List<Fault> found = new ArrayList<>();
         Optional<Node> lost = candidates.stream().filter(Node::isDown).findFirst();
@@ -195,8 +213,8 @@ final class AddressProblems {
         return found;
     }
 
-    /// Returns a fault for each proxy port that a candidate's firewall blocks. Port 80 is ignored if all
-    /// candidates block that port, as in an HTTPS-only setup.
+    /// Returns a fault for each proxy port that is blocked by the firewall of a node eligible for the floating IP
+    /// address. Port 80 is ignored if blocked on all such nodes, as in an HTTPS-only setup.
     private Stream<Fault> blockedPorts(Node node) {
         return reportedState(node).blockedPorts().stream()
                 .filter(blocked -> blocked.isHttps()
@@ -216,6 +234,7 @@ final class AddressProblems {
                 });
     }
 
+    /// Returns a fault if the node with the floating IP address has detected another host using that address.
     private Optional<Fault> findAddressConflict(Node holder) {
         String remedy =
                 "that host gets some of the clients: remove the address there, and keep your DHCP server from giving it away";
@@ -225,6 +244,8 @@ final class AddressProblems {
                 .map(what -> new Fault(what, List.of(holder), Duration.ZERO, Optional.empty()));
     }
 
+    /// Converts a node's error about the floating IP address to a fault, which is critical if the node has the
+    /// address.
     private Fault nodeErrorFault(Node node) {
         String cause =
                 "on %s, %s".formatted(node.hostname(), reportedState(node).error());
@@ -235,6 +256,7 @@ final class AddressProblems {
         return new Fault(condition.withSubject(node.id().value()), List.of(node), GRACE, Optional.empty());
     }
 
+    /// Returns advice on making another node available for the floating IP address: start, activate or add a node.
     private String addCandidateRemedy(Optional<Node> lost) {
         String constraints =
                 address.constraints().isEmpty() ? "" : " that meets " + String.join(" and ", address.constraints());
@@ -247,6 +269,7 @@ final class AddressProblems {
                         + (address.hook().isEmpty() ? "" : ", with the labels that the hook names"));
     }
 
+    /// Formats the nodes' hostnames as an abbreviated list for a message.
     private static String names(List<Node> nodes) {
         return Problems.summarizeNames(nodes.stream().map(Node::hostname).toList());
     }

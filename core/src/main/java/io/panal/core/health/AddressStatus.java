@@ -5,11 +5,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// The status of a moving (floating) IP address, as listed by `GET /panal/addresses`.
+/// The status of a floating IP address, as listed by `GET /panal/addresses`.
 ///
-/// @param holder the holder's hostname; if several nodes report the address, the most recent holder
-/// @param candidates the hostnames of the candidates that are not down
-/// @param isSettled whether a single node holds the address, and each other candidate is standing by or has
+/// @param holder the hostname of the node that has the address; the most recent node if several report the address
+/// @param candidates the hostnames of the eligible nodes that are not down
+/// @param isSettled whether a single node has the address, and each other eligible node is a VRRP backup or has
 ///     reported an error
 /// @param status the summary: `ok`, `starting`, or a description of the faults
 public record AddressStatus(
@@ -21,7 +21,7 @@ public record AddressStatus(
         String hook,
         boolean isSettled,
         String status) {
-    /// Returns the status of each moving address in the swarm.
+    /// Returns the status of each floating IP address in the swarm.
     public static List<AddressStatus> all(View view) {
         return view.movingAddresses().stream()
                 .map(address -> new AddressProblems(address, view).status())

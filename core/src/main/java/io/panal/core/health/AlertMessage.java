@@ -29,6 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param consequences the problems that result from other problems, and get no separate alert
 public record AlertMessage(
         List<Problem> firing, List<Problem> resolved, List<Problem> lasting, List<Problem> consequences) {
+    /// A message without problems, sent as a heartbeat ping.
     static final AlertMessage EMPTY = new AlertMessage(List.of(), List.of(), List.of(), List.of());
 
     /// Limits the size of a request body. Discord accepts 2,000 characters of message content, and other receivers
@@ -50,6 +51,7 @@ public record AlertMessage(
         return new AlertMessage(List.of(), firing, lasting, consequences);
     }
 
+    /// Merges the alerts of two messages, so that a single webhook request carries both.
     AlertMessage plus(AlertMessage other) {
         return new AlertMessage(
                 Stream.concat(firing.stream(), other.firing.stream()).toList(),
@@ -58,11 +60,13 @@ public record AlertMessage(
                 consequences);
     }
 
+    /// Returns the firing, ongoing and resolved problems in this message.
     List<Problem> problems() {
         return Stream.of(firing, lasting, resolved).flatMap(List::stream).toList();
     }
 
-    /// Returns whether the body stays within the size limit without truncation, for any swarm ID and time.
+    /// Returns whether the alert can be sent in this format without truncation. Assumes the longest swarm ID and
+    /// timestamp.
     boolean fits(AlertFormat format) {
         return body(format, new Id<>("x".repeat(25)), Instant.EPOCH.plusNanos(1), BYTES_MAX).length <= BYTES_MAX;
     }
@@ -78,12 +82,16 @@ public record AlertMessage(
         }
     }
 
+    /// Returns a copy with each problem's texts cut to a length, to fit the webhook's size limit.
     private AlertMessage withTruncatedStrings(int characters) {
         UnaryOperator<List<Problem>> cut =
                 all -> all.stream().map(problem -> problem.truncate(characters)).toList();
         return new AlertMessage(cut.apply(firing), cut.apply(resolved), cut.apply(lasting), consequences);
     }
 
+    /// Serializes the alerts in a webhook's format.
+    ///
+    /// @param characters the approximate space for each problem's list of affected objects
     private byte[] body(AlertFormat format, Id<Cluster> swarm, Instant now, int characters) {
         return switch (format) {
             case JSON -> Codec.JSON.write(toGenericJson(swarm, characters / NAME_CHARACTERS));
@@ -99,6 +107,7 @@ public record AlertMessage(
         };
     }
 
+    /// Builds Panal's default webhook payload, with at most `affectedMax` affected objects per problem.
     private ObjectNode toGenericJson(Id<Cluster> swarm, int affectedMax) {
         ObjectNode body = JsonNodeFactory.instance
                 .objectNode()
@@ -116,6 +125,7 @@ public record AlertMessage(
         return body;
     }
 
+    /// Returns the names of the other objects whose problems result from this root cause.
     private List<String> affectedObjectNames(Problem cause) {
         return consequences.stream()
                 .filter(problem -> problem.follows().equals(cause.object().id())
@@ -127,6 +137,7 @@ public record AlertMessage(
                 .toList();
     }
 
+    /// Returns a problem's description for an alert, followed by the affected objects.
     private String summary(Problem problem) {
         List<String> affected = affectedObjectNames(problem);
         return problem.cause()
@@ -135,6 +146,7 @@ public record AlertMessage(
                         : " (affects %s)".formatted(Printable.line(Problems.summarizeNames(affected), 200)));
     }
 
+    /// Renders the firing alerts with their remedies, and the resolved alerts, as text for a chat.
     private String toPlainText(Id<Cluster> swarm) {
         List<String> lines = new ArrayList<>();
         firing.forEach(problem ->

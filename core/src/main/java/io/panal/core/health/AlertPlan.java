@@ -24,39 +24,51 @@ import java.util.stream.Stream;
 /// Decides which alerts to send to a receiver, and when. An instance lasts for a leader's term, and needs a
 /// monotonic clock.
 public final class AlertPlan {
-    /// Limits the open warnings per receiver. Further warnings are only counted, and are sent as earlier warnings
-    /// resolve.
+    /// Limits how many unresolved warnings are sent to one alert receiver. Further warnings are only counted, and
+    /// are sent as earlier warnings resolve.
     private static final int WARNINGS_MAX = 50;
-    /// Limits the sent alerts that are persisted, which share a single Raft log entry. A new leader resends the
-    /// remaining alerts.
+    /// The maximum number of alerts that are recorded as already sent, because the record must fit into one Raft
+    /// log entry. A new leader resends the alerts beyond this limit.
     private static final int STORED_MAX = 500;
 
     /// The time for which a problem must stay absent before being reported as resolved.
     private static final Duration RESOLVE_DELAY = Duration.ofSeconds(10);
-    /// The time that a new leader needs to learn every node's state, during which inherited alerts are not
-    /// resolved.
+    /// The time for which a new leader does not resolve the previous leader's alerts. The new leader needs this
+    /// long to learn every node's state.
     private static final Duration SETTLING_TIME = Duration.ofSeconds(35);
-    /// The longer settling time for route alerts, because a new leader counts requests from zero, and a quiet
-    /// route has few requests.
+    /// The time that a new leader waits before resolving a previous leader's alerts about HTTPS routes. Longer
+    /// than for other alerts, because a new leader counts requests from zero, and a quiet route has few requests.
     private static final Duration ROUTE_SETTLING_TIME = Duration.ofMinutes(2);
     /// The interval at which open alerts are resent to Alertmanager, which expires alerts that are not repeated.
     static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
-    /// The time after a node's problem within which a service's failure is covered by the node's alert. A later
-    /// failure gets a separate alert.
+    /// The time window in which a service's failure counts as a consequence of a node's problem, and gets no
+    /// separate alert. Measured from the node's problem.
     private static final Duration CONSEQUENCE_WINDOW = Duration.ofSeconds(45);
 
+    /// The pause after a failed alert delivery.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
+    /// The monotonic time at which this leader became responsible for sending alerts to this alert receiver.
     private final Duration startedAt;
+    /// The problems that were sent to the receiver and are not resolved yet, by problem ID.
     private final Map<String, Problem> openAlerts = new LinkedHashMap<>();
+    /// The monotonic time at which each problem appeared, by problem ID; used to delay the alert.
     private final Map<String, Duration> firstSeen = new TreeMap<>();
+    /// The monotonic time at which each problem was last present, by problem ID; used to resolve the alert.
     private final Map<String, Duration> lastSeen = new TreeMap<>();
+    /// Tracks the problems that became critical after an alert had reported them as warnings. Maps each problem ID
+    /// to the monotonic time of the escalation.
     private final Map<String, Duration> criticalSince = new TreeMap<>();
+    /// The monotonic time of each open alert's latest delivery, by problem ID.
     private final Map<String, Duration> sentAt = new TreeMap<>();
+    /// The monotonic time at which the receiver last rejected each alert, by problem ID.
     private final Map<String, Duration> refusedAt = new TreeMap<>();
+    /// The monotonic time of the latest webhook request, successful or not.
     private Optional<Duration> lastAttemptAt = Optional.empty();
+    /// The error of the latest webhook request; an empty string after a success.
     private String lastDeliveryError;
+    /// The wall clock time of the latest successful delivery, not counting routine pings and repeats.
     private Optional<Instant> deliveredAt;
 
     /// A failed delivery of an alert message.
@@ -124,8 +136,8 @@ public final class AlertPlan {
         return combineParts(due, receiver.format());
     }
 
-    /// Combines as many leading parts as fit into a message. Previously rejected parts are sent last, individually
-    /// and round-robin.
+    /// Batches as many due alerts as fit into one webhook message. Previously rejected alerts are sent last,
+    /// individually and round-robin.
     ///
     /// @param parts the due messages, each about a single problem
     private Optional<AlertMessage> combineParts(List<AlertMessage> parts, AlertFormat format) {
@@ -145,11 +157,13 @@ public final class AlertPlan {
         return Optional.of(message);
     }
 
+    /// Returns the ID of the only problem in a single-alert message.
     private static String problemId(AlertMessage part) {
         return part.problems().getFirst().id();
     }
 
-    /// Replaces the warnings beyond the limit with a single warning that states their number.
+    /// Limits the number of warning alerts that are open at once. The excess warnings are replaced by a single
+    /// warning that states how many were left out.
     private List<Problem> limitWarnings(List<Problem> causes) {
         Problem rest = Problem.of(Problem.Subject.SWARM, Condition.warning(Kind.ALERTS, "", "see `panal doctor`"));
         long warnings = openAlerts.values().stream()
@@ -173,8 +187,8 @@ public final class AlertPlan {
         return kept;
     }
 
-    /// Returns the problems that were sent as warnings, and have since been critical for a while. A drop back to a
-    /// warning is not announced.
+    /// Returns the problems that need another alert, because the severity has risen from warning to critical and
+    /// has stayed there for a while. A drop back to a warning causes no alert.
     private List<Problem> findEscalations(List<Problem> causes, Duration now) {
         List<Problem> worse = causes.stream()
                 .filter(problem -> problem.severity() == Severity.CRITICAL
@@ -188,8 +202,8 @@ public final class AlertPlan {
                 .toList();
     }
 
-    /// Returns the problem to report as resolved, with a remark if the problem persists as a note. For example, a
-    /// dead node that was drained has not recovered.
+    /// Returns the problem to include in a "resolved" alert. Adds a remark if the problem still exists and was
+    /// only downgraded to an informational note, as for a dead node that was drained.
     private static Problem asResolved(Problem sent, List<Problem> listed) {
         return listed.stream().anyMatch(note -> note.id().equals(sent.id()))
                 ? sent.withCause(sent.cause() + " (still so, but now only a note)")
@@ -237,6 +251,7 @@ public final class AlertPlan {
         firstSeen.keySet().retainAll(lastSeen.keySet());
     }
 
+    /// Returns whether `time` has passed since the last webhook request; true before the first request.
     private boolean hasElapsedSinceAttempt(Duration time, Duration now) {
         return lastAttemptAt.filter(at -> now.minus(at).compareTo(time) < 0).isEmpty();
     }
@@ -263,8 +278,8 @@ public final class AlertPlan {
         lastAttemptAt = Optional.of(now);
     }
 
-    /// Records a failed delivery, so that the next attempt waits for the retry delay and rejected problems are
-    /// sent separately.
+    /// Records that an alert could not be delivered, so that the next attempt waits for the retry delay. If the
+    /// receiver rejected the alert, the alert's problems are later sent separately.
     public void onDeliveryFailed(AlertMessage message, Failure failure, Duration now) {
         if (failure.isRefusal()) {
             message.problems().forEach(problem -> refusedAt.put(problem.id(), now));

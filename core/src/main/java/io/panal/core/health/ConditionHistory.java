@@ -11,11 +11,13 @@ import java.util.Map;
 /// Debounces the results of a node's health checks before reporting. Each change is a write to the cluster state,
 /// so a condition's cause is updated only once a minute, unless the severity or remedy changes.
 public final class ConditionHistory {
+    /// The minimum time between updates to a health condition's message, because each update is a Raft write.
     private static final Duration CAUSE_UPDATE_INTERVAL = Duration.ofMinutes(1);
 
     /// A tracked condition, with the monotonic times of the first observation and the last update of the message.
     private record Entry(Condition condition, Duration firstSeenAt, Duration updatedAt) {}
 
+    /// The node's health conditions from the latest check, by condition key.
     private Map<String, Entry> entries = Map.of();
 
     /// Records the latest check results, and returns the conditions to report.
@@ -41,21 +43,22 @@ public final class ConditionHistory {
                 .toList();
     }
 
-    /// Returns whether the last check found no condition, not even a condition that is too recent to report.
+    /// Returns whether the node's last health check found no faults. Faults that are still too recent to report
+    /// count too.
     public boolean isEmpty() {
         return entries.isEmpty();
     }
 
-    /// Returns whether a known condition may stand in for a new result with the same severity and remedy.
-    /// Conditions about the node's role are not stored, and so are always replaced.
+    /// Returns whether a health condition's update may be postponed, because severity and remedy are unchanged.
+    /// Always false for conditions about the node's role, which are not stored.
     private static boolean isAlike(Condition known, Condition fresh) {
         return !List.of(Kind.MEMBERSHIP, Kind.LEADER, Kind.QUORUM).contains(fresh.kind())
                 && known.severity() == fresh.severity()
                 && known.cure().equals(fresh.cure());
     }
 
-    /// Returns how long a condition must persist before being reported, because tunnels, proxies and programs need
-    /// a moment after each change.
+    /// Returns how long a node's health problem must persist before being reported. The delay avoids false alarms
+    /// while tunnels, proxies and programs adapt to a change.
     private static Duration reportDelay(Condition condition) {
         return switch (condition.kind()) {
             case PEERS, NETWORKS -> Duration.ofSeconds(7);

@@ -20,9 +20,11 @@ import java.util.TreeMap;
 /// @param idleCores the unused cores of the whole kernel
 /// @param containers the usage of all containers together
 public record CpuUsage(double capacity, double idleCores, Share host, Share containers, List<ContainerUsage> tenants) {
-    /// The fraction of time above which waiting, throttling or CPU use counts as constant.
+    /// The threshold for treating CPU waiting, throttling or usage as continuous, as a fraction of the measured
+    /// time.
     private static final double NEARLY_ALWAYS = 0.9;
-    /// The fraction above which throttling or CPU use counts as predominant.
+    /// The threshold for diagnosing the cause of a CPU shortage. Applies to the fraction of time in which a cgroup
+    /// was throttled, and to the fraction of the host's CPU capacity in use.
     private static final double MOSTLY = 0.5;
     /// The CPU usage below which a container is not blamed for a shortage; a lower CPU limit would stall the
     /// container.
@@ -79,10 +81,13 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
                 : Optional.empty();
     }
 
+    /// Returns whether under 10% of the host's CPU capacity is idle, or the host is throttled at least half the
+    /// time.
     private boolean isSaturated() {
         return idleCores < capacity * (1 - NEARLY_ALWAYS) || host.limited() >= MOSTLY;
     }
 
+    /// Builds the warning about a CPU shortage, naming the likely cause and a remedy.
     private Condition diagnoseShortage() {
         boolean isStarvedByOthers = host.limited() < MOSTLY && host.cores() < capacity * 0.75;
         String supply = host.limited() >= MOSTLY
@@ -122,11 +127,14 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
                         Remedy.FIND_PROGRAMS.text());
     }
 
+    /// Creates the warning that tasks are waiting for CPU time.
     private static Condition shortageWarning(String cause, String remedy) {
         return Condition.warning(Kind.PROCESSES, "tasks wait for CPU time: " + cause, remedy)
                 .withSubject(Condition.STALL);
     }
 
+    /// Reports a task throttled at its own CPU limit: as a warning if the task serves clients, otherwise as a
+    /// note.
     private Condition throttlingCondition(ContainerUsage container) {
         String cause = "a task waits for CPU time at its own limit of about %s cores"
                 .formatted(formatCores(container.share().cores()));
@@ -141,6 +149,7 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
                 .aboutService(container.service(), "processor");
     }
 
+    /// Returns the combined CPU usage of containers, in cores.
     private static double totalCores(List<ContainerUsage> tenants) {
         return tenants.stream().mapToDouble(tenant -> tenant.share().cores()).sum();
     }
@@ -149,6 +158,7 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
         return Math.scalb(1.0, Math.getExponent(value));
     }
 
+    /// Formats a number of CPU cores with up to two decimals.
     private static String formatCores(double count) {
         return String.format(Locale.ROOT, "%.2f", count).replaceFirst("\\.?0{1,2}$", "");
     }

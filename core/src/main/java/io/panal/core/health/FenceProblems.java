@@ -19,15 +19,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reports services whose fence is missing, newly created, not confirmed by a node, or has recently killed a task.
+/// Reports services whose split-brain protection (fence) is missing, newly created, not confirmed by a node, or
+/// has recently killed a task.
 final class FenceProblems {
-    /// The time allowed for a node to confirm a new fence, which happens with the next lease request.
+    /// The grace period before warning that a node has not confirmed a task's split-brain protection. A node sends
+    /// the confirmation when next asking the leader for permission to run the task.
     private static final Duration CONFIRMATION_GRACE = Duration.ofSeconds(20);
 
+    /// The time for which a note about a service's split-brain protection stays in the list of problems.
     private static final Duration NOTE_RETENTION = Duration.ofHours(1);
 
     private FenceProblems() {}
 
+    /// Returns the problems with the services' split-brain protection, at most one per service.
     static List<Problem> of(Observation observation) {
         List<Problem> found = new ArrayList<>();
         for (Service service : observation.view().services().all()) {
@@ -42,8 +46,8 @@ final class FenceProblems {
         return found;
     }
 
-    /// Returns a note for an unfenced service that writes to shared storage. The stock client hides the same
-    /// warning when a stack creates the service.
+    /// Returns a health note for a service that writes to shared storage without split-brain protection. The note
+    /// repeats the warning from the service's creation, which `docker stack deploy` does not show.
     private static Optional<Condition> findMissingFence(Service service, Observation observation) {
         if (observation.view().nodes().size() < 2) {
             return Optional.empty();
@@ -59,8 +63,8 @@ final class FenceProblems {
                         .withSince(observation.toWallClock(service.meta().createdAt())));
     }
 
-    /// Returns the quorum warning as a note during the first hour of a stack's fenced service, because the stock
-    /// client hides the warning at deployment.
+    /// Returns a note that split-brain protection stops this service's tasks when quorum is lost. Shown for the
+    /// first hour of a stack's service, because Docker's client hides the warning at deployment.
     private static Optional<Condition> quorumNote(Service service, Observation observation) {
         if (!service.spec().labels().containsKey(Deployment.STACK)
                 || observation.hasLasted(service.meta().createdAt(), NOTE_RETENTION)) {
@@ -73,6 +77,8 @@ final class FenceProblems {
                 .withSince(observation.toWallClock(service.meta().createdAt())));
     }
 
+    /// Warns if a task's node has not confirmed in time that the task will be killed when the node loses the
+    /// leader.
     private static Optional<Condition> findUnconfirmedFence(Service service, Observation observation) {
         View view = observation.view();
         Optional<Task> task = Stream.concat(
@@ -97,6 +103,7 @@ final class FenceProblems {
                                 task.orElseThrow().meta().updatedAt())));
     }
 
+    /// Returns a note if a task was killed within the last hour because its node had lost the leader.
     private static Optional<Condition> findRecentLeaseExpiry(Service service, Observation observation) {
         return observation.view().tasksOf(service.id()).stream()
                 .filter(task -> task.status().hasReason(TaskStatus.Reason.LEASE_ENDED)

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 final class LabelProblems {
     private LabelProblems() {}
 
+    /// Returns a warning for each stored object or mounted volume with an invalid, conflicting or ineffective
+    /// Panal label.
     static List<Problem> of(Observation observation) {
         View view = observation.view();
         List<Problem> found = new ArrayList<>();
@@ -44,6 +46,7 @@ final class LabelProblems {
         return found;
     }
 
+    /// Reports a volume whose mounts have conflicting labels, or a backup schedule without effect.
     private static Optional<Problem> ofVolume(String volume, Observation observation) {
         View view = observation.view();
         List<VolumeUse> uses = new ArrayList<>();
@@ -73,8 +76,11 @@ final class LabelProblems {
         });
     }
 
-    /// Returns an error if a volume in use has a backup schedule but was never pinned. A node then has a volume of
-    /// that name with a separate file system, which only the node can detect.
+    /// Returns an error if a volume in use has a backup schedule, but is not managed by the swarm and so is never
+    /// backed up.
+    ///
+    /// This happens if a node already has a volume of that name whose driver options mount a separate file system.
+    /// Only the node can detect such a volume.
     private static Optional<LabelError> findIneffectiveBackupSchedule(VolumeUse use, Mounts.User user, View view) {
         boolean isUnsaved = view.volumeNamed(use.name()).isEmpty()
                 && VolumeSettings.of(use.labels()).schedule().isPresent()
@@ -86,6 +92,7 @@ final class LabelProblems {
                 : Optional.empty();
     }
 
+    /// Converts an object's label error to a warning for the swarm's list of problems.
     private static Problem problem(Stored<?> object, LabelError error, Observation observation) {
         String name = switch (object) {
             case Service service -> "service " + service.spec().name();

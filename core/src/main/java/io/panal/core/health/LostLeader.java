@@ -12,9 +12,8 @@ public final class LostLeader {
 
     /// Returns the critical condition for a manager without a leader, with a remedy that fits the probe results.
     ///
-    /// `--force-new-cluster` splits a swarm whose other managers are healthy, and a partitioned manager observes
-    /// the same as a sole survivor. So the remedy suggests that flag only if the unresponsive managers are too few
-    /// to elect a leader.
+    /// The remedy suggests `--force-new-cluster` only if the unresponsive managers are too few to elect a leader.
+    /// Otherwise this manager may merely be partitioned, and the flag would split a healthy swarm.
     ///
     /// @param managers the probe result for each other voting manager, by name
     public static Condition of(Map<String, Candidacy.ProbeResult> managers) {
@@ -42,6 +41,7 @@ public final class LostLeader {
                                         : " Only if they are off for good, run `docker swarm init --force-new-cluster` here"));
     }
 
+    /// Returns the names of the managers whose port probe had this result.
     private static List<String> namesWithResponse(
             Map<String, Candidacy.ProbeResult> all, Candidacy.ProbeResult desired) {
         return all.keySet().stream().filter(name -> all.get(name) == desired).toList();

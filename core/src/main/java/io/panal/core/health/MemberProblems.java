@@ -19,15 +19,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reports services with a disruption budget if the budget has blocked an operation for long, or if a majority of
-/// the members (replicas) share a node.
+/// Reports two risks of services with a disruption budget (a limit on unavailable replicas): a long-blocked
+/// update, drain or similar operation, and a majority of the replicas on one node.
 final class MemberProblems {
+    /// The time for which an unavailable replica may block an update or similar operation before a warning.
     private static final Duration GRACE = Duration.ofSeconds(30);
-    /// The time to tolerate a wait for a starting member, which may first have to copy all data.
+    /// The time for which a starting replica may block an update or drain before a warning. The replica may first
+    /// have to copy all data.
     private static final Duration START_GRACE = Duration.ofMinutes(5);
 
     private MemberProblems() {}
 
+    /// Returns the problems of services that limit the number of unavailable replicas (a disruption budget).
+    /// Reports an update or drain that the limit has blocked for long, and a majority of replicas on one node.
     static List<Problem> of(Observation observation) {
         return observation.view().services().all().stream()
                 .filter(service -> service.spec().maxUnavailable().isPresent())
@@ -37,6 +41,8 @@ final class MemberProblems {
                 .toList();
     }
 
+    /// Reports an operation, such as an update or drain, that the service's limit on unavailable replicas has
+    /// blocked for too long.
     private static Optional<Problem> findLongBudgetWait(Service service, Observation observation) {
         return BudgetWaits.at(observation.now().plus(observation.ahead()), service, observation.view()).stream()
                 .filter(wait -> isLasting(wait, service, observation))
@@ -44,7 +50,8 @@ final class MemberProblems {
                 .map(wait -> problem(wait, service, observation));
     }
 
-    /// Returns whether an operation has waited for the disruption budget long enough to be a problem.
+    /// Returns whether a service's disruption budget has blocked an update, drain or similar operation long enough
+    /// to warn.
     ///
     /// Backups wait for each other by design; an overdue backup is reported for the volume. A drain that waits for
     /// a lasting outage gets no grace period, because the user is about to switch the node off.
@@ -56,11 +63,14 @@ final class MemberProblems {
                 : wait.kind() == DisruptionKind.DRAIN || observation.hasLasted(waitStart(wait, service), GRACE);
     }
 
+    /// Returns the time since which an unavailable replica has blocked an update or similar operation. A change to
+    /// the service resets this time.
     private static Instant waitStart(Wait wait, Service service) {
         return Collections.max(
                 List.of(wait.since(), wait.awaited().since(), service.meta().updatedAt()));
     }
 
+    /// Builds the warning that a service's limit on unavailable replicas blocks an update or similar operation.
     private static Problem problem(Wait wait, Service service, Observation observation) {
         String name = service.spec().name();
         int raised = service.spec().maxUnavailable().orElseThrow() + 1;
@@ -81,6 +91,7 @@ final class MemberProblems {
                 .withRootCause(wait.awaited().node().filter(NodeProblems::isUnexpectedlyDown));
     }
 
+    /// Reports a service with most replicas on one node, whose loss would break the application's quorum.
     private static Optional<Problem> findMajorityOnOneNode(Service service, Observation observation) {
         View view = observation.view();
         long replicas = service.spec().replicas();

@@ -13,14 +13,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reports deployers' stacks that have nearly used up their share of the managers' heap; see [StackMemory].
+/// Reports non-admin users' stacks that have nearly used up their share of the managers' heap; see [StackMemory].
 final class MemoryProblems {
+    /// The usage of a stack's share of the managers' heap above which a warning appears.
     private static final int NEARLY_FULL_PERCENT = 90;
+    /// The advice shown when stacks fill the managers' heap.
     private static final String REMEDY =
             "remove unused secrets, configs and services, or give all managers a larger PANAL_DAEMON_HEAP";
 
     private MemoryProblems() {}
 
+    /// Warns about stacks near their share of the managers' heap, and about a cluster state above the overall
+    /// limit.
     static List<Problem> of(Observation observation) {
         View view = observation.view();
         StackMemory memory = StackMemory.of(view);
@@ -54,8 +58,8 @@ final class MemoryProblems {
         return problems;
     }
 
-    /// Returns the creation time of a stack's newest object or deployer, as an estimate of when the stack became
-    /// full.
+    /// Estimates when a stack filled its share of the managers' heap, from the creation time of the newest object
+    /// or user.
     private static Instant findLastChange(String stack, Observation observation) {
         return Stream.<Kind<?>>of(Kind.SERVICE, Kind.SECRET, Kind.CONFIG, Kind.USER)
                 .<Stored<?>>flatMap(kind -> observation.view().inStack(kind, stack).stream())
@@ -64,6 +68,7 @@ final class MemoryProblems {
                 .orElseThrow();
     }
 
+    /// Creates a warning about the managers' heap usage, with the standard remedy.
     private static Condition warn(String cause, String subject, Instant since) {
         return Condition.warning(Condition.Kind.SERVICES, cause, REMEDY)
                 .withSubject(subject)

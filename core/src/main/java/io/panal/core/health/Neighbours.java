@@ -14,14 +14,20 @@ import java.util.stream.IntStream;
 /// of all ready nodes. Up to five nodes thus form a full mesh, and the cost per node stays constant in a larger
 /// swarm.
 public final class Neighbours {
+    /// Limits the peers whose connectivity each node tests. The ready nodes form a ring, and each node probes this
+    /// many neighbours on either side.
     private static final int PEERS_PER_DIRECTION = 2;
 
+    /// The swarm's nodes at the time when the peers for connectivity probes were chosen. Kept to detect that the
+    /// choice is outdated.
     private final Table<Node> nodes;
+    /// The ready nodes sorted by ID; each node probes connectivity to the adjacent entries.
     private final List<Node> ring;
 
+    /// The swarm's UDP port for VXLAN traffic.
     private final int dataPathPort;
 
-    /// Builds the ring from the nodes that are ready in a cluster state.
+    /// Arranges the ready nodes in a ring, which determines the peers that each node probes.
     public Neighbours(View view) {
         nodes = view.nodes();
         dataPathPort = view.cluster()
@@ -32,7 +38,8 @@ public final class Neighbours {
                 .toList();
     }
 
-    /// Returns the ring for a newer cluster state, reusing this instance if no node has changed.
+    /// Recomputes which peers each node probes for connectivity, from a newer cluster state. Returns this instance
+    /// if no node has changed.
     @SuppressWarnings("ReferenceEquality") // an unchanged table is the same object
     public Neighbours withView(View view) {
         return view.nodes() == nodes ? this : new Neighbours(view);
@@ -53,6 +60,7 @@ public final class Neighbours {
         return new Surroundings(clockAhead, otherAddress, dataPathPort, peer(node), peers);
     }
 
+    /// Returns the addresses and port at which other nodes probe connectivity to a node.
     private static Surroundings.Peer peer(Node node) {
         String tunnelled = node.attachments().stream()
                 .flatMap(attachment -> attachment.addresses().stream())

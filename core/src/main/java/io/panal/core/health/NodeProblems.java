@@ -13,14 +13,17 @@ import java.util.Optional;
 
 /// Reports nodes that are unreachable or have health conditions, and managers that do not vote.
 final class NodeProblems {
-    /// The time before an absent node is reported, which exceeds a daemon restart. For a manager, the time starts
-    /// after the 5.5 s that mark the manager as unreachable.
+    /// The delay before an unreachable node is reported as a problem, so that a daemon restart causes no report.
+    /// For a manager, the delay is added to the 5.5 s needed to mark the manager as unreachable.
     private static final Duration RESTART_GRACE = Duration.ofSeconds(18);
 
+    /// The time for which a node's promotion or demotion may be blocked before a warning.
     private static final Duration ROLE_CHANGE_GRACE = Duration.ofSeconds(25);
 
     private NodeProblems() {}
 
+    /// Returns the problems of all nodes: reported health conditions, outages, stuck role changes and risks to the
+    /// quorum.
     static List<Problem> of(Observation observation) {
         List<Problem> found = new ArrayList<>();
         Optional<Problem> leadersClock = findLeaderClockSkew(observation);
@@ -47,8 +50,8 @@ final class NodeProblems {
         return found;
     }
 
-    /// Converts a node's condition about a service to a problem of that service. The condition is ignored unless
-    /// the node runs a task of the service.
+    /// Converts a node's health warning about a service to a problem that is listed under that service. Returns
+    /// empty unless the node runs a task of the service.
     private static Optional<Problem> ofService(Condition condition, Node node, View view) {
         return condition
                 .service()
@@ -61,10 +64,12 @@ final class NodeProblems {
                                 .formatted(service.spec().name(), node.hostname(), condition.cause()))));
     }
 
+    /// Returns whether a node's health condition concerns one specific HTTPS route.
     static boolean isOfRoute(Condition condition) {
         return condition.kind() == Kind.ROUTES && !condition.subject().isEmpty();
     }
 
+    /// Returns whether a node reports a disk problem that hinders tasks, such as a full disk.
     private static boolean hasFullDisk(Node node) {
         return node.conditions().stream()
                 .anyMatch(condition -> condition.kind() == Kind.DISK && condition.hindersTasks());
@@ -123,6 +128,7 @@ final class NodeProblems {
                 + " `%s`".formatted(removal.formatted(node.id()));
     }
 
+    /// Reports a connected manager that does not vote in Raft, or a node stuck in promotion or demotion.
     private static Optional<Condition> findRoleCondition(Node node, Observation observation) {
         String name = node.hostname();
         String remedy = hasFullDisk(node)
@@ -148,6 +154,7 @@ final class NodeProblems {
         return Optional.empty();
     }
 
+    /// Returns whether a node has itself reported an error with its role in the swarm.
     private static boolean reportsMembershipProblem(Node node) {
         return node.membership()
                 .report()
@@ -155,6 +162,7 @@ final class NodeProblems {
                 .isPresent();
     }
 
+    /// Returns whether the leader cannot reach a voting manager, and a brief restart is not the likely cause.
     private static boolean isUnreachableVoter(Node node, Observation observation) {
         return node.membership().hasVote()
                 && !node.membership().reachable()
@@ -164,6 +172,7 @@ final class NodeProblems {
                         || observation.hasLasted(node.meta().updatedAt(), RESTART_GRACE));
     }
 
+    /// Warns if voting managers are unreachable, or notes that two managers tolerate no failure.
     private static Optional<Problem> findQuorumRisk(Observation observation) {
         List<Node> voters = observation.view().nodesWithRaftLog().stream()
                 .filter(node -> node.membership().hasVote())

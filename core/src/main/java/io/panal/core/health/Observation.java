@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 
-/// The input for problem detection: the leader's cluster state and in-memory data at an instant.
+/// A snapshot of the leader's cluster state and in-memory data, as the input for detecting problems.
 ///
 /// @param now the leader's wall clock time
-/// @param ahead the lead of the state's timestamps over that clock
+/// @param ahead how far the cluster state's timestamps are ahead of the wall clock
 /// @param quarantined the services whose reconciliation has thrown an exception, each with the exception's message
 public record Observation(
         View view,
@@ -22,7 +22,7 @@ public record Observation(
         Duration ahead,
         Map<Id<Service>, String> quarantined,
         Map<RouteTraffic.Key, RouteHistory> traffic) {
-    /// Creates an observation without quarantined services or traffic statistics.
+    /// Creates the input for problem detection without reconciliation failures or traffic statistics.
     public Observation(View view, Id<Node> leader, Instant now, Duration ahead) {
         this(view, leader, now, ahead, Map.of(), Map.of());
     }

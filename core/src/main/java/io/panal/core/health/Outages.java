@@ -14,11 +14,15 @@ import java.util.Optional;
 /// Detects services that should be serving but have no ready task. The outage's start is derived from the tasks,
 /// and so survives a leader change.
 final class Outages {
+    /// The time for which a service may lack a ready task before an outage is reported. A task that has been
+    /// crashing must also run this long to count as recovered.
     private static final Duration GRACE = Duration.ofSeconds(30);
+    /// Docker's default restart delay; a longer delay suggests a command that runs periodically.
     private static final Duration DEFAULT_RESTART_DELAY = Duration.ofSeconds(5);
 
     private Outages() {}
 
+    /// Returns whether a service has a running task that can be assumed to serve clients.
     static boolean hasReadyTask(Service service, View view) {
         return view.tasksOf(service.id()).stream().anyMatch(task -> isReady(task, view));
     }
@@ -32,6 +36,8 @@ final class Outages {
                         || observation.hasLasted(task.status().timestamp(), GRACE));
     }
 
+    /// Returns whether a task counts as serving for outage detection: the task should run and is running. A task
+    /// on a down node counts only if the task's lease was extended to cover a planned daemon stop.
     private static boolean isReady(Task task, View view) {
         return task.isDesired()
                 && task.status().state() == TaskState.RUNNING
@@ -76,8 +82,11 @@ final class Outages {
                 .filter(begin -> observation.hasLasted(begin, GRACE));
     }
 
-    /// Returns the time from which a task without history is expected to run. A long restart delay counts as
-    /// intended, because with a history limit below 2 the previous task's outcome is unknown.
+    /// Estimates when a service's outage began if no earlier task is on record, by returning the time when this
+    /// task was due to run.
+    ///
+    /// A long restart delay is treated as an intended pause. With a task history limit below 2, the previous
+    /// task's outcome is unknown.
     private static Instant dueAt(Task task, View view) {
         RestartPolicy policy = view.revisionOf(task).spec().restart();
         Instant created = task.meta().createdAt();
@@ -95,8 +104,8 @@ final class Outages {
                 .isPresent();
     }
 
-    /// Returns whether a task's restart delay exceeds the default. Before Swarm had jobs, users ran periodic
-    /// commands this way.
+    /// Returns whether a task's restart delay exceeds the default, which suggests a periodic command rather than
+    /// an outage. Before Swarm had jobs, users ran periodic commands through long restart delays.
     static boolean hasLongDelay(Task task, View view) {
         return view.revisionOf(task)
                 .spec()

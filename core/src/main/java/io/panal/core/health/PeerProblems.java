@@ -21,8 +21,8 @@ import java.util.TreeSet;
 final class PeerProblems {
     private PeerProblems() {}
 
-    /// Returns the nodes that are blamed for broken data paths, each with a condition whose cause does not name
-    /// the node yet.
+    /// Returns the nodes that probably cause lost overlay traffic, each with a critical condition. The caller adds
+    /// the node's name to the message.
     static Map<Problem.Subject, Condition> of(View view) {
         Map<Id<Node>, Map<Id<Node>, Condition>> broken = new TreeMap<>();
         for (Node node : view.nodes().all()) {
@@ -71,6 +71,7 @@ final class PeerProblems {
                 .findFirst();
     }
 
+    /// Builds the critical condition that a node loses overlay packets to the listed peers.
     private static Condition packetLossCondition(Map<Id<Node>, Condition> links, View view) {
         Condition first = Collections.min(links.values(), Comparator.comparing(Condition::since));
         List<String> others = links.keySet().stream()

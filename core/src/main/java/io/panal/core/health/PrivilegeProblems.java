@@ -7,10 +7,12 @@ import io.panal.core.model.Problem;
 import io.panal.core.store.View;
 import java.util.List;
 
-/// Finds the privileged services in deployers' stacks that no administrator has accepted, as after an upgrade.
+/// Finds privileged services in non-admin users' stacks, unless an administrator has accepted the risk. Such
+/// services can exist after an upgrade.
 final class PrivilegeProblems {
     private PrivilegeProblems() {}
 
+    /// Returns a note for each privileged service that the stack's non-admin users could exploit.
     static List<Problem> of(Observation observation) {
         View view = observation.view();
         return view.stacksWithDeployers()

@@ -13,6 +13,7 @@ final class ProblemOrder {
     /// Limits the length of a chain of causes, because service dependencies may form a cycle.
     private static final int CHAIN_MAX = 16;
 
+    /// Sorts problems by severity, worst first, then by kind and object name.
     private static final Comparator<Problem> ORDER = Comparator.comparing(Problem::severity)
             .thenComparing(Problem::kind)
             .thenComparing(problem -> problem.object().name());

@@ -32,6 +32,7 @@ public final class Problems {
     /// Limits the problems in a response, because the list is sent between nodes and read by a person.
     private static final int LISTED_MAX = 500;
 
+    /// The remaining lifetime of the swarm's root CA certificate at which a warning appears.
     private static final Duration ROOT_EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
 
     private Problems() {}
@@ -63,7 +64,7 @@ public final class Problems {
     }
 
     /// Runs a health check, and converts a crash of the check into a critical problem. Checks read untrusted data
-    /// from deployers and workers, so a failure must stop neither the daemon nor the alerts.
+    /// from non-admin users and workers, so a failure must stop neither the daemon nor the alerts.
     private static List<Problem> runCheck(
             Kind kind, Function<Observation, List<Problem>> check, Observation observation) {
         try {
@@ -77,6 +78,7 @@ public final class Problems {
         }
     }
 
+    /// Returns a problem for each node blamed for lost overlay traffic.
     private static List<Problem> findPeerProblems(Observation observation) {
         return PeerProblems.of(observation.view()).entrySet().stream()
                 .map(found -> Problem.reportedBy(found.getKey(), found.getValue()))
@@ -97,8 +99,8 @@ public final class Problems {
                 .toList());
     }
 
-    /// Merges a manager's current local conditions into the swarm's problems. A stuck leader or a full disk may
-    /// have kept these conditions out of the cluster state.
+    /// Updates the swarm's list of problems with this manager's latest health check results. The cluster state may
+    /// lack these results if the leader is stuck or a disk is full.
     public static List<Problem> withLocalConditions(
             List<Problem> ofSwarm, Problem.Subject node, List<Condition> conditions) {
         // For these kinds, the leader has compared several sources.
@@ -120,6 +122,7 @@ public final class Problems {
         return causes;
     }
 
+    /// Removes problems with duplicate IDs, and lists each root cause before its consequences, most severe first.
     private static List<Problem> deduplicateAndSort(List<Problem> found) {
         Map<String, Problem> byId = new LinkedHashMap<>();
         found.forEach(problem -> byId.putIfAbsent(problem.id(), problem));
@@ -164,6 +167,7 @@ public final class Problems {
                 .toList();
     }
 
+    /// Reports HTTPS routes with a certificate or configuration error, or with a fault that a node has observed.
     private static List<Problem> findRouteProblems(Observation observation) {
         List<Problem> found = new ArrayList<>();
         Map<String, Condition> closedPorts = new TreeMap<>();
@@ -222,6 +226,7 @@ public final class Problems {
                 .toList();
     }
 
+    /// Describes a backup of the cluster state that failed, is overdue, or has a warning; otherwise empty.
     private static Optional<String> describeStateBackupProblem(Cluster cluster, Observation observation) {
         Optional<SwarmBackupState.Attempt> last = cluster.backups().last();
         if (last.isPresent() && !last.get().error().isEmpty()) {

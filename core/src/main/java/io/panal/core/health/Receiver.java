@@ -42,10 +42,12 @@ public record Receiver(Secret secret) {
         return secret.alerts().orElse(SentAlerts.NONE);
     }
 
+    /// Parses the alert webhook's settings from the labels of its secret.
     private Settings settings() {
         return Settings.of(secret.spec().labels(), LabelPlace.SECRET);
     }
 
+    /// Returns a warning if the last alert could not be delivered to this webhook.
     Optional<Problem> findDeliveryProblem(Observation observation) {
         if (sentAlerts().error().isEmpty()) {
             return Optional.empty();

@@ -19,6 +19,7 @@ import java.util.Optional;
 final class ReleaseProblems {
     private ReleaseProblems() {}
 
+    /// Returns a warning for each service whose last update was rolled back.
     static List<Problem> of(Observation observation) {
         return observation.view().services().all().stream()
                 .filter(Service::isRolledBack)
@@ -26,6 +27,7 @@ final class ReleaseProblems {
                 .toList();
     }
 
+    /// Builds the warning for a rolled-back service, with the reason why the update failed.
     private static Problem of(Service service, Observation observation) {
         String name = service.spec().name();
         var history = new StackHistory(Stacks.of(service, observation.view()), observation.view());

@@ -39,8 +39,8 @@ final class ServiceProblems {
     /// The time for which a task may be unschedulable without a report, because in an update or drain the task may
     /// wait for its predecessor's place.
     private static final Duration PLACEMENT_GRACE = Duration.ofSeconds(10);
-    /// The time for which a starting task may wait for an image, a health check or another service without a
-    /// report.
+    /// The grace period before a slowly starting task is reported as a problem. Covers waiting for an image, a
+    /// health check or another service.
     private static final Duration START_GRACE = Duration.ofMinutes(5);
     /// The time allowed for stopping a task beyond the stop grace period, including 15 s for other nodes to
     /// redirect connections.
@@ -53,14 +53,18 @@ final class ServiceProblems {
     /// memory, but not this soon.
     private static final Duration SHORT_LIFE = Duration.ofMinutes(10);
 
-    /// The runtime below which a failed task counts towards a slow crash loop.
+    /// The threshold for detecting a slow crash loop: a task that fails after running for less than this time
+    /// counts as part of such a loop.
     private static final Duration SLOW_LOOP = Duration.ofHours(1);
 
     /// The exit codes after SIGKILL and SIGTERM.
     private static final List<Integer> SIGNAL_EXIT_CODES = List.of(137, 143);
 
+    /// The leader's cluster state and clock, from which services are diagnosed.
     private final Observation observation;
+    /// The cluster state being diagnosed.
     private final View view;
+    /// The nodes that are down unintentionally, which are possible root causes of service problems.
     private final List<Node> unexpectedlyDownNodes;
 
     private ServiceProblems(Observation observation) {
@@ -71,6 +75,7 @@ final class ServiceProblems {
                 .toList();
     }
 
+    /// Returns at most one problem per service, and one per node on which a task fails to stop.
     static List<Problem> of(Observation observation) {
         var rules = new ServiceProblems(observation);
         List<Problem> found = new ArrayList<>();
@@ -105,6 +110,7 @@ final class ServiceProblems {
                                         observation.toWallClock(service.meta().updatedAt()))));
     }
 
+    /// Returns a service's most relevant problem, such as a crash loop or paused update; empty if healthy.
     private Optional<Problem> diagnose(Service service) {
         long run = service.jobStatus().map(Service.JobStatus::jobIteration).orElse(0L);
         Map<String, List<Task>> slots = new LinkedHashMap<>();
@@ -164,6 +170,7 @@ final class ServiceProblems {
                 "`docker service update --force %s` ends it and starts another; give its command a time limit");
     }
 
+    /// Diagnoses one replica from the slot's current and past tasks. Sorts the list, current task first.
     private Optional<Problem> diagnoseSlot(Service service, List<Task> slot, boolean isOutage) {
         slot.sort(Comparator.comparing(Task::isDesired)
                 .thenComparing(task -> task.meta().createdAt())
@@ -182,6 +189,8 @@ final class ServiceProblems {
                 .or(() -> findSlowCrashLoop(service, slot));
     }
 
+    /// Reports a replica whose last task has failed or lost its node, and whose restart policy allows no
+    /// replacement.
     private Optional<Problem> findExhaustedRestarts(Service service, Task last) {
         boolean hasFailed = List.of(TaskState.FAILED, TaskState.REJECTED)
                 .contains(last.status().state());
@@ -238,6 +247,7 @@ final class ServiceProblems {
                 .map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
 
+    /// Reports an update that has waited too long for the old task's node to pull the new image.
     private Optional<Problem> findStalledPrePull(Service service, Task old) {
         if (!UpdatePrePulls.isPending(old, service, view)) {
             return Optional.empty();
@@ -299,6 +309,7 @@ final class ServiceProblems {
                 .map(problem -> problem.withRootCause(last.flatMap(this::faultyNodeOf)));
     }
 
+    /// Returns how long an ended task was running; zero if the task never started.
     private static Duration ranFor(Task ended) {
         return ended.pace()
                 .runningSince()
@@ -356,6 +367,7 @@ final class ServiceProblems {
                 : task.status().state() == TaskState.FAILED && ranFor(task).compareTo(SLOW_LOOP) < 0;
     }
 
+    /// Formats a task's exit reason and runtime, such as `status 0 after 42 s`.
     private static String describeExit(Task task) {
         return "%s after %d s"
                 .formatted(
@@ -365,6 +377,7 @@ final class ServiceProblems {
                         ranFor(task).toSeconds());
     }
 
+    /// Builds a problem about exiting tasks, with the advice to read `docker service logs`.
     private Optional<Problem> problemWithLogHint(Service service, Task first, String cause) {
         String ifMeant = first.status().state() == TaskState.COMPLETE
                 ? "; if the command is meant to repeat, say so by `docker service update --restart-delay 10s %1$s`"
@@ -424,8 +437,10 @@ final class ServiceProblems {
                 .map(problem -> problem.withRootCause(faultyNodeOf(head).or(() -> lost)));
     }
 
-    /// Explains why a task has no node. A volume error is reworded, because the task's own message suggests
-    /// commands that discard data; the volume's problem has the remedy.
+    /// Explains why a task has no node.
+    ///
+    /// Volume errors are reworded, because the scheduler's message suggests commands that discard data. The remedy
+    /// appears with the volume's own problem.
     private static String describeUnscheduled(TaskStatus status, List<Volume> volumes) {
         List<String> places = volumes.stream()
                 .filter(volume -> volume.owner().isPresent())
@@ -441,6 +456,7 @@ final class ServiceProblems {
         return status.err().isEmpty() ? status.message() : status.err();
     }
 
+    /// Explains why a task is not running yet, as part of a problem's message.
     private String describeWait(Task task, List<Volume> volumes) {
         if (!task.isAssigned()) {
             return "is not placed: " + describeUnscheduled(task.status(), volumes);
@@ -459,6 +475,7 @@ final class ServiceProblems {
                 .formatted(what, nodeOf(task).map(Node::hostname).orElse(""));
     }
 
+    /// Reports a service whose update or rollback is paused.
     private Optional<Problem> findPausedUpdate(Service service) {
         return service.updateStatus()
                 .filter(status -> status.state() == Service.UpdateState.PAUSED
@@ -471,6 +488,7 @@ final class ServiceProblems {
                                 "`docker service ps --no-trunc %1$s` says why; update it again, or run `docker service rollback %1$s`"));
     }
 
+    /// Reports an autoscaled service whose load needs more than the maximum number of replicas.
     private Optional<Problem> findOverload(Service service) {
         return service.scaling()
                 .flatMap(Scaling::overload)
@@ -483,6 +501,7 @@ final class ServiceProblems {
                                 + need.count() + " %s`, and change its stack's file too"));
     }
 
+    /// Reports a global service or job that has no task, because no node is eligible.
     private Optional<Problem> findGlobalServiceWithoutNode(Service service) {
         boolean isEmpty = switch (service.spec().mode()) {
             case ServiceSpec.Mode.Global _ -> view.countOf(service.id()).live() == 0;
@@ -534,15 +553,18 @@ final class ServiceProblems {
                         .withRootCause(faultyNodeOf(task)));
     }
 
+    /// Returns whether a node accepts tasks, and matches a service's constraints and platforms.
     private static boolean isEligibleNode(Service service, Node node) {
         return Filters.acceptsTasks(node) && matchesPlacement(service, node);
     }
 
+    /// Returns whether a node matches a service's constraints and platforms, regardless of availability.
     private static boolean matchesPlacement(Service service, Node node) {
         TaskSpec spec = service.spec().taskTemplate();
         return Constraint.allMatch(Constraint.of(spec), node) && Filters.supportsPlatform(spec, node);
     }
 
+    /// Returns whether a node's total CPU and memory cover the reservations of one task of the service.
     private static boolean isLargeEnough(Service service, Node node) {
         TaskSpec.Resources has =
                 node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
@@ -550,10 +572,12 @@ final class ServiceProblems {
                 .allMatch(need -> need.memoryBytes() <= has.memoryBytes() && need.nanoCpus() <= has.nanoCpus());
     }
 
+    /// Returns a task's node; empty if the task is unscheduled or the node was removed.
     private Optional<Node> nodeOf(Task task) {
         return task.nodeId().flatMap(view.nodes()::find);
     }
 
+    /// Returns a task's node if the node is unexpectedly down or impaired, and so may be the root cause.
     private Optional<Node> faultyNodeOf(Task task) {
         return nodeOf(task).filter(node -> NodeProblems.isUnexpectedlyDown(node) || node.isImpaired());
     }

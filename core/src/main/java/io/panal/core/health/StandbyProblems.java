@@ -30,19 +30,25 @@ import java.util.stream.Stream;
 /// Reports standbys (replicas of volumes on other nodes) that are missing, lagging or too costly, and recent
 /// failovers.
 final class StandbyProblems {
+    /// The minimum time for which a volume's replication may be late or failing before a warning.
     private static final Duration GRACE = Duration.ofSeconds(30);
+    /// The time allowed for a volume's initial replication, in addition to the expected transfer time.
     private static final Duration FIRST_COPY_GRACE = Duration.ofMinutes(5);
-    /// The transfer rate that is assumed when computing the deadline for a standby's first copy.
+    /// The transfer rate assumed when deciding whether a volume's initial replication is overdue.
     private static final long SLOWEST_BYTES_PER_SECOND = 5_000_000;
 
-    /// The time for which an automatic failover stays a warning, long enough to alert every receiver. A note
-    /// remains for a day.
+    /// The time for which an automatic volume failover is reported as a warning, long enough to reach every alert
+    /// webhook. The failover stays listed as a note for a day.
     private static final Duration FAILOVER_WARNING_RETENTION = Duration.ofHours(1);
 
+    /// The time for which a volume's failover stays in the list of problems.
     private static final Duration FAILOVER_NOTE_RETENTION = Duration.ofDays(1);
 
+    /// The volumes being diagnosed, which are replicated together to another node.
     private final StandbyGroup group;
+    /// The leader's cluster state and clock, from which volume replication is diagnosed.
     private final Observation observation;
+    /// The volume name to use in messages. One name stands for all volumes that are replicated together.
     private final String volumeName;
 
     private StandbyProblems(StandbyGroup group, Observation observation) {
@@ -51,6 +57,7 @@ final class StandbyProblems {
         volumeName = group.origin().name();
     }
 
+    /// Returns the replication problems and recent failovers of all volumes.
     static List<Problem> of(Observation observation) {
         List<Problem> found = new ArrayList<>();
         for (Volume volume : observation.view().volumes().all()) {
@@ -66,6 +73,7 @@ final class StandbyProblems {
         return found;
     }
 
+    /// Reports a volume's recent failover to its replica, with the possible data loss and advice on the old copy.
     private static Condition failoverCondition(Volume volume, Standby.Failover last, Observation observation) {
         boolean isWarning = last.isAutomatic() && !observation.hasLasted(last.at(), FAILOVER_WARNING_RETENTION);
         String loss = last.loss().map(Standby::describeLoss).orElse("what was written there")
@@ -83,8 +91,8 @@ final class StandbyProblems {
                 remedy.formatted(last.from(), volume.name()));
     }
 
-    /// Returns the advice to fail over a volume that the owner cannot serve, with the expected data loss; empty if
-    /// the volume has no complete standby.
+    /// Returns the advice to fail an unavailable volume over to its replica, with the expected data loss; empty
+    /// without a complete replica.
     static Optional<String> failoverRemedy(Volume volume, Observation observation) {
         View view = observation.view();
         Optional<StandbyGroup> found =
@@ -133,6 +141,8 @@ final class StandbyProblems {
                 .orElse("once the node's lease has ended");
     }
 
+    /// Returns the problems of a volume's standby replica: not ready, too costly to update, or unable to fail over
+    /// automatically.
     private List<Problem> findAll(Problem.Subject object) {
         Optional<Node> missed = group.standby()
                 .map(Standby::node)
@@ -149,6 +159,7 @@ final class StandbyProblems {
                 .toList();
     }
 
+    /// Returns a warning that explains why no second node hosts the volume's requested replica.
     private Optional<Condition> findMissingStandby() {
         if (group.origin().condition().state() != Volume.State.PRESENT) {
             return Optional.empty();
@@ -193,6 +204,7 @@ final class StandbyProblems {
                         : "start or add a node, or change the services' constraints or reservations"));
     }
 
+    /// Warns if the node with the volume's replica could not run the services after a failover.
     private Optional<Condition> findUnsuitableNode() {
         Standby standby = group.standby().orElseThrow();
         return observation
@@ -207,6 +219,7 @@ final class StandbyProblems {
                         "remove that cause; if another node suits, it gets the standby after two minutes"));
     }
 
+    /// Warns if the node with the volume's replica cannot pull an image needed for a failover.
     private Optional<Condition> findMissingImage() {
         return group.copy()
                 .filter(copy -> copy.imagePullFailure().isPresent())
@@ -217,8 +230,8 @@ final class StandbyProblems {
                         "push the image to a registry that its node reaches"));
     }
 
-    /// Returns a warning if the standby has missed a whole replication round, the first copy is overdue, or rounds
-    /// keep failing.
+    /// Warns if a volume's replica has missed a whole replication interval, the initial copy is overdue, or
+    /// replication keeps failing.
     private Optional<Condition> findReplicationLag() {
         if (group.isDormant()) {
             return Optional.empty();
@@ -262,7 +275,7 @@ final class StandbyProblems {
                                 "wait for the move, or bring the service's missing members back"));
     }
 
-    /// Returns a warning if a replication round pauses the services for over a tenth of the interval, or takes
+    /// Warns if replicating a volume pauses the services for over a tenth of the replication interval, or takes
     /// longer than the interval.
     private Optional<Condition> findCostlyRound(Standby.Copy copy) {
         long interval = group.interval().toSeconds();
@@ -283,6 +296,8 @@ final class StandbyProblems {
                 : Optional.empty();
     }
 
+    /// Warns if a volume's automatic failover cannot work. Either another volume that must fail over with this
+    /// volume has no automatic failover, or a service writes to the volume without split-brain protection.
     private Optional<Condition> findAutoFailoverObstacle() {
         if (!group.isAutomatic()
                 && group.volumes().stream()
@@ -307,12 +322,16 @@ final class StandbyProblems {
                         "give that service the label %s=true".formatted(Label.FENCE)));
     }
 
+    /// Creates a warning about the volume's standby replica.
+    ///
+    /// @param stamp the time at which the problem began
     private Condition warning(String subject, Instant stamp, String description, String remedy) {
         return Condition.warning(Kind.VOLUMES, "the standby of volume %s %s".formatted(volumeName, description), remedy)
                 .withSubject(subject)
                 .withSince(observation.toWallClock(stamp));
     }
 
+    /// Converts a timestamp of the cluster state to wall clock time in whole seconds, for messages.
     private static Instant displayTime(Instant stamp, Observation observation) {
         return observation.toWallClock(stamp).truncatedTo(ChronoUnit.SECONDS);
     }

@@ -60,6 +60,7 @@ public record TrafficStatus(
         return serviceName.isEmpty() ? all : all.stream().limit(TIME_SERIES_MAX).toList();
     }
 
+    /// Returns a problem for each HTTPS route with a persistently high rate of 5xx responses or timeouts.
     static List<Problem> findFailingRoutes(Observation observation) {
         List<Problem> found = new ArrayList<>();
         for (var route : existingRoutes(observation)) {
@@ -73,6 +74,7 @@ public record TrafficStatus(
         return found;
     }
 
+    /// Returns the request histories of the HTTPS routes that have not been removed.
     private static List<Map.Entry<RouteTraffic.Key, RouteHistory>> existingRoutes(Observation observation) {
         Predicate<RouteTraffic.Key> exists = RouteTraffic.routeExistsIn(observation.view());
         return observation.traffic().entrySet().stream()
@@ -80,6 +82,7 @@ public record TrafficStatus(
                 .toList();
     }
 
+    /// States how many recent requests got a 5xx status or timed out, whichever is more frequent.
     private static String describeFailure(RouteHistory.Failure failure) {
         RequestCounts counts = failure.counts();
         return counts.errors() >= counts.timeouts()
@@ -88,6 +91,7 @@ public record TrafficStatus(
                         .formatted(counts.timeouts(), counts.requests());
     }
 
+    /// Builds the problem for an HTTPS route with failing requests, including troubleshooting advice.
     private static Problem problem(
             String route, Service service, RouteHistory.Failure failure, Observation observation) {
         String name = service.spec().name();

@@ -21,16 +21,20 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reports pinned volumes that cannot be used, moved or backed up.
+/// Reports node-bound (pinned) volumes that cannot be used, moved or backed up.
 final class VolumeProblems {
-    /// The time for which a failed move or restore stays reported. The volume has stayed in place, which the user
-    /// may accept.
+    /// The time for which a failed volume move or restore is reported as a problem. The report expires because the
+    /// volume is unchanged, and the user may accept that outcome.
     private static final Duration FAILED_TRANSFER_RETENTION = Duration.ofDays(1);
 
+    /// The time without progress after which a volume's move or restore is reported.
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
 
+    /// The volume being diagnosed.
     private final Volume volume;
+    /// The leader's cluster state and clock, from which the volume is diagnosed.
     private final Observation observation;
+    /// The node that stores the volume; empty if unassigned, or if the node was removed.
     private final Optional<Node> owner;
 
     private VolumeProblems(Volume volume, Observation observation) {
@@ -39,12 +43,14 @@ final class VolumeProblems {
         owner = volume.owner().flatMap(observation.view().nodes()::find);
     }
 
+    /// Returns the availability, transfer and backup problems of all the swarm's volumes.
     static List<Problem> of(Observation observation) {
         return observation.view().volumes().all().stream()
                 .flatMap(volume -> new VolumeProblems(volume, observation).findAll())
                 .toList();
     }
 
+    /// Returns this volume's problems. An unexpected outage of the volume's node is marked as the root cause.
     private Stream<Problem> findAll() {
         var object = new Problem.Subject("volume", volume.id().value(), volume.name());
         Optional<Condition> flaw = volume.backups().lastGood().flatMap(this::findRetentionProblem);
@@ -58,9 +64,11 @@ final class VolumeProblems {
                 .map(what -> Problem.of(object, what).withRootCause(owner.filter(NodeProblems::isUnexpectedlyDown)));
     }
 
-    /// Returns a condition if the volume's node is removed, down, drained or unwritable, or the data is missing.
+    /// Reports that a volume is unusable, because the data is missing or the volume's node is removed, down,
+    /// drained or unwritable.
     ///
-    /// A restore loses all writes since the backup, and so is suggested only for data that is known to be lost.
+    /// The report suggests a restore only for data that is known to be lost, because a restore loses all writes
+    /// since the backup.
     private Optional<Condition> findUnavailability() {
         if (volume.owner().isEmpty() || volume.transfer().isPresent()) {
             return Optional.empty();
@@ -113,10 +121,13 @@ final class VolumeProblems {
                 : Optional.empty();
     }
 
+    /// Returns advice for a volume whose data is lost: fail over to a replica if possible, else restore or give up
+    /// the data.
     private String dataLossRemedy() {
         return StandbyProblems.failoverRemedy(volume, observation).orElseGet(this::remedyWithoutStandby);
     }
 
+    /// Returns advice for a lost volume without a replica: restore the last backup, or give up the data.
     private String remedyWithoutStandby() {
         Optional<String> obstacle = BackupDependency.obstacleToRestore(volume, observation.view());
         if (obstacle.isPresent()) {
@@ -142,8 +153,8 @@ final class VolumeProblems {
         return Optional.of(new Condition(Kind.VOLUMES, "", severity(), observation.toWallClock(stamp), cause, remedy));
     }
 
-    /// Returns the severity of an unusable volume by the impact on clients. An unused volume is only a note while
-    /// the node is down, but a warning if lost.
+    /// Rates how severe an unusable volume is, by the impact on the services' clients. A volume that no service
+    /// mounts rates a note while the volume's node is down, and otherwise a warning.
     private Severity severity() {
         List<Service> users = VolumeClaims.users(volume.name(), observation.view());
         if (users.isEmpty()) {
@@ -154,6 +165,7 @@ final class VolumeProblems {
         return isReplicated ? Severity.WARNING : Severity.CRITICAL;
     }
 
+    /// Warns about a move or restore of the volume that has stalled or recently failed.
     private Optional<Condition> findTransferProblem() {
         String name = volume.name();
         if (volume.transfer().isPresent()) {
@@ -179,6 +191,7 @@ final class VolumeProblems {
                         "remove that cause, and repeat it"));
     }
 
+    /// Warns if the volume's last backup has failed, or the next backup is overdue.
     private Optional<Condition> findBackupProblem() {
         Optional<Volume.Outcome> failed = volume.backups().last().filter(last -> !last.isGood());
         Optional<Instant> overdue = volume.backups()
@@ -202,8 +215,10 @@ final class VolumeProblems {
                         warning("backup", due, "the backup of volume %s is overdue: %s".formatted(name, good), again)));
     }
 
-    /// Returns the time since which a backup or verification is overdue, if at all. A hung run has already
-    /// consumed its scheduled time, so the run's start counts too.
+    /// Returns the time since which a backup or verification is overdue, if at all. A hung run counts as overdue
+    /// from its start.
+    ///
+    /// @param isCheck whether to examine verifications instead of backups
     private Optional<Instant> findOverdueSince(Optional<Instant> dueAt, boolean isCheck) {
         Optional<Instant> startedAt = volume.backups()
                 .current()
@@ -235,6 +250,7 @@ final class VolumeProblems {
         return Optional.of(warning("size", good.at(), cause, remedy));
     }
 
+    /// Warns if the scheduled test restore of the volume's backup is overdue.
     private Optional<Condition> findOverdueVerification() {
         Optional<Cron> schedule = VolumeSettings.of(volume).verification();
         return volume.backups()
@@ -248,6 +264,7 @@ final class VolumeProblems {
                         "run `panal volume verify %s`".formatted(volume.name())));
     }
 
+    /// Warns if the last test restore of the volume's backup has failed.
     private Optional<Condition> findFailedVerification() {
         return volume.backups()
                 .checks()
@@ -261,12 +278,16 @@ final class VolumeProblems {
                                 .formatted(volume.name())));
     }
 
+    /// Creates a warning about the volume.
+    ///
+    /// @param stamp the time at which the problem began
     private Condition warning(String subject, Instant stamp, String cause, String remedy) {
         return Condition.warning(Kind.VOLUMES, cause, remedy)
                 .withSubject(subject)
                 .withSince(observation.toWallClock(stamp));
     }
 
+    /// Converts a timestamp of the cluster state to wall clock time in whole seconds, for messages.
     private Instant displayTime(Instant stamp) {
         return observation.toWallClock(stamp).truncatedTo(ChronoUnit.SECONDS);
     }

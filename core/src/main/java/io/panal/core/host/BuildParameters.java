@@ -89,6 +89,7 @@ public final class BuildParameters {
 
             @Parameter(value = "min-free-space", since = 48, errorPrefix = Prune.INVALID_SIZE)
             long minFreeSpace) {
+        /// The error prefix for a malformed size parameter of `POST /build/prune`.
         static final String INVALID_SIZE = "a size must be a whole number of bytes";
     }
 }

@@ -163,6 +163,7 @@ public record HostConfig(
             List<DiskRate> blkioDeviceWriteBps,
             @JsonProperty("BlkioDeviceReadIOps") List<DiskRate> blkioDeviceReadIops,
             @JsonProperty("BlkioDeviceWriteIOps") List<DiskRate> blkioDeviceWriteIops) {
+        /// Returns a copy without the per-device block IO weights, keeping the rate limits.
         private DiskRates withoutWeights() {
             return new DiskRates(
                     List.of(), blkioDeviceReadBps, blkioDeviceWriteBps, blkioDeviceReadIops, blkioDeviceWriteIops);
@@ -217,6 +218,7 @@ public record HostConfig(
         return withLimits(limits, diskRates, policy.or(() -> restartPolicy));
     }
 
+    /// Returns a copy with different namespace modes and name resolution settings.
     private HostConfig withNamespacesAndNames(Namespaces namespaces, Names names) {
         return new HostConfig(
                 resources,
@@ -238,6 +240,7 @@ public record HostConfig(
                 consoleSize);
     }
 
+    /// Returns a copy with different resource limits, block IO settings and restart policy.
     private HostConfig withLimits(Resources resources, DiskRates diskRates, Optional<RestartPolicy> restartPolicy) {
         return new HostConfig(
                 resources,

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /// The records for the query parameters of the image routes.
 public final class ImageParameters {
+    /// The error prefix for a malformed `platform` query parameter.
     static final String INVALID_PLATFORM = "failed to parse platform";
 
     private ImageParameters() {}

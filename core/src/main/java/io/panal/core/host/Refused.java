@@ -21,8 +21,8 @@ public @interface Refused {
     /// Returns the advice that completes the error message "OPTION is not supported: ".
     String instead();
 
-    /// Returns the values that change nothing and are therefore accepted. The record has a component for the field
-    /// if `inspect` shows the value.
+    /// Returns the harmless values that Panal accepts for an otherwise unsupported request field. The request's
+    /// record needs a component for this field only if `inspect` must show the accepted value.
     String[] acceptedValues() default {};
 
     /// The container annotation that makes [Refused] repeatable.

@@ -44,7 +44,8 @@ import java.util.Set;
 final class AffectedOrders {
     private AffectedOrders() {}
 
-    /// Returns the nodes, tasks, networks and volumes whose orders must be recomputed after a committed batch.
+    /// Returns the nodes, tasks, networks and volumes whose desired state must be recomputed for the nodes after a
+    /// Raft commit.
     static Dispatcher.Invalidation collect(Batch batch, View before, View after) {
         Collector collector = new Collector();
         List<Volume> createdOrDeleted = new ArrayList<>();
@@ -95,7 +96,8 @@ final class AffectedOrders {
                 .equals(HostRequirements.of(service, after));
     }
 
-    /// Marks the orders that depended on the previous version of an updated object. Does nothing for a new object.
+    /// Invalidates the parts of the nodes' desired state that depended on an object's previous version. Does
+    /// nothing for a new object.
     private static void collectPreviousVersion(Stored<?> object, View before, Collector collector) {
         before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> {
             collector.add(previous, before);
@@ -105,14 +107,19 @@ final class AffectedOrders {
 
     /// Accumulates the nodes, tasks, networks and volumes that the changes of one batch affect.
     private static final class Collector {
+        /// The nodes whose desired state must be recomputed, each with the affected tasks.
         private final Map<Id<Node>, List<Id<Task>>> nodes = new LinkedHashMap<>();
+        /// The changed services and endpoints in each affected network.
         private final Map<Id<Network>, NetworkChanges> networks = new LinkedHashMap<>();
 
+        /// The volumes whose desired state must be recomputed, by node.
         private final Map<Id<Node>, Set<Id<Volume>>> volumes = new LinkedHashMap<>();
+        /// Records that the commit may change the desired state of every node.
         private boolean affectsAllNodes;
+        /// Records that the HTTPS routes of every service must be recomputed.
         private boolean affectsAllRoutes;
 
-        /// Marks all parts of the orders that depend on a stored object.
+        /// Invalidates all parts of the nodes' desired state that depend on a stored object.
         void add(Stored<?> object, View view) {
             switch (object) {
                 case Task task -> {
@@ -192,22 +199,24 @@ final class AffectedOrders {
             }
         }
 
-        /// Marks a service with HTTPS routes, and the related auth services, as changed in the ingress
-        /// network. Also marks all nodes, because every node receives the certificates of routed hosts.
+        /// Schedules the recomputation of the nodes' desired state after a change to a service with HTTPS
+        /// routes. Covers the ingress entries of the service and of the related authentication services. All
+        /// nodes are affected, because every node receives the routes' certificates.
         private void markRoutes(Service service, View view) {
             affectsAllNodes = true;
             markInIngress(service, view);
             Routes.affectedAuthServices(service.spec(), view).forEach(auth -> markInIngress(auth, view));
         }
 
-        /// Marks the service as changed in the ingress network, if that network exists.
+        /// Marks the service's part of the ingress network's configuration for recomputation. Does nothing
+        /// without an ingress network.
         private void markInIngress(Service service, View view) {
             view.ingress()
                     .ifPresent(ingress -> markNetwork(ingress.id()).services().add(service.id()));
         }
 
-        /// Marks the orders that a new or updated task affects. Marks only the task's network endpoints if the
-        /// task's own order is unchanged.
+        /// Marks the parts of the nodes' desired state that must be recomputed for a new or updated task. If
+        /// the task's assignment is unchanged, marks only the network endpoints.
         void addTaskChange(Optional<Task> previous, Task next, View view) {
             if (previous.filter(previousTask -> hasSameOrder(previousTask, next, view))
                     .isPresent()) {
@@ -218,10 +227,10 @@ final class AffectedOrders {
             }
         }
 
-        /// Returns true if an update of a task leaves the order for the task's node unchanged.
+        /// Returns whether an update of a task leaves the assignment sent to the task's node unchanged.
         ///
-        /// Most updates are a node's own progress reports. A report changes the order only if the task's hooks
-        /// depend on which task ran first.
+        /// Most updates are a node's own progress reports. A report changes the assignment only if the task's
+        /// hooks depend on which task ran first.
         private static boolean hasSameOrder(Task previous, Task next, View view) {
             return previous.isAssigned()
                     && previous.desiredState() == next.desiredState()
@@ -231,14 +240,16 @@ final class AffectedOrders {
                     && view.revisionOf(next).extensions().isEmpty();
         }
 
-        /// Marks the task as changed in each attached network.
+        /// Schedules the recomputation of a task's entries in the nodes' network configuration, for each
+        /// network of the task.
         private void markEndpoints(Task task) {
             task.networksAttachments()
                     .forEach(attachment ->
                             markNetwork(attachment.network()).tasks().add(task.id()));
         }
 
-        /// Marks the orders of other nodes that an update of a node affects; ignores other kinds of objects.
+        /// Invalidates the desired state of other nodes after an update of a node; ignores other kinds of
+        /// objects.
         ///
         /// All nodes must be informed when a node's addresses change, or when a node stops being a manager.
         void addNodeChange(Stored<?> previous, Stored<?> next, View view) {
@@ -256,7 +267,8 @@ final class AffectedOrders {
             }
         }
 
-        /// Marks a node as affected, and returns the mutable list of the node's affected tasks.
+        /// Marks a node's desired state for recomputation, and returns the mutable list of the node's affected
+        /// tasks.
         private List<Id<Task>> markNode(Id<Node> node) {
             return nodes.computeIfAbsent(node, _ -> new ArrayList<>());
         }

@@ -12,37 +12,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts the leader's decisions of a turn into history entries for the turn's Raft batch, and into log effects
+/// Records the leader's decisions of a reconciliation pass: as history entries in the Raft batch, and in the log
 /// after the commit.
 ///
-/// A repeat of a recent decision extends the existing entry (a series) and produces no effect, so a crash loop
-/// logs one line.
+/// A repeat of a recent decision extends the existing entry (a series) and is not logged, so a crash loop logs one
+/// line.
 final class DecisionRecorder {
     /// Task replacements that are closer together than this gap share one history entry. The backoff of a crash
     /// loop is a minute at most.
     private static final Duration REPLACEMENT_GAP = Duration.ofMinutes(10);
 
-    /// State changes of a node or a moving address that are closer together than this gap share one history entry,
-    /// because a worker can cause such changes.
+    /// The interval within which repeated state changes of a node or floating IP address share one history entry.
+    /// A worker could otherwise flood the history.
     private static final Duration FLAPPING_GAP = Duration.ofSeconds(10);
 
     /// Limits how long repeats of a decision share one history entry, so that each day's log mentions a persistent
     /// fault.
     private static final Duration SERIES_LENGTH_MAX = Duration.ofDays(1);
 
-    /// Limits the rate of new history entries for postponed failovers. A postponement changes no object, so the
-    /// batch size limit does not apply.
+    /// The rate limit for recording postponed failovers in the leader's decision history. A separate limit is
+    /// needed because a postponement changes no object, and so does not count towards the Raft batch size.
     private static final int POSTPONEMENTS_PER_MINUTE = 100;
 
     /// A new decision and the corresponding history entry, in a batch that is not yet committed.
     private record Proposal(Decision decision, DecisionEntry entry) {}
 
-    /// The last turn's decisions that begin a new history entry, kept until the outcome of the turn's batch is
-    /// known.
+    /// The leader's new decisions from the last reconciliation pass, to be logged once Raft has committed the
+    /// pass.
     private final List<Proposal> proposals = new ArrayList<>();
 
-    /// Returns the decision history entries to add to the turn's batch, and remembers the new decisions for
-    /// logging. Must be called after all steps of the turn.
+    /// Returns the history entries for the decisions of a reconciliation pass, and keeps the new decisions for
+    /// logging. Must be called after all steps of the pass.
     List<DecisionEntry> record(Turn turn) {
         proposals.clear();
         List<Decision> decisions = new ArrayList<>(StateTransitions.find(turn));
@@ -65,21 +65,22 @@ final class DecisionRecorder {
         return entries;
     }
 
-    /// Drops the pending decisions that are missing from the committed history, because the batch was lost.
+    /// Discards the leader's pending decisions whose Raft batch was never committed. Such decisions are missing
+    /// from `history`.
     void retainRecorded(DecisionHistory history) {
         proposals.removeIf(proposal -> history.findLatest(proposal.entry().summary())
                 .filter(stored -> stored.firstAt().equals(proposal.entry().firstAt()))
                 .isEmpty());
     }
 
-    /// Adds a log effect for each new decision of the committed batch.
+    /// Requests a line in the daemon's log for each of the leader's decisions that Raft has just committed.
     void onCommitted(List<ManagerEffect> effects) {
         proposals.forEach(proposal -> effects.add(new ManagerEffect.Decided(proposal.decision())));
         proposals.clear();
     }
 
-    /// Returns the recent history entry that the decision repeats and should extend; empty if the decision needs a
-    /// new entry.
+    /// Finds the recent history entry into which a repeated decision of the leader is merged, such as another
+    /// replacement of a task. Returns empty if the decision needs a new entry.
     private static Optional<DecisionEntry> findOpenSeries(
             Decision decision, DecisionEntry next, DecisionHistory history) {
         Duration gap = switch (decision) {
@@ -94,7 +95,8 @@ final class DecisionRecorder {
                         && !isOfEarlierOutage(series, history));
     }
 
-    /// Returns true if the node named in a history entry has gone down or recovered since that entry.
+    /// Returns whether a decision history entry belongs to an earlier outage of a node, because the node has gone
+    /// down or recovered since the entry.
     private static boolean isOfEarlierOutage(DecisionEntry series, DecisionHistory history) {
         return Optional.ofNullable(series.summary().details().get("node"))
                 .filter(node -> history.hasLater(Category.NODE, Subject.ofNode(node), series.summary()))

@@ -40,14 +40,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Runs the turns of one Raft term as leader, and holds the latest cluster state, the queued requests and the
-/// proposed batch.
+/// Runs the reconciliation loop for one Raft term as leader, and holds the latest cluster state, the queued
+/// requests and the proposed batch.
 ///
 /// If the outcome of a batch is unknown, the leader makes no decisions until an empty batch is committed. The
 /// state after the empty batch shows whether the first batch was committed.
 final class Leadership {
     /// A response that is withheld until the batch with the request's changes is committed.
     private record PendingResponse(Asked event, Response response) {
+        /// Returns the ID that correlates this response with the client's command.
         long requestId() {
             return event.request();
         }
@@ -58,47 +59,73 @@ final class Leadership {
     /// @param changes the proposed changes, which `view` does not contain yet
     private record InFlightBatch(long number, Batch changes, List<PendingResponse> responses) {}
 
+    /// The Raft term for which this node is the leader.
     private final long term;
+    /// The leader's configured batch sizes, queue limits and timeouts.
     private final Limits limits;
+    /// Generates IDs for the objects that the leader creates, such as tasks.
     private final IdGenerator names;
+    /// Generates the keys of encrypted networks from the term's random seed.
     private final KeySequence secrets;
+    /// The work queue of services to reconcile, now or at a later time.
     private final Agenda agenda = new Agenda();
+    /// The in-memory state of the services' rolling updates.
     private final Rollouts rollouts = new Rollouts();
+    /// The leader's clock for this term, which never runs backwards.
     private final SteadyTime time;
+    /// Tracks the nodes' sessions and reports, and sends each node its desired state.
     private final Dispatcher dispatcher;
+    /// Tracks the services that are excluded from reconciliation after causing an exception.
     private final Quarantine quarantine;
-    /// The quarantined services with their failure reasons, as last published in a [ManagerEffect.SetAside].
+    /// The services excluded from reconciliation after an exception, with the reasons, as last published in a
+    /// [ManagerEffect.SetAside].
     private Map<Id<Service>, String> quarantined = Map.of();
+    /// The commands that wait for the next reconciliation pass.
     private final RequestQueue requests = new RequestQueue();
+    /// Measures the leader's CPU time, to bound reconciliation passes and to throttle non-admin users.
     private final CpuClock cpuClock;
+    /// The node ID of this leader.
     private final Id<Node> self;
+    /// Adds and removes Raft members to match the nodes' roles.
     private final MemberReconciler members;
+    /// The latest committed cluster state.
     private View view;
     /// The proposed batch that awaits the commit, if any.
     private Optional<InFlightBatch> inFlight = Optional.empty();
-    /// The time at which to propose an empty batch. Present only while the outcome of an earlier batch is unknown.
+    /// The time at which the leader checks whether a Raft batch with an unknown outcome was committed. The check
+    /// proposes an empty batch, whose commit reveals the outcome. Empty while no outcome is unknown.
     private Optional<Instant> barrierAt = Optional.empty();
+    /// Periodically queues every service for reconciliation, in case an event was missed.
     private final ServiceSweep sweep;
+    /// Reconciles the swarm's volumes, including moves, backups and replication.
     private final VolumeSteps volumes = new VolumeSteps();
+    /// The autoscaler, which adjusts replica counts to the reported load.
     private final Scaler scaler = new Scaler();
+    /// Determines whether each stack deployment has succeeded or failed.
     private final ReleaseVerdicts verdicts = new ReleaseVerdicts();
+    /// Aggregates the request statistics that the nodes report for HTTPS routes.
     private final RouteTraffic traffic = new RouteTraffic();
+    /// Tracks the 5xx responses of new tasks, so that a faulty update can be stopped.
     private final ErrorGate errorGate = new ErrorGate();
+    /// Writes the leader's decisions, such as failovers, to the history and the log.
     private final DecisionRecorder recorder = new DecisionRecorder();
-    /// The dispatcher's next deadline, at which a turn must run; the epoch forces a turn at once.
+    /// The time at which the leader must next reconcile to detect a node's timeout, such as missed heartbeats.
+    /// `Instant.EPOCH` forces a reconciliation at once.
     private Instant overdueAt = Instant.EPOCH;
-    /// Is true if the last turn left work for the next turn.
+    /// Records that the last reconciliation pass left work for the next pass.
     private boolean hasPostponedWork;
-    /// Is true if the effects of the current event include a response to an administrator or a node, which a long
-    /// turn would delay.
+    /// Records that a response to an administrator or a node is waiting to be sent, so the next reconciliation
+    /// pass should be short.
     private boolean hasUnsentResponse;
-    /// Is true if the last turn took so long that sending the orders was postponed to the next event. Orders are
-    /// never postponed twice in a row.
+    /// Records that sending the nodes' desired state was postponed to the next event, after a slow reconciliation
+    /// pass. Never happens twice in a row.
     private boolean hasPostponedOrders;
 
     /// The current limit of changes per batch. Shrinks after a failed proposal, and doubles after a commit, up to
     /// the configured limit.
     private int batchChanges;
+    /// The number of Raft batches that this node has proposed, including earlier terms; also the latest batch's
+    /// ID.
     private long batchCount;
 
     /// The manager's state that survives from one term as leader to the next.
@@ -138,7 +165,8 @@ final class Leadership {
         return new SteadyTime(latest, Duration.between(now, latest));
     }
 
-    /// Converts a reading of the host's clock to the term's time, which never runs backwards.
+    /// Converts a reading of the host's clock to the leader's adjusted time, which never runs backwards within a
+    /// Raft term.
     Instant toTermTime(Instant clock) {
         return time.at(clock);
     }
@@ -154,8 +182,8 @@ final class Leadership {
         overdueAt = Instant.EPOCH;
     }
 
-    /// Schedules a full reconciliation of members, services and volumes, because the observations of earlier turns
-    /// may be stale.
+    /// Schedules a full reconciliation of Raft members, services and volumes, because the results of earlier
+    /// passes may be stale.
     private void restartReconciliation() {
         members.reset();
         sweep.restart();
@@ -163,6 +191,7 @@ final class Leadership {
         rollouts.clear();
     }
 
+    /// Returns the component that handles the nodes' sessions and reports in this term.
     Dispatcher dispatcher() {
         return dispatcher;
     }
@@ -172,7 +201,8 @@ final class Leadership {
         return batchCount;
     }
 
-    /// Queues a command for a turn, or responds with "unavailable" if the sender has too many queued commands.
+    /// Queues a command for the next reconciliation pass, or responds with "unavailable" if the sender has too
+    /// many queued commands.
     void onRequest(Asked event, Instant now, List<ManagerEffect> effects) {
         int ahead = requests.countAhead(event);
         if (ahead >= limits.waitingRequests()) {
@@ -193,8 +223,8 @@ final class Leadership {
         return done;
     }
 
-    /// Adopts the cluster state after a committed batch, marks the affected orders, and responds to the batch's
-    /// requests.
+    /// Adopts the cluster state after a Raft commit, invalidates the affected nodes' desired state, and responds
+    /// to the batch's requests.
     void onCommitted(Committed event, List<ManagerEffect> effects) {
         Optional<InFlightBatch> done = takeInFlight(event.batch());
         if (done.isEmpty()) {
@@ -230,8 +260,8 @@ final class Leadership {
                 .anyMatch(waiting -> !(waiting.event().command() instanceof Command.OfUser));
     }
 
-    /// Marks the orders that a committed batch affects. After an exception, records the fault and invalidates all
-    /// orders.
+    /// Invalidates the parts of the nodes' cached desired state that a committed Raft entry affects. If finding
+    /// these parts throws, records the fault and invalidates everything.
     private void invalidateOrders(Batch changes, View next) {
         try {
             dispatcher.invalidateOrders(AffectedOrders.collect(changes, view, next), next);
@@ -241,7 +271,8 @@ final class Leadership {
         }
     }
 
-    /// Records that a node's kernel matches the orders of this generation.
+    /// Handles a node's acknowledgement that a network update has been applied to the kernel. `generation` is the
+    /// update's sequence number.
     void onNetworkApplied(Id<Node> node, String session, long generation, Instant now) {
         dispatcher.onNetworkApplied(node, session, generation, view, toTermTime(now));
     }
@@ -251,8 +282,8 @@ final class Leadership {
         dispatcher.onNodePaused(node, session, view, toTermTime(now));
     }
 
-    /// Passes a node's load report to the autoscaler, the route statistics and the error gate. Ignores a stale
-    /// session.
+    /// Passes a node's load report to the autoscaler, the route statistics, and the 5xx check of rolling updates.
+    /// Ignores a stale session.
     void onLoadReported(ManagerEvent.LoadReported event, Instant now) {
         if (dispatcher.isCurrent(event.node(), event.session())) {
             scaler.onLoadReported(event.node(), event.report(), view, toTermTime(now));
@@ -265,20 +296,22 @@ final class Leadership {
         }
     }
 
-    /// Queues a node's request for the leases of fenced tasks. Ignores a stale session.
+    /// Queues a node's request to renew its tasks' leases (time-limited permissions to run). Ignores a stale
+    /// session.
     void onLeasesRequested(ManagerEvent.LeasesRequested event) {
         if (dispatcher.isCurrent(event.node(), event.session())) {
             dispatcher.leases().onRequest(event, view);
         }
     }
 
-    /// Passes the time since each node's kernel last responded to the dispatcher's failure detection.
+    /// Tells the failure detector which hosts are still alive, as the time since each node's kernel last
+    /// responded.
     void onKernelsResponded(Map<Id<Node>, Duration> sinceLastResponse) {
         dispatcher.onKernelsResponded(sinceLastResponse, view);
     }
 
-    /// Handles a batch whose outcome is unknown: fails the batch's requests, halves the batch size, and schedules
-    /// an empty batch to learn the outcome.
+    /// Recovers from a proposed Raft batch that may or may not have been committed. Fails the batch's requests,
+    /// halves the size of later batches, and schedules an empty batch, whose commit reveals the outcome.
     ///
     /// @param errorResponse the response to the requests, which may or may not have been applied
     void onAbandoned(long batch, Response errorResponse, Instant now, List<ManagerEffect> effects) {
@@ -332,8 +365,8 @@ final class Leadership {
         requests.stream().forEach(event -> effects.add(new ManagerEffect.Reply(event.request(), errorResponse)));
     }
 
-    /// Runs a turn (one reconciliation pass) if work is due and no batch is in flight. Then sends the nodes their
-    /// orders.
+    /// Runs one reconciliation pass if work is due and no Raft batch is in flight. Then sends the nodes their
+    /// desired state.
     void advance(Instant clock, List<ManagerEffect> effects) {
         Instant now = toTermTime(clock);
         Duration begin = cpuClock.read();
@@ -429,7 +462,8 @@ final class Leadership {
         }
     }
 
-    /// Applies the queued commands that are due to the turn's draft, and responds to rejected commands at once.
+    /// Executes the queued user commands that are due, as part of a reconciliation pass. The commands change the
+    /// uncommitted cluster state. A rejected command gets a response at once.
     ///
     /// @param responses the list that receives the responses that must wait for the commit
     private void admit(Turn turn, List<PendingResponse> responses, List<ManagerEffect> effects) {
@@ -447,10 +481,10 @@ final class Leadership {
         turn.clearSuspect();
     }
 
-    /// Recovers from an exception in a turn: discards the draft, isolates the responsible service, node or
-    /// request, and requeues the remaining work.
+    /// Recovers from an exception in a reconciliation pass: discards the draft state, isolates the responsible
+    /// service, node or request, and requeues the remaining work.
     ///
-    /// @return false if no cause can be isolated, so that every turn would fail
+    /// @return false if no cause can be isolated, so that every pass would fail
     private boolean recover(
             Turn turn, List<PendingResponse> responses, Throwable failure, List<ManagerEffect> effects) {
         if (turn.suspect().isEmpty() && !responses.isEmpty()) {
@@ -480,6 +514,7 @@ final class Leadership {
         effects.add(new ManagerEffect.Reply(request, new Response.Refused(reason)));
     }
 
+    /// Emits a batch of changes as a Raft proposal, and withholds the responses until the commit.
     private void propose(Batch batch, List<PendingResponse> responses, List<ManagerEffect> effects) {
         batchCount++;
         inFlight = Optional.of(new InFlightBatch(batchCount, batch, responses));

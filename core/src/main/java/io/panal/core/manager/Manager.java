@@ -30,17 +30,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The actor that manages the cluster: receives requests and messages from nodes, and makes decisions in turns
+/// The actor that manages the cluster: receives requests and messages from nodes, and runs the reconciliation loop
 /// while this node is the leader.
 ///
 /// On a follower, the response to every request is "unavailable".
 public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
+    /// The batch sizes, queue limits and timeouts that apply while this node is the leader.
     private final Limits limits;
+    /// The source of the nodes' liveness for failure detection, shared across Raft terms.
     private final Liveness liveness;
+    /// The state of the current term as Raft leader; empty on a follower.
     private Optional<Leadership> leadership = Optional.empty();
+    /// Adds and removes Raft members. Kept across terms, because a membership change may outlive a term.
     private final MemberReconciler members = new MemberReconciler();
-    /// The number of batches proposed in earlier terms, so that no batch number is reused.
+    /// The number of Raft entries (batches of changes) that this manager proposed in earlier terms. A new term
+    /// continues from this count, so that batch numbers stay unique.
     private long batchCount;
+    /// Measures the leader's CPU time, to throttle the work for non-admin users.
     private CpuClock cpuClock = CpuClock.STOPPED;
 
     public Manager() {
@@ -60,8 +66,8 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         this.limits = limits;
     }
 
-    /// Sets the clock with which future terms limit the CPU time spent on deployers (non-admin users), and returns
-    /// this manager.
+    /// Sets the clock with which the leader measures and limits the CPU time spent on non-admin users. Takes
+    /// effect when this manager next becomes the leader. Returns this manager.
     public Manager useCpuClock(CpuClock clock) {
         cpuClock = clock;
         return this;
@@ -82,6 +88,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         return effects;
     }
 
+    /// Routes an event to its handler. Most events are ignored unless this node is the leader.
     private void dispatchEvent(ManagerEvent event, Instant now, List<ManagerEffect> effects) {
         switch (event) {
             case Led led -> {
@@ -126,8 +133,8 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
 
     /// Records a node's heartbeat, or ends the session if the session is unknown.
     ///
-    /// A node that connected during a leader change would wait forever for orders. Ending the session makes the
-    /// node look for the leader again.
+    /// A node that connected during a leader change would wait forever for its desired state. Ending the session
+    /// makes the node look for the leader again.
     private void onHeartbeat(Id<Node> node, String session, Instant now, List<ManagerEffect> effects) {
         boolean isKnown = leadership
                 .filter(term -> term.dispatcher().onHeartbeat(node, session, term.toTermTime(now)))
@@ -137,6 +144,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         }
     }
 
+    /// Ends this node's term as leader, if any, and fails all waiting requests with the error.
     private void stepDown(Response errorResponse, List<ManagerEffect> effects) {
         leadership.ifPresent(term -> {
             term.end(errorResponse, effects);

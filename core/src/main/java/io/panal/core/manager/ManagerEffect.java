@@ -29,7 +29,8 @@ public sealed interface ManagerEffect {
     /// Sends a node the complete orders (desired state) over the node's session.
     record Assign(Id<Node> node, String session, Assignments assignments) implements ManagerEffect {}
 
-    /// Sends a node the leases that allow the node's fenced tasks to keep running.
+    /// Sends a node the renewed leases (time-limited permissions to run) for its tasks with split-brain
+    /// protection.
     record Grant(String session, LeaseGrant leases) implements ManagerEffect {}
 
     /// Ends the session of a node that is unknown, removed or unresponsive.
@@ -47,7 +48,7 @@ public sealed interface ManagerEffect {
     ///
     /// @param member the ID of the new member's Raft log
     /// @param address the member's address as `host:port`
-    /// @param newestKey the number of the newest data key that the member has
+    /// @param newestKey the number of the newest log encryption key that the member has
     record AddMember(String member, String address, int newestKey) implements OfMembers {}
 
     /// Removes a node from the Raft group.
@@ -69,7 +70,7 @@ public sealed interface ManagerEffect {
     /// Logs an exception from which the leader has recovered.
     record Survived(Quarantine.Fault fault) implements ManagerEffect {}
 
-    /// Publishes the quarantined services as problems, each with the causing exception, replacing the previous
-    /// list.
+    /// Reports the services that the leader has stopped reconciling after an exception, for the swarm's list of
+    /// problems. Each service is listed with the exception. Replaces the previous report.
     record SetAside(Map<Id<Service>, String> services) implements ManagerEffect {}
 }

@@ -26,7 +26,8 @@ public sealed interface ManagerEvent {
     /// @param chance the random seeds for the whole term
     /// @param idleTime a lower bound for the time since an earlier leader proposed a batch that was committed
     record Led(long term, View view, Id<Node> self, RandomSeeds chance, Duration idleTime) implements ManagerEvent {
-        /// Creates the event with an idle time of zero: the previous leader may have been active until now.
+        /// Creates the event for winning a Raft election, assuming that the previous leader may have been
+        /// active until now.
         public Led(long term, View view, Id<Node> self, RandomSeeds chance) {
             this(term, view, self, chance, Duration.ZERO);
         }
@@ -73,7 +74,7 @@ public sealed interface ManagerEvent {
             String address,
             Optional<Membership.Report> report)
             implements FromNode {
-        /// Creates the event for a node that sends no membership report.
+        /// Creates the event for a node that connects to the leader without a report of its Raft membership.
         public SessionOpened(Id<Node> node, String session, Node.Description description, String address) {
             this(node, session, description, address, Optional.empty());
         }
@@ -92,7 +93,7 @@ public sealed interface ManagerEvent {
         }
     }
 
-    /// A node's request to grant or renew the leases of the node's fenced tasks.
+    /// A node's request for leases (time-limited permissions to run) for its tasks with split-brain protection.
     record LeasesRequested(Id<Node> node, String session, LeaseRequest request) implements FromNode {}
 
     /// A node's measurements of service load and route traffic.
@@ -101,7 +102,9 @@ public sealed interface ManagerEvent {
     /// A node's status reports for the volumes on that node.
     record VolumesReported(Id<Node> node, String session, VolumeReports reports) implements FromNode {}
 
-    /// Signals that a node has configured the kernel's networking to match the orders of this generation.
+    /// Signals that a node has applied the desired network configuration to the kernel.
+    ///
+    /// @param generation the sequence number of the applied desired state
     record Connected(Id<Node> node, String session, long generation) implements FromNode {}
 
     /// Signals that a node's daemon is stopping, while the node's containers keep running.
@@ -110,11 +113,12 @@ public sealed interface ManagerEvent {
     /// Signals that a node's connection has ended. The node may reconnect before being marked as down.
     record SessionClosed(Id<Node> node, String session) implements ManagerEvent {}
 
-    /// Reports how long ago the kernel of each other node last responded, for failure detection. A kernel responds
-    /// even on a busy host. The event arrives a few times a second while any kernel is unresponsive.
+    /// Reports the results of the liveness probes of other nodes' hosts, for failure detection. The probes address
+    /// the kernel, which responds even on a busy host. The event arrives a few times a second while any host is
+    /// unresponsive.
     ///
     /// @param ago the time since the last response, for each node that is connected to this node, or was connected
-    ///     on becoming unresponsive
+    ///     when the responses stopped
     record KernelsAnswered(Map<Id<Node>, Duration> ago) implements ManagerEvent {
         public KernelsAnswered {
             ago = Collections.unmodifiableSortedMap(new TreeMap<>(ago));
@@ -130,7 +134,7 @@ public sealed interface ManagerEvent {
 
     /// Signals that a node has started a Raft log, and requests to become a voting member.
     ///
-    /// @param newestKey the number of the newest data key that the node has
+    /// @param newestKey the number of the newest log encryption key that the node has
     record MemberOffered(Id<Node> node, String member, int newestKey) implements OfMembers {}
 
     /// The result of a [ManagerEffect.CallRoll], which checks which Raft members are alive.
@@ -148,6 +152,6 @@ public sealed interface ManagerEvent {
     /// @param by the new reading minus the old reading; negative if the clock was set back
     record ClockJumped(Duration by) implements ManagerEvent {}
 
-    /// Signals that the time returned by `wakeAt` has been reached.
+    /// Signals that the manager's timer, requested through `wakeAt`, has expired.
     record Woken() implements ManagerEvent {}
 }

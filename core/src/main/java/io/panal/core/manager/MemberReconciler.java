@@ -23,6 +23,7 @@ import java.util.TreeMap;
 ///
 /// The reconciler outlives a term, because a started change may also outlive the term.
 final class MemberReconciler {
+    /// The pause after a failed Raft membership change or liveness check.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /// The time after which a node's offer to join the Raft group expires. A joining node repeats the offer, so an
@@ -36,26 +37,32 @@ final class MemberReconciler {
     /// other node.
     private final Map<Id<Node>, Offer> offers = new LinkedHashMap<>();
 
+    /// The Raft members as last observed, and which members are responding.
     private Voters voters = Voters.UNKNOWN;
+    /// The Raft membership change or liveness check in progress; only one runs at a time.
     private Optional<ManagerEffect.OfMembers> runningOperation = Optional.empty();
 
     /// The members that responded to the liveness check (roll call) that has just ended; empty at all other times.
     private Optional<Set<Id<Node>>> rollCallResponders = Optional.empty();
 
+    /// The end of the backoff after a failed Raft membership operation, if any.
     private Optional<Instant> pausedUntil = Optional.empty();
+    /// Records that Raft membership events are waiting for the next reconciliation pass.
     private boolean needsTurn;
 
+    /// Returns the Raft members as last observed.
     Voters voters() {
         return voters;
     }
 
-    /// Returns true if [#record] has membership events to process, even though the cluster state is unchanged.
+    /// Returns whether a reconciliation pass is needed to store Raft membership events ([#record]), even though
+    /// the cluster state is unchanged.
     boolean needsTurn() {
         return needsTurn;
     }
 
-    /// Discards the offers, the roll call result and the retry delay, which depend on the term or on the term's
-    /// clock.
+    /// Discards the state that becomes invalid when the leader's term or clock changes: the pending Raft join
+    /// requests, the last liveness check and the backoff.
     void reset() {
         offers.clear();
         rollCallResponders = Optional.empty();
@@ -63,6 +70,8 @@ final class MemberReconciler {
         needsTurn = true;
     }
 
+    /// Records a new Raft member list, a join request or an operation's result, and requests a reconciliation
+    /// pass.
     void onEvent(ManagerEvent.OfMembers event, Instant now) {
         switch (event) {
             case ManagerEvent.MembersSeen(Voters currentVoters) -> voters = currentVoters;
@@ -79,7 +88,8 @@ final class MemberReconciler {
         needsTurn = true;
     }
 
-    /// Updates each node whose stored membership differs from the observed Raft membership.
+    /// Writes the current Raft membership into the node objects of the cluster state, where the stored membership
+    /// is outdated.
     void record(Turn turn) {
         needsTurn = false;
         computeNodeUpdates(turn.view()).forEach(turn::put);
@@ -99,7 +109,8 @@ final class MemberReconciler {
                 .toList();
     }
 
-    /// Derives a node's membership from the node's role and the current Raft members.
+    /// Determines whether a node is a worker, a Raft voter, or joining or leaving the Raft group. Compares the
+    /// node's role with the current Raft members.
     private Membership observe(Node node) {
         Membership stored = node.membership();
         // During a change nobody gains or loses a vote for certain.
@@ -167,15 +178,17 @@ final class MemberReconciler {
         return view.nodes().find(node).filter(Node::isManager).isPresent();
     }
 
-    /// Returns true if the node of an unresponsive member has lost that Raft log, and offers to join with a new
-    /// log.
+    /// Returns whether an unresponsive Raft member is obsolete, because its node has lost the log and asks to
+    /// rejoin with a new log.
     private boolean isReplaced(Id<Node> node, View view) {
         Offer offer = offers.get(node);
         return offer != null && !voters.answering().contains(node) && isAcceptable(offer.event(), view);
     }
 
-    /// Returns the next step in removing a Raft member: first a roll call of the other members, because a member
-    /// may have failed since the last heartbeat, then the removal. Returns empty if no majority responded.
+    /// Returns the next step in removing a Raft member: first a liveness check of the other members, then the
+    /// removal. Returns empty if no majority responded.
+    ///
+    /// The check is needed because a member may have failed since the last heartbeat.
     ///
     /// The leader transfers the leadership instead of removing itself. A leader that died halfway could have the
     /// longest log without being a member, and no node could be elected.
@@ -196,7 +209,7 @@ final class MemberReconciler {
                 : Optional.of(new ManagerEffect.RemoveMember(node));
     }
 
-    /// Takes the oldest acceptable offer, and returns the effect that adds the offering node to the Raft group.
+    /// Takes the oldest valid request to join the Raft group, and returns the effect that adds the node.
     private Optional<ManagerEffect.OfMembers> planAddition(View view) {
         Optional<ManagerEvent.MemberOffered> first = offers.values().stream()
                 .map(Offer::event)
@@ -209,8 +222,10 @@ final class MemberReconciler {
                 offer.newestKey()));
     }
 
-    /// Returns true if the offer is from a manager with an address, and the offered Raft log is not dismissed, is
-    /// not yet a member, and matches the node's report.
+    /// Returns whether a node's request to join the Raft group is valid.
+    ///
+    /// The node must be a manager with an address. The request must name the Raft log that the node has reported.
+    /// That log must not belong to a current or a removed member.
     private boolean isAcceptable(ManagerEvent.MemberOffered offer, View view) {
         Optional<LogId> log = Optional.of(new LogId(offer.member(), voters.generation()));
         return view.nodes()
@@ -224,6 +239,7 @@ final class MemberReconciler {
                 .isPresent();
     }
 
+    /// Returns when to retry a failed Raft membership operation, if at all.
     Optional<Instant> wakeAt() {
         return pausedUntil;
     }

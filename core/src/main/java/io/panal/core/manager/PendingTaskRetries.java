@@ -20,15 +20,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Decides which pending tasks, which lack an IP address or a node, are retried in a turn.
+/// Selects the pending tasks for which the leader retries IP address allocation or scheduling.
 ///
-/// Retrying all pending tasks in each turn would slow down every request. All tasks of a revision have the same
-/// requirements, so only the task with the highest ID is checked. That task is left over whenever a turn had no
-/// room to update all tasks.
+/// Retrying all pending tasks in each reconciliation pass would slow down every request. All tasks of a service
+/// revision have the same requirements, so one task is checked on behalf of all. The task with the highest ID is
+/// chosen, because that task is left over whenever a pass cannot update all tasks.
 final class PendingTaskRetries {
+    /// The leader's current reconciliation pass.
     private final Turn turn;
+    /// The cluster state, including the changes made so far in this reconciliation pass.
     private final View view;
+    /// Tests whether a pending task could get IP addresses now.
     private final Allocator allocator;
+    /// The service revisions whose pending tasks are worth retrying.
     private final NavigableSet<Id<Revision>> due = new TreeSet<>();
 
     private PendingTaskRetries(Turn turn, Allocator allocator) {
@@ -37,10 +41,11 @@ final class PendingTaskRetries {
         this.allocator = allocator;
     }
 
-    /// Returns the revisions whose pending tasks may now get an IP address or a node, or a different reason for
-    /// waiting.
+    /// Returns the service revisions whose pending tasks should be retried, because an IP address or a node may
+    /// have become available, or the reason for waiting may have changed.
     ///
-    /// @param examined the services that this turn has reconciled; the sweep includes each service once a minute
+    /// @param examined the services that this reconciliation pass has processed; every service is processed at
+    ///     least once a minute
     @SuppressWarnings("ReferenceEquality") // unchanged leases are the same object
     static Set<Id<Revision>> findDue(Turn turn, List<Id<Service>> examined, Allocator allocator) {
         View view = turn.view();
@@ -90,8 +95,8 @@ final class PendingTaskRetries {
                 .toList();
     }
 
-    /// Marks the revision for a retry if allocating addresses for a pending task would now have a different
-    /// result.
+    /// Schedules a retry of IP address allocation for a service revision's pending tasks, if the retry could have
+    /// a different result.
     private void checkAllocation(Id<Revision> revision) {
         if (view.lastUnaddressed(revision)
                 .filter(task -> turn.tryWorkOn(task.serviceId()) && allocator.wouldRetryDiffer(task))
@@ -100,7 +105,8 @@ final class PendingTaskRetries {
         }
     }
 
-    /// Marks the revision for a retry if scheduling a pending task would now have a different result.
+    /// Queues the pending tasks of a service revision for another scheduling attempt, if the outcome would now
+    /// differ from the last attempt.
     private void checkPlacement(Id<Revision> revision) {
         if (!due.contains(revision)
                 && view.lastUnplaced(revision)
@@ -110,7 +116,8 @@ final class PendingTaskRetries {
         }
     }
 
-    /// Marks for a retry each revision whose unscheduled tasks fit on any of these nodes.
+    /// Requests another scheduling attempt for the pending tasks that now fit on any of these nodes. Tasks with
+    /// the same template (revision) are retried together.
     private void checkPlacementOn(Collection<Node> nodes) {
         if (!nodes.isEmpty()) {
             view.revisionsUnplaced()

@@ -42,22 +42,32 @@ import java.util.stream.Stream;
 ///
 /// Only the nodes are simulated: each task starts or stops as ordered, and each volume copy succeeds.
 public final class Projection {
-    /// Limits the turns of a simulated drain. A drain needs a few turns for each member of a clustered service,
-    /// and for each phase of a volume move.
+    /// Limits the reconciliation passes of a simulated drain. A drain needs a few passes for each replica of a
+    /// clustered service, and for each phase of a volume move.
     private static final int TURNS_MAX = 64;
 
-    /// The default limits with a practically unbounded batch size, because a simulated turn need not fit in a Raft
-    /// log entry.
+    /// The leader's default limits with a practically unbounded batch size, because simulated changes need not fit
+    /// in a Raft log entry.
     private static final Limits LIMITS = Limits.DEFAULT.withBatchChanges(1 << 24);
 
+    /// The node whose failure or drain is simulated.
     private final Node node;
+    /// The time at which the simulated failure or drain starts.
     private final Instant begin;
+    /// The node's live tasks before the simulated failure or drain.
     private final List<Task> tasks;
+    /// The services with tasks or volumes on the node; the simulation reconciles only these services.
     private final Set<Id<Service>> services = new LinkedHashSet<>();
+    /// Generates deterministic IDs for the tasks that the simulation creates.
     private final IdGenerator names = new IdGenerator(0);
+    /// Supplies dummy network keys, because the simulated state is never committed.
     private final KeySequence secrets = new KeySequence("keys that nothing uses");
+    /// The simulated leader's in-memory state between reconciliation passes.
     private final TurnSteps.LeaderState memory;
+    /// The hypothetical cluster state in which a node's failure or drain is simulated. The state is never
+    /// committed.
     private View view;
+    /// The simulated time since the node's failure or drain began.
     private Duration elapsed = Duration.ZERO;
 
     private Projection(Node node, View view, Instant now) {
@@ -94,10 +104,10 @@ public final class Projection {
                 .toList();
     }
 
-    /// Returns true if an assigned task's volume was created manually with a separate file system.
+    /// Returns whether a scheduled task's volume is on shared storage, such as a manually created NFS volume.
     ///
-    /// Only the leader receives that fact. The method infers the fact from the missing pin, because the leader
-    /// would have pinned any other volume.
+    /// Nodes report this fact only to the leader. The result is therefore inferred from the cluster state: the
+    /// leader would have bound any other volume to the task's node.
     public static boolean isShared(VolumeUse use, View view) {
         return use.isPinned() && view.volumeNamed(use.name()).isEmpty();
     }
@@ -108,8 +118,8 @@ public final class Projection {
                 .filter(other -> other.origin().jobIteration() == task.origin().jobIteration());
     }
 
-    /// Predicts the cluster state after the leader has marked the node as down, and the node's leases have
-    /// expired.
+    /// Predicts the cluster state after a node's failure. The prediction is for the time when the node is marked
+    /// as down, and tasks with split-brain protection may be replaced.
     public static View ofDeath(Node node, View view, Instant now) {
         return new Projection(node, view, now).simulateNodeFailure();
     }
@@ -119,6 +129,8 @@ public final class Projection {
         return new Projection(node, view, now).simulateDrain();
     }
 
+    /// Simulates marking the node as down and waiting out the split-brain protection, and returns the resulting
+    /// cluster state.
     private View simulateNodeFailure() {
         elapsed = LIMITS.kernelTimeout();
         runTurn(turn -> turn.put(node.withState(Node.State.DOWN, "").withStopAnnouncedAt(Optional.empty())));
@@ -134,6 +146,7 @@ public final class Projection {
         return view;
     }
 
+    /// Simulates draining the node until nothing changes any more, and returns the resulting cluster state.
     private View simulateDrain() {
         Node.NodeSpec spec = node.spec();
         runTurn(turn -> turn.put(
@@ -152,14 +165,15 @@ public final class Projection {
         return view;
     }
 
+    /// Returns the simulated services that limit how many replicas may be unavailable at once.
     private Stream<Service> servicesWithDisruptionBudget() {
         return services.stream()
                 .map(view.services()::require)
                 .filter(service -> service.spec().maxUnavailable().isPresent());
     }
 
-    /// Simulates nodes that follow their orders: tasks reach the desired state, and backups, replication rounds
-    /// and volume transfers end.
+    /// Simulates reports from working nodes: tasks reach the desired state, and running backups, replications and
+    /// volume transfers end.
     private void simulateNodeReports(Turn turn) {
         for (Task task :
                 tasks.stream().flatMap(first -> tasksInSameSlot(first, view)).toList()) {
@@ -206,8 +220,8 @@ public final class Projection {
         }
     }
 
-    /// Applies simulated changes, and runs one turn of the leader. Timeouts elapse, but the time of day is frozen,
-    /// so that no schedule fires.
+    /// Applies simulated changes, and runs one reconciliation pass. Timeouts elapse, but the time of day is
+    /// frozen, so that no schedule fires.
     private void runTurn(Consumer<Turn> simulatedChanges) {
         var turn = new Turn(view, new Moment(begin.plus(elapsed), ClockJumps.NONE, elapsed), names, LIMITS);
         turn.restrictToServices(services::contains);

@@ -21,38 +21,41 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Queues the commands that wait for a turn of the leader. Commands of administrators and nodes come first, in
-/// order of arrival.
+/// Queues the commands that wait for the leader's next reconciliation pass. Commands of administrators and nodes
+/// come first, in order of arrival.
 ///
-/// Each deployer (non-admin user) has a token bucket of the leader's CPU time. A deployer's commands wait while
-/// the bucket is empty, so expensive commands throttle the sender. Other deployers wait only for the pause of the
-/// [SlicePacer].
+/// Each non-admin user has a token bucket of the leader's CPU time. A user's commands wait while the bucket is
+/// empty, so expensive commands throttle the sender. Other users wait only for the pause of the [SlicePacer].
 final class RequestQueue {
-    /// Limits applying the commands of all busy deployers together to the leader's time divided by this number.
-    /// Most commands cause several times more work in the subsequent steps and orders.
+    /// Limits the commands of all busy non-admin users together to 1/20 of the leader's time. Most commands cause
+    /// several times more work later, in reconciliation and updates to nodes.
     private static final int CPU_SHARE_DIVISOR = 20;
-    /// The capacity of a token bucket: an idle deployer starts with the credit earned in this period, enough for
-    /// an ordinary deployment.
+    /// The burst allowance in the rate limit for a non-admin user's commands. An idle user accumulates CPU credit
+    /// for at most this period, which is enough for an ordinary deployment.
     private static final Duration BURST = Duration.ofSeconds(8);
-    /// Limits how long the CPU cost of one command delays the same deployer's next command.
+    /// Limits how long a non-admin user is throttled after one CPU-intensive command.
     private static final Duration DELAY_MAX = Duration.ofSeconds(4);
-    /// The time in the queue after which a deployer's command is rejected, before the client times out and cannot
-    /// learn the outcome.
+    /// The time in the queue after which a non-admin user's command is rejected. The rejection precedes the
+    /// client's timeout, which would leave the outcome unknown.
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     /// The commands of administrators and nodes, which are never throttled.
     private final Deque<Asked> trusted = new ArrayDeque<>();
+    /// The queued commands and CPU credit of each recently active non-admin user.
     private final Map<Id<User>, Bucket> buckets = new LinkedHashMap<>();
 
+    /// Enforces pauses between the CPU time slices in which the leader applies non-admin users' commands.
     private final SlicePacer pacer = new SlicePacer();
 
-    /// A deployer's command, with the time at which the command was queued.
+    /// A non-admin user's command, with the time at which the command was queued.
     private record QueuedRequest(Asked request, Instant since) {}
 
-    /// One deployer's command queue and token bucket of CPU time.
+    /// One non-admin user's command queue and token bucket of CPU time.
     private static final class Bucket {
+        /// The user's commands that the leader has not applied yet, oldest first.
         private final Deque<QueuedRequest> waiting = new ArrayDeque<>();
-        /// The time from which the deployer has CPU credit again.
+        /// The earliest time at which the leader runs this user's next command, according to the user's CPU
+        /// rate limit.
         private Instant creditAt = Instant.EPOCH;
 
         /// Returns when the first queued command may run; [Instant#MAX] if the queue is empty.
@@ -68,14 +71,15 @@ final class RequestQueue {
         return findBucket(request).map(bucket -> bucket.waiting.size()).orElseGet(trusted::size);
     }
 
+    /// Appends a command to a non-admin sender's throttled queue, or else to the unthrottled queue.
     void add(Asked request, Instant now) {
         findBucket(request)
                 .ifPresentOrElse(
                         bucket -> bucket.waiting.add(new QueuedRequest(request, now)), () -> trusted.add(request));
     }
 
-    /// Requeues a command at the head of the sender's queue, because the turn that applied the command was
-    /// discarded.
+    /// Requeues a command at the head of the sender's queue, after the reconciliation pass that applied the
+    /// command was discarded.
     void putBack(Asked request, Instant now) {
         findBucket(request)
                 .ifPresentOrElse(
@@ -83,6 +87,8 @@ final class RequestQueue {
                         () -> trusted.addFirst(request));
     }
 
+    /// Returns the throttled queue of a non-admin sender, creating the queue if needed; empty for administrators
+    /// and nodes.
     private Optional<Bucket> findBucket(Asked request) {
         return request.command() instanceof Command.OfUser command
                 ? Optional.of(buckets.computeIfAbsent(command.user(), _ -> new Bucket()))
@@ -99,14 +105,15 @@ final class RequestQueue {
                 : Instant.EPOCH;
     }
 
+    /// Returns the queue of the non-admin user whose next command may run first.
     private Optional<Bucket> findEarliestDueBucket() {
         return buckets.isEmpty()
                 ? Optional.empty()
                 : buckets.values().stream().min(Comparator.comparing(Bucket::dueAt));
     }
 
-    /// Passes the commands that are due to `admission`, until the turn's batch is full or the deployers' CPU time
-    /// slice is used up.
+    /// Dequeues the commands that are due, and passes each to `admission`. Stops when the Raft batch is full, or
+    /// the CPU time slice for non-admin users is used up.
     void admit(Turn turn, Consumer<Asked> admission) {
         Instant now = turn.now();
         if (!trusted.isEmpty()) {
@@ -138,8 +145,9 @@ final class RequestQueue {
         pacer.pauseAfter(slice, now);
     }
 
-    /// Deducts a command's CPU time from a deployer's bucket. For a busy deployer, the cost is multiplied by the
-    /// number of busy deployers.
+    /// Throttles a non-admin user by deducting a command's CPU time from the user's token bucket. Users who have
+    /// spent over half of their bucket share one allowance, so their cost is multiplied by the number of such
+    /// users.
     private void charge(Bucket bucket, Duration cost, Instant now) {
         Instant busyFrom = now.minus(BURST.dividedBy(2));
         long busy = buckets.values().stream()
@@ -151,7 +159,7 @@ final class RequestQueue {
         bucket.creditAt = Collections.min(List.of(paidAt, now.plus(DELAY_MAX)));
     }
 
-    /// Removes and returns the deployers' commands that have waited too long.
+    /// Removes and returns the non-admin users' commands that have waited too long.
     List<Asked> takeExpired(Instant now) {
         List<Asked> expired = new ArrayList<>();
         for (Bucket bucket : buckets.values()) {

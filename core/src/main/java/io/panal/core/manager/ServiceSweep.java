@@ -16,29 +16,34 @@ import java.util.stream.Stream;
 
 /// Periodically schedules every service for reconciliation, even without a change, in case an event was missed.
 ///
-/// Each turn covers a limited number of tasks. The next part follows after a pause, in which the leader processes
-/// heartbeats and requests.
+/// Each reconciliation pass covers a limited number of tasks. The next part follows after a pause, in which the
+/// leader processes heartbeats and requests.
 final class ServiceSweep {
+    /// The pause between chunks of the periodic full reconciliation, which leaves time for heartbeats and
+    /// requests.
     private static final Duration PAUSE_BETWEEN_PARTS = Duration.ofMillis(100);
 
+    /// Supplies the interval and chunk size of the periodic full reconciliation.
     private final Limits limits;
+    /// The time at which the next chunk of services is queued for reconciliation.
     private Instant due = Instant.EPOCH;
+    /// The services that the current full reconciliation has not visited yet.
     private Iterator<Id<Service>> services = Collections.emptyIterator();
-    /// The remaining tasks of a service that is too large to reconcile in one turn.
+    /// The remaining tasks of a service that is too large to reconcile in one pass.
     private Iterator<Task> tasks = Collections.emptyIterator();
 
     ServiceSweep(Limits limits) {
         this.limits = limits;
     }
 
-    /// Restarts the sweep with the first service at the next turn.
+    /// Makes the periodic reconciliation of all services start over immediately.
     void restart() {
         due = Instant.EPOCH;
         services = Collections.emptyIterator();
         tasks = Collections.emptyIterator();
     }
 
-    /// Adds the next part of the services and tasks to the agenda, if that part is due.
+    /// Queues the next chunk of services and tasks for the periodic full reconciliation, if due.
     void advance(View view, Instant now, Agenda agenda) {
         if (due.isAfter(now)) {
             return;
@@ -73,11 +78,12 @@ final class ServiceSweep {
         due = now.plus(isUnderWay() ? PAUSE_BETWEEN_PARTS : limits.sweepInterval());
     }
 
+    /// Returns whether the current full reconciliation still has services or tasks to visit.
     private boolean isUnderWay() {
         return tasks.hasNext() || services.hasNext();
     }
 
-    /// Returns when the next part of the sweep is due.
+    /// Returns when the next chunk of the periodic full reconciliation is due.
     Instant wakeAt() {
         return due;
     }

@@ -19,13 +19,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Derives decisions for the history by comparing the state before and after a turn, regardless of which step or
-/// command made the change. Covers a node's state, a service's replica count, and the holder of a moving address.
+/// Derives entries for the leader's decision history by comparing the state before and after a reconciliation
+/// pass, whatever made the change. Covers node states, replica counts and moves of floating IP addresses.
 final class StateTransitions {
     private StateTransitions() {}
 
-    /// Returns a decision for each node that went down or recovered, each scaled service, and each moved address
-    /// in the turn.
+    /// Returns the history events of a reconciliation pass: nodes that went down or recovered, scaled services,
+    /// and moved floating IP addresses.
     static List<Decision> find(Turn turn) {
         View before = turn.draft().base();
         List<Decision> decisions = new ArrayList<>();
@@ -50,6 +50,7 @@ final class StateTransitions {
         return decisions;
     }
 
+    /// Returns a history event if a node has gone down or recovered.
     private static Optional<Decision> compareNodes(Node previous, Node node) {
         String name = Problem.Subject.of(node).name();
         if (node.isDown() && !previous.isDown()) {
@@ -58,6 +59,8 @@ final class StateTransitions {
         return previous.isDown() && isReady(node) ? Optional.of(new Decision.NodeBack(name)) : Optional.empty();
     }
 
+    /// Returns a history event if a service's replica count has changed, with the reason: autoscaling, rollback or
+    /// user.
     private static Optional<Decision> compareReplicas(Service previous, Service service, Instant now) {
         long from = previous.spec().replicas();
         long to = service.spec().replicas();
@@ -72,8 +75,8 @@ final class StateTransitions {
         return Optional.of(new Decision.Scale(service, from, to, reason));
     }
 
-    /// Returns a decision if a moving address has a new holder. Takes the previous holder from the history if that
-    /// holder released the address before the successor reported.
+    /// Returns a history event if a floating IP address has moved to another node. If the address was released
+    /// earlier, the previous node is taken from the history.
     private static Optional<Decision> compareHolders(MovingAddress address, View before, View after) {
         String from = findHolder(address, before)
                 .or(() -> before.decisions()
@@ -85,7 +88,7 @@ final class StateTransitions {
                 .map(to -> new Decision.AddressMove(address.address(), from, to, explainMove(address, from, after)));
     }
 
-    /// Returns the host name of the ready candidate node that claimed the moving address most recently.
+    /// Returns the hostname of the ready node that most recently claimed a floating IP address.
     private static Optional<String> findHolder(MovingAddress address, View view) {
         return AddressCandidates.group(address, view).stream()
                 .filter(node -> isReady(node) && heldSince(address, node).isPresent())
@@ -93,6 +96,7 @@ final class StateTransitions {
                 .map(Node::hostname);
     }
 
+    /// Infers why a floating IP address has left the node with the hostname `from`.
     private static AddressReason explainMove(MovingAddress address, String from, View view) {
         if (from.isEmpty()) {
             return AddressReason.NO_HOLDER;
@@ -109,10 +113,12 @@ final class StateTransitions {
         return heldSince(address, holder.get()).isPresent() ? AddressReason.HOLDER_SILENT : AddressReason.RELEASED;
     }
 
+    /// Returns when a node took over a floating IP address; empty if the node does not report having the address.
     private static Optional<Instant> heldSince(MovingAddress address, Node node) {
         return node.addressReport().stateOf(address.address()).flatMap(AddressReport.State::heldSince);
     }
 
+    /// Returns a node's reported VRRP states for floating IP addresses; empty unless the node is ready.
     private static List<AddressReport.State> activeAddressStates(Node node) {
         return isReady(node) ? node.addressReport().states() : List.of();
     }

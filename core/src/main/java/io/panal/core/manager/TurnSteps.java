@@ -58,12 +58,13 @@ import java.util.stream.Stream;
 /// Runs the steps of a turn, one pass of the leader's reconciliation loop, in a fixed order. Each step sees the
 /// changes of the earlier steps.
 final class TurnSteps {
-    /// The delay before rechecking a deployer's service that waits for the evacuation of volumes.
+    /// The polling interval while a service waits for volumes to move off a node. Applies to services of non-admin
+    /// users.
     private static final Duration EVACUATION_POLL = Duration.ofMillis(200);
 
     private TurnSteps() {}
 
-    /// The in-memory state that the leader keeps from one turn to the next.
+    /// The in-memory state that the leader keeps between reconciliation passes.
     record LeaderState(
             Agenda agenda,
             Rollouts rollouts,
@@ -72,7 +73,8 @@ final class TurnSteps {
             MemberReconciler members,
             ReleaseVerdicts verdicts) {}
 
-    /// Runs all steps of a turn: stores the nodes' reports and the membership, and then calls [#decide].
+    /// Runs one pass of the leader's reconciliation loop. Stores the nodes' reports and the Raft membership, and
+    /// then calls [#decide] for the remaining steps.
     ///
     /// @return the dispatcher's next deadline; see [Dispatcher#overdueAt]
     static Instant run(Turn turn, LeaderState state, KeySequence secrets) {
@@ -141,8 +143,8 @@ final class TurnSteps {
         return dispatcher.overdueAt(allocated);
     }
 
-    /// Reconciles the services that are due on the agenda. Services of deployers share one CPU time slice, unless
-    /// changed in this turn.
+    /// Reconciles the queued services. Non-admin users' services are throttled to a shared CPU budget, unless the
+    /// current reconciliation pass has changed the service.
     ///
     /// @return the reconciled services
     private static List<Id<Service>> examineServices(Turn turn, LeaderState state) {
@@ -175,13 +177,14 @@ final class TurnSteps {
         return examined;
     }
 
-    /// Returns the service if a deployer's restrictions apply to the service.
+    /// Looks up a service that is subject to the restrictions for non-admin users. Returns empty for an
+    /// unrestricted or missing service.
     private static Optional<Service> findConfined(Id<Service> id, View view) {
         return view.services().find(id).filter(Service::isConfined);
     }
 
-    /// Excludes the pending tasks of deployers from the turn's common scheduling pass, and queues their services
-    /// for separate scheduling.
+    /// Excludes non-admin users' pending tasks from the common scheduling pass, and queues their services for
+    /// separate scheduling.
     private static void deferPlacements(Turn turn, Agenda agenda, List<Id<Service>> examined) {
         // A turn that only continues the queue must not refill the queue, or long-pending tasks would keep the
         // queue busy forever.
@@ -202,8 +205,8 @@ final class TurnSteps {
         turn.deferTasksOf(deferred);
     }
 
-    /// Assigns the turn's pending tasks to nodes, except tasks that wait for a volume, a dependency, a host check
-    /// or a fence.
+    /// Assigns pending tasks to nodes. Skips tasks that wait for a volume, a dependency, a host check, or a
+    /// predecessor that may still run.
     private static void placeTasks(Turn turn, LeaderState state) {
         NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.findHeldTasks(turn, state.agenda()::recheckAt));
         held.addAll(Dependencies.hold(turn));
@@ -214,8 +217,8 @@ final class TurnSteps {
         FencedSlots.fenceAssigned(fenced, turn);
     }
 
-    /// Schedules all services with a disruption budget for reconciliation when a node accepts tasks again, so that
-    /// the services' members can spread out.
+    /// Queues all services with a disruption budget for reconciliation when a node accepts tasks again, so that
+    /// replicas can spread out.
     private static void wakeBudgetedServices(Turn turn, Agenda agenda) {
         Predicate<Node> isOpen = node -> Filters.acceptsTasks(node) && !node.isImpaired();
         boolean hasReturned = turn.draft().changes().stream()
@@ -234,8 +237,8 @@ final class TurnSteps {
         }
     }
 
-    /// Records this turn's change of a task or service on the agenda, without waking the service. The change is
-    /// examined when something else wakes the service.
+    /// Marks a changed task or service as dirty, without triggering a reconciliation. The service's next
+    /// reconciliation examines the change.
     private static void recordChange(Change change, View before, Agenda agenda) {
         if (change instanceof Change.Delete(String kind, String id)
                 && before.find(kind, id).orElse(null) instanceof Task task
@@ -262,8 +265,8 @@ final class TurnSteps {
         }
     }
 
-    /// Schedules for reconciliation the tasks and services that mount a volume changed in this turn, in one pass
-    /// over each node's tasks.
+    /// Queues tasks and services for reconciliation if a mounted volume has just changed. Scans each node's tasks
+    /// only once.
     private static void wakeUsersOfVolumes(Turn turn, Agenda agenda) {
         List<Volume> changed = new ArrayList<>();
         for (Change change : turn.draft().changes()) {
@@ -341,6 +344,7 @@ final class TurnSteps {
         return users.size() < 2 ? Stream.empty() : users.stream().map(Mounts.User::service);
     }
 
+    /// Returns the phase of a volume's move or restore in progress, if any.
     private static Optional<Volume.Phase> transferPhase(Volume volume) {
         return volume.transfer().map(Volume.Transfer::phase);
     }

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect> {
     /// The length of each member's time slot for starting an election, in the first round.
     static final Duration FIRST_SLOT_LENGTH = Duration.ofMillis(800);
-    /// Caps the length of a member's election slot, which doubles with each round.
+    /// The maximum length of the time slot that each Raft member gets for an election attempt. The length doubles
+    /// with each round of attempts.
     static final Duration SLOT_LENGTH_MAX = Duration.ofSeconds(3);
     /// The time without a heartbeat after which the leader is suspected to be dead. The leader sends a heartbeat
     /// every 2.5 s.
@@ -36,11 +37,17 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// The number of consecutive connection timeouts after which the leader's host counts as dead. A single
     /// timeout may be just a lost packet.
     static final int PROBE_TIMEOUTS_MAX = 2;
+    /// The initial delay between connection attempts to a leader that may be dead. The delay doubles while the
+    /// leader accepts connections.
     static final Duration FIRST_PROBE_PAUSE = Duration.ofMillis(100);
+    /// Caps the delay between connection attempts to a leader that may be dead.
     static final Duration LONGEST_PROBE_PAUSE = Duration.ofSeconds(1);
 
+    /// The ID of the local node.
     private final Id<Node> self;
+    /// The last reported role, leader and member list of the local Raft engine.
     private RaftStatus raftStatus = new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
+    /// The state of probing a leader that may be dead; empty while no leader is suspected.
     private Optional<Suspicion> suspicion = Optional.empty();
     /// The election schedule while there is no leader; empty otherwise.
     private Optional<ElectionSchedule> vacancy = Optional.empty();
@@ -119,7 +126,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// pre-vote while following a leader.
     public record ForgetLeader(Id<Node> leader) implements Effect {}
 
-    /// Passes all held pre-vote requests to the Raft engine, after the preceding effects have run.
+    /// Lets the Raft engine respond to the pre-vote requests that this member has delayed. Runs after the
+    /// preceding effects.
     public record RespondToPreVotes() implements Effect {}
 
     /// Requests pre-votes, and starts an election if a majority agrees. Does nothing if there is a leader.
@@ -132,21 +140,25 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// @param nextProbeAt the time of the next attempt; empty while an attempt is in progress
     private record Suspicion(
             Id<Node> node, Instant since, int timeouts, Duration pause, Optional<Instant> nextProbeAt) {
-        /// Returns whether a probe of the leader is in progress or the last probe has timed out.
+        /// Returns whether this member cannot tell yet if the leader is dead: a probe is in progress, or the
+        /// last probe has timed out.
         boolean isUndecided() {
             return timeouts > 0 || nextProbeAt.isEmpty();
         }
 
+        /// Returns a copy with no next probe scheduled, because a connection attempt to the leader is running.
         Suspicion withProbeInProgress() {
             return new Suspicion(node, since, timeouts, pause, Optional.empty());
         }
 
-        /// Returns a copy that counts another timeout and schedules the next probe immediately.
+        /// Returns a copy which records that a liveness probe of the leader has timed out. The next probe is
+        /// due immediately.
         Suspicion withProbeTimeout(Instant now) {
             return new Suspicion(node, since, timeouts + 1, pause, Optional.of(now));
         }
 
-        /// Returns a copy that resets the timeout count and schedules the next probe with exponential backoff.
+        /// Returns a copy that records that the host of a possibly dead leader has responded to a probe.
+        /// Resets the timeout count, and schedules the next probe with exponential backoff.
         Suspicion withProbeSuccess(Instant now) {
             Duration twice = pause.multipliedBy(2);
             Duration next = twice.compareTo(LONGEST_PROBE_PAUSE) < 0 ? twice : LONGEST_PROBE_PAUSE;
@@ -168,6 +180,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             Instant slotAt,
             Instant latestSlotAt,
             Optional<Instant> lastElectionAt) {
+        /// Returns a copy that delays this member's election attempt to `until`, but not beyond
+        /// `latestSlotAt`.
         ElectionSchedule withSlotPostponed(Instant until) {
             return new ElectionSchedule(
                     lostLeader,
@@ -198,6 +212,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return effects;
     }
 
+    /// Dispatches an event to the matching handler of the election logic, and returns the actions to perform.
     private List<Effect> handle(Event event, Instant now) {
         return switch (event) {
             case RaftStatus status -> onRaftStatus(status, now);
@@ -224,6 +239,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
                 .min(Comparator.naturalOrder());
     }
 
+    /// Returns whether the local Raft engine last reported this node as the leader.
     private boolean isCurrentLeader(Id<Node> node) {
         return raftStatus.leader().filter(node::equals).isPresent();
     }
@@ -252,8 +268,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return startElectionIfDue(now);
     }
 
-    /// Starts probing a leader whose heartbeat is overdue, and drops a suspicion that a newer message has
-    /// disproved.
+    /// Detects a possibly dead Raft leader, and starts probing the leader if the heartbeat is overdue. Stops
+    /// suspecting the leader if a newer message has arrived.
     ///
     /// @param lastMessageAt the time of the leader's last message
     private List<Effect> checkLeaderHeartbeat(Instant lastMessageAt, Instant now) {
@@ -273,7 +289,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of(new ProbeLeader(node));
     }
 
-    /// Holds a pre-vote request back, defers this member's own election, and probes the current leader.
+    /// Handles a Raft pre-vote request by first probing whether the current leader is alive. Delays the response,
+    /// and postpones this member's own election.
     private List<Effect> onPreVoteRequested(Id<Node> candidate, Instant now) {
         hasPendingPreVote = true;
         deferElection(candidate, now);
@@ -285,7 +302,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return suspectLeader(leader.get(), now);
     }
 
-    /// Clears any suspicion of a member that has opened a log stream, and queries the Raft status.
+    /// Handles a Raft member that has begun to stream log entries to this member. Stops suspecting that the sender
+    /// is dead, and queries the Raft status.
     private List<Effect> onStreamBegan(Id<Node> node) {
         suspicion = suspicion.filter(doubt -> !doubt.node().equals(node));
         return List.of(new QueryRaftStatus());
@@ -310,21 +328,24 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of();
     }
 
+    /// Schedules this member's first election attempt, after the time slots of the members with lower ids.
     private ElectionSchedule firstRoundSchedule(Optional<Id<Node>> lostLeader, Instant now) {
         return scheduleSlotAt(
                 later(now.plus(slotOffset(0, lostLeader)), electionDeferredUntil), lostLeader, 0, Optional.empty());
     }
 
-    /// Returns an election schedule whose slot can be postponed by at most the slot length of the next round.
+    /// Schedules this member's next Raft election attempt at `slotAt`. Other members' vote requests may postpone
+    /// the attempt. The longest postponement equals one member's time slot in the next round of attempts.
     private static ElectionSchedule scheduleSlotAt(
             Instant slotAt, Optional<Id<Node>> lostLeader, int round, Optional<Instant> lastElectionAt) {
         return new ElectionSchedule(lostLeader, round, slotAt, slotAt.plus(slotLength(round + 1)), lastElectionAt);
     }
 
-    /// Returns the schedule adjusted to the result of this member's last election, once that result is due.
+    /// Plans this member's next Raft election attempt from the outcome of the last attempt. Changes nothing until
+    /// that outcome is due.
     ///
-    /// If this member is already a follower again, votes arrive within a slot, so the backoff is reset to the
-    /// first round.
+    /// Resets the backoff if this member is already a follower again, which shows that votes arrive quickly
+    /// enough.
     private ElectionSchedule applyElectionResult(ElectionSchedule schedule, Instant now) {
         if (schedule.resultCheckAt().filter(at -> !at.isAfter(now)).isEmpty()) {
             return schedule;
@@ -368,8 +389,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return one.isAfter(other) ? one : other;
     }
 
-    /// Returns to the first election round if that gives an earlier slot. A member that was unreachable can vote
-    /// now, so a new election may succeed.
+    /// Resets the election backoff, unless the next election is already due sooner. A previously unreachable
+    /// member can vote again, so a new election may succeed.
     private List<Effect> resetElectionBackoff(Instant now) {
         lastPeerContact = now;
         vacancy = vacancy.map(open -> {
@@ -379,7 +400,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of();
     }
 
-    /// Starts the leader probe and the Raft status query that are due.
+    /// Starts the scheduled checks for a dead leader: probes a suspected leader, and queries Raft's status when an
+    /// election or its result is due.
     private List<Effect> onTimer(Instant now) {
         List<Effect> effects = new ArrayList<>();
         suspicion
@@ -397,6 +419,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return effects;
     }
 
+    /// Starts a Raft election once this member's scheduled time has come, unless this member is already a
+    /// candidate. Also schedules the next attempt.
     private List<Effect> startElectionIfDue(Instant now) {
         ElectionSchedule schedule = vacancy.orElseThrow();
         if (schedule.slotAt().isAfter(now)) {
@@ -413,14 +437,14 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return startsElection ? List.of(new StartElection()) : List.of();
     }
 
-    /// Returns the time from this member's election slot to the same member's next slot, which leaves a slot for
-    /// every member.
+    /// Returns the delay between two of this member's attempts to start a Raft election. Members take turns, so
+    /// the delay includes one time slot for every member.
     private Duration delayUntilNextSlot(int round, Optional<Id<Node>> lostLeader) {
         return slotLength(round).multipliedBy(raftStatus.members().size()).plus(slotOffset(round, lostLeader));
     }
 
-    /// Returns the total length of the election slots that precede this member's slot in a round. A lost leader
-    /// has no slot.
+    /// Returns how long this member waits in an election round before requesting votes. Each member with a lower
+    /// ID gets a time slot first, except the leader that seems dead.
     private Duration slotOffset(int round, Optional<Id<Node>> lostLeader) {
         long before = raftStatus.members().stream()
                 .takeWhile(node -> !node.equals(self))
@@ -429,7 +453,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return slotLength(round).multipliedBy(before);
     }
 
-    /// Returns the length of an election slot, which doubles with each round up to a limit.
+    /// Returns the length of the time slot for one attempt at a Raft election. The length doubles with each round,
+    /// up to a limit.
     private static Duration slotLength(int round) {
         Duration turn = FIRST_SLOT_LENGTH.multipliedBy(1L << Math.min(round, 10));
         return turn.compareTo(SLOT_LENGTH_MAX) < 0 ? turn : SLOT_LENGTH_MAX;

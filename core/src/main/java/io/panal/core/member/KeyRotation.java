@@ -33,10 +33,10 @@ public final class KeyRotation {
         record Settle(int id) implements Step {}
     }
 
-    /// Returns whether a node has the newest data key, and so may join the Raft group.
+    /// Returns whether a node may join the Raft group, which requires the newest log encryption key.
     ///
-    /// The node may receive only a snapshot, which is encrypted with the current key. No other key comes into use
-    /// before the node has joined or failed to join.
+    /// The key is needed because the node might receive only a snapshot, encrypted with the current key. The key
+    /// does not change until the join has succeeded or failed.
     ///
     /// @param known the id of the newest key that the node has
     /// @param newest the id of the newest key that the leader has
@@ -44,10 +44,10 @@ public final class KeyRotation {
         return known >= newest;
     }
 
-    /// Returns the next step of the key rotation: distribute a new key, activate the key, or delete data under
-    /// older keys.
+    /// Returns the next step in rotating the Raft log's encryption key: distribute a new key, activate the key, or
+    /// delete data under older keys.
     ///
-    /// @param desired the purpose for which the newest key should have been created; 0 for no change
+    /// @param desired the number that identifies the requested rotation; 0 for none
     /// @return empty if there is nothing to do, or if a member has not received the newest key yet
     public static Optional<Step> next(Keys keys, long desired) {
         if (keys.newest() != keys.used()) {

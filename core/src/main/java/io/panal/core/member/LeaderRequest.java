@@ -23,13 +23,17 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     /// The command to send; empty if the request only queries the version of the leader's state.
     private final Optional<Command> command;
 
+    /// The time after which the request is no longer retried.
     private final Instant deadline;
+    /// Indicates that the leader was lost during an earlier attempt, so the command may already have taken effect.
     private boolean isRetry;
-    /// The leader's response, held back until this manager's view contains the change.
+    /// The leader's response, held back until this manager's copy of the cluster state contains the change.
     private Optional<Response> pendingResponse = Optional.empty();
+    /// The version that this manager's copy of the cluster state must reach before the request finishes.
     private long awaitedVersion;
 
-    /// The start of a request to the leader, or the result of the request's last effect.
+    /// An input to the state machine that sends a request to the leader: the start signal, or the result of the
+    /// previous action.
     public sealed interface Event {}
 
     /// Starts the request to the leader.
@@ -53,13 +57,14 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     /// Reports that no response arrived. The leader may have executed the request.
     public record ResponseLost() implements Event {}
 
-    /// Reports that this manager has halted, for example because of a full disk.
+    /// Reports that this manager has stopped taking part in Raft, for example because of a full disk.
     ///
     /// @param reason the explanation for the user
     /// @param alone whether this is the only manager, so that the local state is the newest
     public record Halted(String reason, boolean alone) implements Event {}
 
-    /// Reports that the state version requested by [AwaitView] has arrived, or that the deadline has passed.
+    /// Reports the end of the wait for the local cluster state to catch up. Either the version requested by
+    /// [AwaitView] has arrived, or the deadline has passed.
     ///
     /// @param view this manager's current cluster state
     public record ViewWaitEnded(View view) implements Event {}
@@ -110,6 +115,7 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         return List.of(nextEffect(event, now));
     }
 
+    /// Advances the request's state machine by one event, and returns the next action: send, wait or finish.
     private Effect nextEffect(Event event, Instant now) {
         return switch (event) {
             case Begun _ -> new SendToLeader(command);
@@ -128,8 +134,9 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         };
     }
 
-    /// Finishes with a rejection, or waits until a successful change is visible locally. After a retry, first
-    /// queries the leader's state version.
+    /// Handles the leader's response to a command, and returns the next action. A rejection ends the request.
+    /// After a success, the request waits until this manager's state contains the change. If the command was
+    /// retried, the request first queries the leader's state version.
     private Effect onResponse(Response response) {
         if (isRetry) {
             pendingResponse = Optional.of(response);
@@ -142,13 +149,14 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         return new End(response);
     }
 
+    /// Returns the action that waits until this manager's copy of the cluster state reaches `version`.
     private Effect awaitView(long version) {
         awaitedVersion = version;
         return new AwaitView(version, deadline);
     }
 
-    /// Finishes the request. For a retried command, uses the cluster state to determine whether the first attempt
-    /// succeeded.
+    /// Completes the request after waiting for the local cluster state to catch up with the leader. For a retried
+    /// command, that state shows whether the first attempt succeeded.
     private Effect onViewWaitEnded(View view) {
         if (pendingResponse.isEmpty() && view.version() < awaitedVersion) {
             return onDeadlineExceeded();
@@ -161,8 +169,8 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         return new End(view.version() < awaitedVersion ? doneOrUnknown(settled) : settled);
     }
 
-    /// Returns a successful response unchanged, and replaces any other response with "outcome unknown". Without
-    /// the newest state, the rejection of a retried command proves nothing about the first attempt.
+    /// Returns the result of a retried command when this manager's cluster state is stale. A success stays
+    /// unchanged. Any other response becomes "outcome unknown", because the first attempt may have succeeded.
     private static Response doneOrUnknown(Response response) {
         return response instanceof Response.Done ? response : CommandRetries.OUTCOME_UNKNOWN;
     }
@@ -178,6 +186,8 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         return awaitLeader(true, now);
     }
 
+    /// Returns the action that waits before a retry: briefly if a leader is known, and otherwise until the leader
+    /// changes. Ends the request after the deadline.
     private Effect awaitLeader(boolean isLeaderKnown, Instant now) {
         if (!deadline.isAfter(now)) {
             return onDeadlineExceeded();
@@ -186,10 +196,14 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         return new AwaitLeader(isLeaderKnown && soon.isBefore(deadline) ? soon : deadline);
     }
 
+    /// Ends a request to the leader after a timeout. The result is success if the leader has already confirmed the
+    /// request, and otherwise "outcome unknown" or "no leader".
     private Effect onDeadlineExceeded() {
         return new End(pendingResponse.map(LeaderRequest::doneOrUnknown).orElse(Responses.NO_LEADER));
     }
 
+    /// Builds the successful response to a Raft read barrier. The response contains the version of the cluster
+    /// state, but no object ID.
     private static Response successResponse(long version) {
         return new Response.Done("", version, List.of());
     }

@@ -20,20 +20,32 @@ import java.util.TreeSet;
 /// This class is not an actor, because every call gets an immediate verdict, but also takes the time as an
 /// argument.
 public final class LogAdmission {
-    /// The time for which a leader that has left the Raft group may still call, to receive the last responses.
+    /// The time for which Raft calls are still accepted from a leader that has left the Raft group, so that this
+    /// leader receives the last responses.
     private static final Duration LEAVE_GRACE = Duration.ofSeconds(2);
+    /// The minimum interval between queries to peers for a newer Raft member list.
     private static final Duration MEMBER_QUERY_INTERVAL = Duration.ofSeconds(1);
+    /// Limits the wait for other managers to confirm that an unknown Raft caller is a member. If no manager sends
+    /// a member list in this time, the caller is admitted.
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(6);
+    /// Limits how many callers outside the Raft member list are tracked.
     private static final int UNKNOWN_CALLERS_MAX = 100;
 
+    /// The nodes that may send Raft calls while this member is still joining; empty if unknown.
     private final Set<Id<Node>> membersAtJoin;
-    /// The time of each leader's first call after leaving the member list.
+    /// Tracks leaders that still send Raft calls after their removal from the Raft group. The value is the time of
+    /// the first such call.
     private final Map<Id<Node>, Instant> departingLeaders = new TreeMap<>();
     /// The time of the first call from each node that is not on the member list.
     private final Map<Id<Node>, Instant> unknownCallers = new TreeMap<>();
+    /// The newest Raft member list that any peer has reported; empty before the first response.
     private Optional<PeerMembers> newestPeerList = Optional.empty();
+    /// The time at which a peer last returned a Raft member list.
     private Instant lastResponseAt = Instant.MIN;
+    /// The time at which the peers were last queried for the Raft member list.
     private Instant lastQueryAt = Instant.MIN;
+    /// Indicates that the local Raft log has listed this node as a member. From then on, the log's member list
+    /// decides which nodes may send Raft calls.
     private boolean hasJoined;
 
     /// The Raft membership according to this member's own log.
@@ -65,7 +77,9 @@ public final class LogAdmission {
     /// @param isAdmitted whether to serve the call
     /// @param shouldQueryMembers whether to query the known members for the current member list
     public record Verdict(boolean isAdmitted, boolean shouldQueryMembers) {
+        /// Admits the Raft call, without querying peers for the member list.
         private static final Verdict YES = new Verdict(true, false);
+        /// Rejects the Raft call, without querying peers for the member list.
         private static final Verdict NO = new Verdict(false, false);
     }
 
@@ -76,9 +90,10 @@ public final class LogAdmission {
         this.membersAtJoin = new TreeSet<>(membersAtJoin);
     }
 
-    /// Records the leader's current member list, which decides admission until this member has joined.
+    /// Sets which nodes may send Raft calls until this member has joined: the leader's current member list.
     ///
-    /// A joining member may have restarted with an old list in the log, or other nodes may have joined first.
+    /// The list in the local log may be outdated, because this member has restarted or other nodes have joined
+    /// first.
     public void setMembersAtJoin(Set<Id<Node>> members) {
         membersAtJoin.clear();
         membersAtJoin.addAll(members);
@@ -114,8 +129,9 @@ public final class LogAdmission {
         return isVouchedFor ? Verdict.YES : checkUnknownCaller(node, localMembers, wasMember, now);
     }
 
-    /// Decides about a caller that is on no member list. Admits the caller only if the local list may be outdated,
-    /// the caller was never a member, and no peer has responded in time.
+    /// Decides whether to accept Raft calls from a node that is on no known member list. Three conditions must
+    /// hold: the local list may be outdated, the caller was never a member, and no peer has responded in time to a
+    /// query for its list.
     private Verdict checkUnknownCaller(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
         // A member with a leader has an up-to-date log. With two voters, neither can be replaced without the
         // other's vote.

@@ -20,6 +20,7 @@ public sealed interface MembershipAction {
         /// Demotes all other managers to workers, and applies the settings of the `--force-new-cluster` or
         /// restore request.
         TAKE_OVER("restart the swarm", 0),
+        /// Starts the node's agent, which connects to the leader and runs the assigned tasks.
         START_AGENT("start its agent", 0),
         /// Switches the node to the host's new IP address.
         FOLLOW_ADDRESS("change its address", 0),
@@ -31,7 +32,9 @@ public sealed interface MembershipAction {
         OPEN_LOG("open its log", 5),
         /// Asks the leader to add this node as a voting Raft member.
         ASK_FOR_VOTE("get a vote", 1),
+        /// Stops the local Raft member, leaving the log on disk.
         CLOSE_LOG("close its log", 0),
+        /// Deletes the local Raft log, after the leader has dismissed this member.
         ERASE_LOG("erase its log", 0),
         /// Moves a Raft log of an earlier generation to the place where `--force-new-cluster` looks for a log.
         KEEP_FORMER_LOG("move its previous log", 0),
@@ -39,8 +42,13 @@ public sealed interface MembershipAction {
         KEEP_DAMAGED_LOG("move its damaged log", 0),
         /// Moves a damaged Raft log aside, after the leader has proven a majority without this member.
         REPLACE_LOG("replace its damaged log", 0),
+        /// Requests a node certificate with the manager role, after a promotion or to replace an outdated
+        /// certificate.
         GET_MANAGER_CERTIFICATE("get a manager's certificate", 2),
+        /// Requests a node certificate with the worker role, after a demotion or to replace an outdated
+        /// certificate.
         GET_WORKER_CERTIFICATE("get a worker's certificate", 2),
+        /// Renews the node's certificate before expiry, with the same role.
         RENEW_CERTIFICATE("renew its certificate", 30),
         /// Signs a manager certificate for this node with the CA from the local Raft log.
         ISSUE_CERTIFICATE("issue its certificate", 2),
@@ -50,7 +58,9 @@ public sealed interface MembershipAction {
         /// unlock key.
         UNLOCK_KEYS("unlock its keys", 0);
 
+        /// The phrase that completes the error message "this node cannot", such as "leave the swarm".
         private final String description;
+        /// The minimum delay before this step may run again, even after a success.
         private final int pauseSeconds;
 
         Step(String description, int pauseSeconds) {
@@ -64,19 +74,21 @@ public sealed interface MembershipAction {
             return description;
         }
 
-        /// Returns the delay before the step may run again. A step whose outcome depends on other nodes is
-        /// also delayed after a success.
+        /// Returns the delay before this action on the node's swarm membership may run again. An action whose
+        /// outcome depends on other nodes is also delayed after a success.
         Duration retryDelay(boolean hasFailed) {
             return Duration.ofSeconds(Math.max(pauseSeconds, hasFailed ? 1 : 0));
         }
     }
 
-    /// A step that is needed, but must wait for the retry delay after a recent attempt.
+    /// Postpones a necessary change to the node's swarm membership, because the retry delay after the last attempt
+    /// has not elapsed.
     record Retry(Step step) implements MembershipAction {}
 
-    /// The reason why a node has no membership step to run.
+    /// The reason why a node currently takes no action on the node's swarm role, certificate or Raft membership.
     enum Wait implements MembershipAction {
-        /// The membership is fully reconciled: orders, certificate, files and Raft member agree.
+        /// The membership is fully reconciled: the certificate, files and Raft member match the role that the
+        /// leader has requested.
         NOTHING,
         /// The node's certificate is not valid now: the user must set the clock, or join again with a token.
         TOKEN,

@@ -19,23 +19,26 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     /// the leader retries.
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    /// The delay after a failed attempt to read or change the Raft member list.
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     /// The member to add; empty for a removal.
     private final Optional<MemberId> joiner;
+    /// The node that is added to or removed from the Raft group.
     private final Id<Node> node;
+    /// The time at which retries stop; [Instant#MAX] until the first event.
     private Instant deadline = Instant.MAX;
-    /// The node's memberships at the first query, which this change removes. The node may have joined again since
-    /// then.
+    /// The node's obsolete Raft member IDs, which this change removes. The list is captured only once, so that a
+    /// member ID from a later rejoin is not removed.
     private Optional<List<MemberId>> previousMemberships = Optional.empty();
 
-    /// The result of the last effect of a membership change.
+    /// An input to the state machine that adds or removes a Raft member: the result of the last requested action.
     public sealed interface Event {}
 
-    /// Reports the committed Raft members, only while no change is in progress.
+    /// Reports the committed list of Raft members.
     ///
-    /// The members that an unfinished change removes may still be needed, and a member deletes its log when
-    /// notified of the removal.
+    /// The event is withheld while a membership change is in progress. A member deletes its log on learning of its
+    /// removal, but may still be needed until the change has finished.
     public record MembersListed(List<MemberId> members) implements Event {
         public MembersListed {
             members = List.copyOf(members);
@@ -53,7 +56,8 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     /// Reports a failed attempt to read or change the Raft members, which is retried until the timeout.
     public record Failed(String reason) implements Event {}
 
-    /// Reports that the joining node must first receive the newest data key; see [KeyRotation#mayJoin].
+    /// Reports that a node cannot join the Raft group yet, because the node lacks the log's newest encryption key;
+    /// see [KeyRotation#mayJoin].
     public record KeyMissing() implements Event {}
 
     /// Reports that the delay before a retry has elapsed.
@@ -69,7 +73,7 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     /// (compare-and-set).
     public record Replace(List<MemberId> present, List<MemberId> desired) implements Effect {}
 
-    /// Waits before the next attempt to change the members.
+    /// Requests a delay before the Raft membership change is retried.
     public record Pause(Duration duration) implements Effect {}
 
     /// Finishes the membership change.
@@ -97,7 +101,8 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
         return Optional.empty();
     }
 
-    /// Returns the next action of the change. The first event, a [MembersListed], starts the timeout.
+    /// Advances the addition or removal of a Raft member by one event, and returns the next action. The first
+    /// event, a [MembersListed], starts the timeout.
     @Override
     public List<Effect> on(Event event, Instant now) {
         deadline = deadline.equals(Instant.MAX) ? now.plus(TIMEOUT) : deadline;
@@ -112,7 +117,8 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
                 });
     }
 
-    /// Requests the next single change of the member list, or finishes if the goal is reached or impossible.
+    /// Chooses the next step in adding or removing a Raft member, given the current member list. Requests one
+    /// change at a time, or finishes if the change is complete or impossible.
     private Effect onMembersListed(List<MemberId> members) {
         List<MemberId> ofNode =
                 members.stream().filter(member -> member.node().equals(node)).toList();

@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /// A snapshot of everything that affects a node's swarm membership, as input to [NodeReconciler].
 ///
-/// @param orders the leader's last membership orders since the daemon's start
+/// @param orders the membership state that the leader last requested; empty if nothing has arrived since the
+///     daemon's start
 /// @param newestGeneration the highest Raft log generation that another manager has proven; 0 if none
 public record NodeFacts(
         Optional<Membership.Orders> orders,
@@ -24,7 +25,9 @@ public record NodeFacts(
         /// The agent has been without a session for only a few seconds, or the leader is checking for another
         /// host with this node's identity.
         SEEKING,
+        /// The node's agent is connected to the leader.
         OPEN,
+        /// The node's agent has been without a leader connection for more than a few seconds.
         LOST,
         /// The leader has rejected the session, because another host has this node's identity.
         REFUSED
@@ -32,6 +35,7 @@ public record NodeFacts(
 
     /// Indicates whether the host still has the IP address that the node has stored.
     public enum Address {
+        /// The host still has the IP address that the node has stored.
         SAME,
         /// The host has lost the stored address, and the node may choose a new address.
         CHANGED,
@@ -42,8 +46,9 @@ public record NodeFacts(
 
     /// The state of the node's certificate and keys.
     ///
-    /// @param isOutdated whether the leader's orders name another issuer, or the key was on disk before autolock
-    /// @param hasOldRoots whether the orders name other root certificates
+    /// @param isOutdated whether the leader requires another certificate issuer, or the key was already on disk
+    ///     before autolock was enabled
+    /// @param hasOldRoots whether the leader has sent other root certificates
     /// @param isLocked whether an unlock key encrypts the files
     /// @param canIssue whether the open Raft log contains the swarm's CA
     public record Keys(
@@ -78,6 +83,7 @@ public record NodeFacts(
 
     /// The state of this node's local Raft member.
     public enum Member {
+        /// The local Raft member is not started.
         CLOSED,
         /// The Raft member is running, but is not on the member list of the local log.
         UNLISTED,
@@ -85,7 +91,9 @@ public record NodeFacts(
         LISTED,
         /// The Raft member has detected its removal from the member list.
         REMOVED,
+        /// The local Raft member cannot run, because the disk is full.
         FULL_DISK,
+        /// The local Raft member cannot run, because the log is corrupt.
         DAMAGED,
         /// The Raft member could not start for a reason other than a full disk or damage, such as a port in
         /// use.

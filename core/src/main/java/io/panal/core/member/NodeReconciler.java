@@ -15,17 +15,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Reconciles swarm membership on the node's side: compares the leader's orders with the certificate, address,
-/// files and Raft member, and returns the next step.
+/// Reconciles swarm membership on the node's side: compares the role that the leader requests with the
+/// certificate, address, files and Raft member, and returns the next step.
 ///
 /// The reconciler is stateless, so a start after a crash is no special case.
 public final class NodeReconciler {
+    /// The observed state of this node's session, address, certificate, files and Raft member.
     private final NodeFacts facts;
+    /// The observed state of the node's membership files and Raft log.
     private final NodeFacts.Disk disk;
+    /// The observed state of the node's certificate and keys.
     private final NodeFacts.Keys keys;
 
-    /// The leader's membership orders; empty also if the orders come from an older generation of the swarm than
-    /// this node's Raft log.
+    /// The leader's instructions about this node's role and Raft membership. Empty if unknown, or if the sender
+    /// leads an older generation of the Raft log than this node has.
     private final Optional<Membership.Orders> orders;
 
     private NodeReconciler(NodeFacts facts) {
@@ -36,10 +39,11 @@ public final class NodeReconciler {
         orders = facts.orders().filter(received -> received.generation() >= generation);
     }
 
-    /// Returns the most urgent membership step for the node, or the reason to wait.
+    /// Chooses the next action that brings this node to the desired swarm membership and role, such as joining,
+    /// leaving or opening the Raft log. Returns the most urgent action, or the reason to wait.
     ///
     /// @param facts the observed state; empty outside a swarm, and while the node's files are locked or unreadable
-    /// @param pausedSteps the steps in backoff, which block only dependent steps; see [StepBackoff]
+    /// @param pausedSteps the actions that await a retry, which block only dependent actions; see [StepBackoff]
     /// @param now the time on the host's clock, which may be wrong
     public static MembershipAction next(Intent intent, Optional<NodeFacts> facts, Set<Step> pausedSteps, Instant now) {
         Stream<NodeReconciler> reconciler = facts.map(NodeReconciler::new).stream();
@@ -59,8 +63,8 @@ public final class NodeReconciler {
                 .orElse(Wait.NOTHING);
     }
 
-    /// Returns the priority of an action, lowest first. Runnable steps come first; among the rest, a cause
-    /// precedes its consequences.
+    /// Returns the sort order for choosing the next action on the node's swarm membership; the lowest number wins.
+    /// Steps that can run now come first. Reasons for waiting follow, with root causes before symptoms.
     private static int rank(MembershipAction need) {
         return switch (need) {
             case Step _ -> 0;
@@ -72,12 +76,14 @@ public final class NodeReconciler {
         };
     }
 
-    /// Returns `step` if the Raft member is running, and otherwise the step that opens the log.
+    /// Ensures that the Raft log is opened before `step` runs. Returns `OPEN_LOG` if the Raft member is not
+    /// running yet, and otherwise `step`.
     private Step openLogBefore(Step step) {
         return facts.member().isRunning() ? step : Step.OPEN_LOG;
     }
 
-    /// Returns the action that each aspect of membership requires, in order of precedence.
+    /// Returns the actions that bring this node to the swarm role that the leader requests, in order of
+    /// precedence. The actions concern the node's address, files, autolock, Raft log, session and certificate.
     private Stream<MembershipAction> requiredActions(Instant now) {
         if (facts.session() == Session.REFUSED) {
             return Stream.of(Step.STAY_OUT);
@@ -106,6 +112,7 @@ public final class NodeReconciler {
                 && facts.session() != Session.LOST;
     }
 
+    /// Returns the action that the agent's connection needs: start the agent, wait for a leader, or nothing.
     private MembershipAction reconcileSession() {
         return switch (facts.session()) {
             case STOPPED -> Step.START_AGENT;
@@ -114,6 +121,7 @@ public final class NodeReconciler {
         };
     }
 
+    /// Returns the action for a changed host IP address: switch to a new address, wait, or nothing.
     private MembershipAction reconcileAddress() {
         return switch (facts.address()) {
             case SAME -> Wait.NOTHING;
@@ -122,9 +130,11 @@ public final class NodeReconciler {
         };
     }
 
-    /// Returns the step that rewrites the file `seat` if the stored role or manager addresses are outdated.
+    /// Decides whether to update the node's role and the manager addresses that are stored on disk, in the file
+    /// `seat`.
     ///
-    /// The file is left alone without orders, being then the only sign that a manager has lost the Raft log.
+    /// The file stays unchanged until the leader has sent the desired role. Until then, the file is the only sign
+    /// that a manager has lost the Raft log.
     private MembershipAction reconcileSeatFile() {
         return orders.isPresent() && (disk.isStoredAsManager() != disk.hasLog() || disk.isSeatOld())
                 ? Step.STORE_SEAT
@@ -137,6 +147,8 @@ public final class NodeReconciler {
         return keys.isLocked() && !disk.hasLog() && isInPhase(Phase.WORKER) ? Step.UNLOCK_KEYS : Wait.NOTHING;
     }
 
+    /// Returns the action for a node without a Raft log, which creates a log if the node should become a voting
+    /// manager.
     private MembershipAction reconcileMissingLog() {
         if (orders.isEmpty()) {
             // The attempt fails, and its error tells the user what is missing.
@@ -148,6 +160,8 @@ public final class NodeReconciler {
         return closeLogBefore(disk.hasRoom() ? Step.CREATE_LOG : Wait.ROOM);
     }
 
+    /// Decides what to do with the Raft log on this node's disk. A log that the leader has told the node to
+    /// discard is erased. An outdated or unreadable log is set aside. Otherwise the node runs as a Raft member.
     private MembershipAction reconcileExistingLog() {
         if (disk.log().isPresent() && disk.log().equals(orders.flatMap(Membership.Orders::dismissed))) {
             return closeLogBefore(Step.ERASE_LOG);
@@ -164,15 +178,17 @@ public final class NodeReconciler {
         return keys.role() == Node.Role.WORKER ? closeLogBefore(Wait.DISMISSAL) : reconcileRaftMember();
     }
 
-    /// Returns `next` if the Raft member is closed, and otherwise the step that closes the log.
+    /// Ensures that the Raft log is closed before `next` runs. Returns `CLOSE_LOG` if the Raft member is not
+    /// closed yet, and otherwise `next`.
     private MembershipAction closeLogBefore(MembershipAction next) {
         return facts.member() == Member.CLOSED ? next : Step.CLOSE_LOG;
     }
 
-    /// Returns the action that gets the local Raft member running and, if ordered, voting.
+    /// Returns the next action that starts this node's Raft member, and makes the member a voter if the leader
+    /// requests that.
     ///
-    /// A member runs in every phase until dismissed by the leader, because the removal may need the member's own
-    /// vote.
+    /// Even during a demotion, the member keeps running until the leader confirms the removal, because the removal
+    /// may need the member's own vote.
     private MembershipAction reconcileRaftMember() {
         if (facts.member().isRunning() && isInPhase(Phase.LEAVING, Phase.WORKER)) {
             return Wait.DISMISSAL;
@@ -187,6 +203,8 @@ public final class NodeReconciler {
         };
     }
 
+    /// Returns the action for a node certificate that is expired, outdated, of the wrong role or due for renewal,
+    /// or for changed root CAs.
     private MembershipAction reconcileCertificate(Instant now) {
         if (!keys.validity().includes(now)) {
             // No manager accepts the certificate, whether expired or issued by a clock that was ahead.
@@ -213,10 +231,12 @@ public final class NodeReconciler {
         return isInPhase(Phase.WORKER) && !disk.hasLog() ? Node.Role.WORKER : keys.role();
     }
 
+    /// Returns whether the leader has requested that this node be a voting Raft member.
     private boolean shouldBeVoter() {
         return orders.filter(current -> current.phase().shouldBeVoter()).isPresent();
     }
 
+    /// Returns whether the leader has assigned this node any of these phases of promotion or demotion.
     private boolean isInPhase(Phase... phases) {
         return orders.map(Membership.Orders::phase)
                 .filter(List.of(phases)::contains)

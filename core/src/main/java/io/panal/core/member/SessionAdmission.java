@@ -24,12 +24,16 @@ public final class SessionAdmission {
     /// The host that currently holds a node's session, with the time of the last heartbeat.
     private record Holder(String host, String session, Instant lastHeartbeatAt) {}
 
+    /// Limits how many hosts are tracked while competing for the same node identity.
     private static final int WAITING_HOSTS_MAX = 100;
 
+    /// The ID of the leader's own node.
     private final Id<Node> self;
+    /// The host that currently has each node's session with the leader.
     private final Map<Id<Node>, Holder> holders = new TreeMap<>();
 
-    /// The time of each waiting host's first session request, by node and host.
+    /// The hosts that wait to connect under a node identity that another host is using, for example after a disk
+    /// was cloned. Holds the time of the first connection request, by node and host.
     private final Map<Id<Node>, Map<String, Instant>> waitingHosts = new TreeMap<>();
 
     /// Creates the leader's session registry, with no sessions.
@@ -39,10 +43,11 @@ public final class SessionAdmission {
         this.self = self;
     }
 
-    /// Grants the session to the connecting host, unless another host holds or may hold the node's identity.
+    /// Accepts or rejects a node's new session with the leader. Rejects the session if another host, such as a
+    /// clone with the same certificate, is or may be running as that node.
     ///
     /// @param node the node from the cluster state
-    /// @return the rejection to send; empty if the host gets the session
+    /// @return the rejection to send; empty if the session is accepted
     public Optional<Downward.Taken> onSessionOpened(Node node, String session, Upward.Hello hello, Instant now) {
         String host = hello.report().map(Membership.Report::host).orElse("");
         Holder holder = holders.get(node.id());
@@ -60,10 +65,10 @@ public final class SessionAdmission {
                 node.status().addr(), holder != null && holder.lastHeartbeatAt().isAfter(since.plus(TRANSIT_TIME))));
     }
 
-    /// Returns whether a node without a session may still be alive on a different host, which shares no address
-    /// with the connecting host.
+    /// Returns whether the connecting host may be a clone of a node that is still alive, although without a
+    /// session. The node's previous host must share no address with the connecting host.
     ///
-    /// While the first host's daemon restarts or searches for a new leader, the containers there run without a
+    /// While the previous host's daemon restarts or searches for a new leader, the containers there run without a
     /// session.
     private boolean mayRunElsewhere(Node node, String host, Upward.Hello hello) {
         String previousHost =
@@ -91,7 +96,8 @@ public final class SessionAdmission {
                 (_, holder) -> holder.session().equals(session) ? new Holder(holder.host(), session, now) : holder);
     }
 
-    /// Releases the node's identity for other hosts, if `session` is the node's current session.
+    /// Allows another host to connect with the node's certificate, now that the node's session has closed. Does
+    /// nothing unless `session` is the node's current session.
     public void onSessionClosed(Id<Node> node, String session) {
         holders.computeIfPresent(node, (_, holder) -> holder.session().equals(session) ? null : holder);
     }

@@ -8,32 +8,47 @@ import java.util.OptionalLong;
 ///
 /// The policy counts checks instead of time, so that a pause of the whole process does not count as a stuck turn.
 public final class StallPolicy {
+    /// The interval at which the manager's event loop is checked for progress.
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /// The number of consecutive checks without progress after which the manager counts as stuck.
     private static final int STUCK_CHECKS = 4;
-    /// The number of checks between two attempts to transfer leadership. The Raft log accepts no entry during an
-    /// attempt, so leases need time between attempts.
+    /// The pause between a stuck leader's attempts to transfer the leadership, counted in checks of one second.
+    /// The pause lets task leases (permissions to run) be renewed, because the Raft log accepts no entry during an
+    /// attempt.
     private static final int RETRY_CHECKS = 15;
-    /// The number of checks without a stuck turn after which the backoff from earlier leadership transfers is
-    /// reset.
+    /// The number of healthy one-second checks that a stalled manager needs to count as recovered. Recovery resets
+    /// the backoff between leadership transfers.
     private static final int RECOVERY_CHECKS = 600;
 
+    /// Identifies the event that the manager was processing at the last check, to detect a manager that is stuck
+    /// on one event. Holds the event's sequence number; empty if the manager was idle.
     private OptionalLong watchedEvent = OptionalLong.empty();
+    /// Measures how long the manager has been stuck on one event, as a number of consecutive checks.
     private long stalledChecks;
+    /// The number of consecutive checks in which the manager was not stuck.
     private long healthyChecks;
+    /// The number of watchdog checks for which a reconciliation pass may be stuck before leadership is
+    /// transferred. Doubles after each stall that led to an attempted transfer.
     private long toleratedChecks = STUCK_CHECKS;
-    /// The count of stalled checks at which the next leadership transfer is attempted.
+    /// Determines when a stuck leader next tries to transfer the leadership, as a number of checks that have found
+    /// no progress.
     private long nextAttempt = STUCK_CHECKS;
+    /// Records that this manager has already tried to transfer the Raft leadership since the reconciliation loop
+    /// got stuck.
     private boolean hasAttemptedTransfer;
+    /// The action that the last check for a stuck leader chose. Remembered so that the actions escalate in order:
+    /// first waiting requests fail, then leadership is transferred.
     private Step previous = Step.NONE;
 
-    /// The action that a manager takes after a check for a stuck turn.
+    /// The action that a manager takes after checking whether the reconciliation loop is stuck.
     public enum Step {
+        /// Takes no action after this check for a stuck manager.
         NONE,
         /// Fails the waiting requests. A manager that has forwarded a request must get this response before
         /// the leader changes, or would retry the request on the next leader.
         FAIL_REQUESTS,
+        /// Transfers the Raft leadership from this stuck manager to another manager.
         TRANSFER_LEADERSHIP
     }
 
@@ -62,8 +77,9 @@ public final class StallPolicy {
         return previous;
     }
 
-    /// Resets the stall count, and doubles the tolerated stall after an attempt to transfer leadership. Without
-    /// the doubling, a turn that is slow on every manager would never commit.
+    /// Records that the manager is making progress, and resets the stall count. If a leadership transfer was
+    /// attempted, also doubles the stall timeout. Otherwise a reconciliation pass that is slow on every manager
+    /// would never commit.
     private void onProgress() {
         if (hasAttemptedTransfer) {
             toleratedChecks *= 2;
@@ -75,7 +91,8 @@ public final class StallPolicy {
         nextAttempt = toleratedChecks;
     }
 
-    /// Returns whether the last two checks have found the same event unfinished.
+    /// Returns whether the manager's event loop is running slowly: the last two watchdog checks found the loop
+    /// busy with the same event.
     public boolean isSlow() {
         return stalledChecks > 0;
     }

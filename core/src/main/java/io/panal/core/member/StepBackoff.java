@@ -10,23 +10,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Tracks the retry delay and the last failure of each membership step of a node. The times passed in must be
-/// monotonic.
+/// Delays the retries of failed actions that reconcile a node's swarm membership, and records each action's last
+/// failure. The times passed in must be monotonic.
 public final class StepBackoff {
-    /// The time for which a step must keep failing before the failure is reported. Most failures end sooner, and
-    /// are not worth a write to the cluster state.
+    /// The time for which a node's role change or certificate renewal must keep failing before the failure is
+    /// reported. Most failures end sooner, and are not worth a write to the cluster state.
     private static final Duration REPORT_DELAY = Duration.ofSeconds(3);
 
-    /// The latest error of a step, with the time of the first of the consecutive failures.
+    /// The latest error of an action that changes this node's swarm membership, and the time since which the
+    /// action has been failing.
     private record Failure(String reason, Instant since) {}
 
+    /// The end of the retry delay for each action that changes this node's swarm membership, such as opening the
+    /// Raft log.
     private final Map<Step, Instant> pausedUntil = new EnumMap<>(Step.class);
+    /// The latest error of each failing step in reconciling this node's swarm membership.
     private final Map<Step, Failure> failures = new EnumMap<>(Step.class);
+    /// The swarm membership state that the leader last requested for this node. Kept to detect a new request,
+    /// which resets all retry delays.
     private Optional<Membership.Orders> orders = Optional.empty();
 
-    /// Returns the steps whose retry delay has not elapsed yet.
+    /// Returns the actions on this node's swarm membership that must wait, because their retry delay has not
+    /// elapsed.
     ///
-    /// @param latest the leader's latest orders; changed orders clear all delays and failures
+    /// @param latest the membership state that the leader requests; a change clears all delays and failures
     public Set<Step> pausedSteps(Optional<Membership.Orders> latest, Instant now) {
         if (!latest.equals(orders)) {
             orders = latest;
@@ -42,7 +49,8 @@ public final class StepBackoff {
         failures.clear();
     }
 
-    /// Clears the step's failure, and starts the delay that the step has after a success.
+    /// Records that an action on this node's swarm membership has succeeded. Clears the action's last failure, and
+    /// starts the delay before the action may run again.
     public void recordSuccess(Step step, Instant now) {
         pausedUntil.put(step, now.plus(step.retryDelay(false)));
         failures.remove(step);
@@ -58,7 +66,8 @@ public final class StepBackoff {
         return previous == null || !previous.reason().equals(reason);
     }
 
-    /// Returns a message for the user if the step has been failing for at least three seconds; empty otherwise.
+    /// Returns an error message for the user if an operation of this node's role change, such as opening the Raft
+    /// log, has been failing for at least three seconds. Otherwise returns empty.
     public Optional<String> lastingFailure(Step step, Instant now) {
         return Optional.ofNullable(failures.get(step))
                 .filter(failure -> !failure.since().plus(REPORT_DELAY).isAfter(now))

@@ -15,21 +15,25 @@ import java.util.stream.Stream;
 /// @param states the state of each address for which the node runs or should run keepalived
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record AddressReport(List<String> interfaces, List<State> states) {
+    /// The report of a node with no interface addresses and no floating IPs.
     public static final AddressReport NONE = new AddressReport(List.of(), List.of());
 
     /// The first Panal release that reports blocked ports and address conflicts.
     public static final String REACHABILITY_RELEASE = "0.3.1";
 
+    /// Limits the interface addresses stored from an untrusted node's report.
     private static final int INTERFACES_MAX = 64;
+    /// The maximum length of a reported address: a full IPv6 address with a prefix length.
     private static final int ADDRESS_CHARACTERS_MAX = 43;
+    /// The length to which error texts and firewall chain names from a node are truncated.
     private static final int ERROR_CHARACTERS_MAX = 300;
 
-    /// The status of a moving address (a floating IP) on the reporting node.
+    /// The status of a floating IP address on the reporting node.
     ///
     /// @param heldSince the time since which an interface has had the address; empty if no interface has the
     ///     address
-    /// @param isReady whether the node holds the address and the hook is accepted, or receives a holder's
-    ///     announcements and could take over
+    /// @param isReady whether the node holds the address and the failover webhook was accepted, or the node
+    ///     receives the holder's VRRP advertisements and could take over
     /// @param error the reason why the node is not ready; empty if the node is only starting
     /// @param conflictingMac the MAC of another host that uses the address while this node is the holder
     public record State(
@@ -66,8 +70,8 @@ public record AddressReport(List<String> interfaces, List<State> states) {
             return conflictingMac.map(mac -> "another host, with the MAC %s, has it too".formatted(mac));
         }
 
-        /// Returns a copy for older releases, in which a blocked HTTPS port or an address conflict appears
-        /// only as the error text.
+        /// Converts this floating IP status to the format of older Panal releases. That format reports a
+        /// blocked HTTPS port or an address conflict only as error text.
         private State withFindingsAsError() {
             Optional<String> finding = blockedPorts.stream()
                     .filter(BlockedPort::isHttps)
@@ -78,11 +82,13 @@ public record AddressReport(List<String> interfaces, List<State> states) {
         }
     }
 
-    /// A proxy port that the node's firewall blocks for all clients of a moving address.
+    /// A proxy port that the node's firewall blocks for all clients of a floating IP address.
     ///
     /// @param chain the blocking firewall chain and table, as text for users
     public record BlockedPort(int port, String chain) {
+        /// The reverse proxy's plain HTTP port.
         public static final int HTTP = 80;
+        /// The reverse proxy's TLS port.
         public static final int HTTPS = 443;
 
         public BlockedPort {
@@ -113,13 +119,13 @@ public record AddressReport(List<String> interfaces, List<State> states) {
         return interfaces.stream().map(text -> text.substring(0, text.indexOf('/')));
     }
 
-    /// Returns the node's status for a moving address; empty if the report lacks the address.
+    /// Returns the node's status for a floating IP address; empty if the report lacks the address.
     public Optional<State> stateOf(String address) {
         return states.stream().filter(state -> state.address().equals(address)).findFirst();
     }
 
-    /// Returns a copy that releases before [#REACHABILITY_RELEASE] can store, with blocked ports and conflicts
-    /// reduced to error texts.
+    /// Returns this report in a format that Panal versions before [#REACHABILITY_RELEASE] can store. Blocked ports
+    /// and conflicts become plain error messages.
     public AddressReport withFindingsAsErrors() {
         return new AddressReport(
                 interfaces, states.stream().map(State::withFindingsAsError).toList());

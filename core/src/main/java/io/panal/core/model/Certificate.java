@@ -36,6 +36,7 @@ public record Certificate(
     /// @param at the time to renew; empty if the user supplies the certificate
     /// @param askAt the time to query the CA again for renewal information (RFC 9773); empty if the CA offers none
     public record Renewal(Optional<Instant> at, Optional<Instant> askAt) {
+        /// The schedule of a certificate that the swarm does not renew, such as a user-supplied certificate.
         public static final Renewal NEVER = new Renewal(Optional.empty(), Optional.empty());
     }
 

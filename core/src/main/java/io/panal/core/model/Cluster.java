@@ -36,7 +36,7 @@ public record Cluster(
         movingAddresses = List.copyOf(movingAddresses);
     }
 
-    /// Creates a cluster without backup state or moving addresses.
+    /// Creates a cluster without backup state or floating IP addresses.
     public Cluster(
             Id<Cluster> id,
             Meta meta,
@@ -184,6 +184,7 @@ public record Cluster(
     /// @param defaultAddrPool the pools in CIDR notation; empty for [#DEFAULT_POOL]
     /// @param subnetSize the prefix length of each network's subnet
     public record Addressing(List<String> defaultAddrPool, int subnetSize, int dataPathPort) {
+        /// The range from which overlay subnets are allocated, unless `--default-addr-pool` is set.
         public static final String DEFAULT_POOL = "10.0.0.0/8";
 
         public Addressing {

@@ -16,16 +16,18 @@ import java.util.Optional;
 /// @param cause a single sentence without a full stop
 /// @param cure the remedy for the user, with any command between backticks
 public record Condition(Kind kind, String subject, Severity severity, Instant since, String cause, String cure) {
-    /// Limits the conditions stored for each node; the most severe are kept.
+    /// Limits the reported faults stored for each node; the most severe are kept.
     public static final int PER_NODE_MAX = 20;
 
-    /// The subject of a disk or CPU condition that stalls the whole host, including the daemon.
+    /// The `subject` value that marks a disk or CPU fault as stalling the whole host, including the daemon.
     public static final String STALL = "stall";
 
-    /// The subject of the condition in which a disk rejects all writes despite free space.
+    /// The `subject` value that marks a disk as rejecting all writes despite free space.
     public static final String UNWRITABLE = "unwritable";
 
+    /// The maximum length of `subject`, which names what the reported fault affects. Longer names are truncated.
     private static final int SUBJECT_CHARACTERS_MAX = 200;
+    /// The length to which a fault's cause and remedy are truncated.
     private static final int TEXT_CHARACTERS_MAX = 1000;
 
     /// The category of health check that found a condition. Causes are listed before their typical consequences.
@@ -253,7 +255,8 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         return new Condition(Kind.SERVICES, name + "/" + aspect, severity, since, cause, cure);
     }
 
-    /// Returns the name of the affected service, as set by [#aboutService]; empty for other conditions.
+    /// Returns the name of the service that this fault affects, as set by [#aboutService]; empty if the fault is
+    /// not about a service.
     public Optional<String> service() {
         int slash = subject.indexOf('/');
         return kind == Kind.SERVICES && slash > 0 ? Optional.of(subject.substring(0, slash)) : Optional.empty();

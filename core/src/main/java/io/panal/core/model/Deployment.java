@@ -43,23 +43,25 @@ public record Deployment(
         this(id, companions, neighbours, isListed, Optional.empty(), "");
     }
 
-    /// The user who wrote a service, with the resulting security restrictions.
+    /// The user who created or updated a service, with the resulting security restrictions.
     ///
     /// @param isConfined whether a deployer (a non-admin user) has ever written the service. The tasks then lack
     ///     `NET_RAW`, and nodes check the owner of each mounted volume
-    /// @param bindings the stack to which each service named in the labels belonged at validation
+    /// @param bindings a map from each service that the labels refer to, to the stack that contained that service
+    ///     when the labels were validated
     public record Author(
             String name,
             boolean isConfined,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> bindings) {
-        /// The binding for a service reference written by an administrator, which may resolve to any stack.
+        /// The wildcard that lets a service name in an administrator's labels resolve to a service of any
+        /// stack.
         public static final String ANY_STACK = "*";
 
         public Author {
             bindings = Collections.unmodifiableMap(new TreeMap<>(bindings));
         }
 
-        /// Creates an author without stack bindings.
+        /// Creates an author without a record of which stacks the services named in labels belong to.
         public Author(String name, boolean isConfined) {
             this(name, isConfined, Map.of());
         }
@@ -81,8 +83,8 @@ public record Deployment(
         return author.filter(Author::isConfined).isPresent();
     }
 
-    /// Creates a deployment identified only by the run's id, for a client that does not list the services sharing
-    /// volumes.
+    /// Creates the record of a `stack deploy` run from the run's id alone. Used for clients that do not report
+    /// which services share volumes.
     public static Deployment ofId(String id) {
         return new Deployment(id, List.of(), List.of(), false);
     }
@@ -97,10 +99,10 @@ public record Deployment(
         return !id.isEmpty() && id.equals(other.id);
     }
 
-    /// Returns a copy with other lists of the services that share a volume with this service.
+    /// Returns a copy that records which services share a volume with this service.
     ///
-    /// @param writers the services that write together with this service
-    /// @param others the services where either side only reads
+    /// @param writers the services that write to a volume to which this service also writes
+    /// @param others the services that share a volume which at least one of the two services only reads
     public Deployment withSharers(Collection<String> writers, Collection<String> others) {
         return new Deployment(id, List.copyOf(writers), List.copyOf(others), isListed, author, caller);
     }

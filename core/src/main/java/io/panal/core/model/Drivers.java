@@ -8,6 +8,7 @@ public final class Drivers {
     public static final List<String> LOG_DRIVERS =
             List.of("fluentd", "gelf", "journald", "json-file", "local", "syslog");
 
+    /// The name of the only supported volume driver.
     public static final String VOLUME_DRIVER = "local";
 
     private Drivers() {}

@@ -16,6 +16,7 @@ public record ExternalCa(
         @JsonProperty("URL") String url,
         Map<String, String> options,
         @JsonProperty("CACert") String caCert) {
+    /// The name of the signing protocol in `--external-ca protocol=cfssl`.
     public static final String CFSSL = "cfssl";
 
     public ExternalCa {

@@ -28,8 +28,10 @@ public final class FileTemplate {
     /// each task.
     public static final int SWARM_BYTES_MAX = 48 << 20;
 
+    /// Matches a template function call such as `secret "db"`, capturing the function and the quoted argument.
     private static final Pattern FUNCTION = Pattern.compile("(env|secret|config)\\s+(?:\"([^\"]*)\"|`([^`]*)`)");
 
+    /// Supplies the values of task placeholders, such as `{{.Service.Name}}`.
     private final TaskTemplate task;
 
     /// The values of the template functions, by keys such as `secret db`. The values stay in Base64 until
@@ -112,6 +114,7 @@ public final class FileTemplate {
         return 4 * Math.ceilDiv(bytes, 3);
     }
 
+    /// Estimates the size in bytes of the text that replaces a placeholder; 0 if the placeholder has no value.
     private int measureValue(String placeholder) {
         return task.value(placeholder)
                 .map(value -> value.getBytes(StandardCharsets.UTF_8).length)

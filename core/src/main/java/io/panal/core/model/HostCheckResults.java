@@ -13,6 +13,7 @@ public record HostCheckResults(List<String> missing, List<String> confirmed) {
     /// Limits the requirements that one node checks, and so the size of its record in the state.
     public static final int REQUIREMENTS_MAX = 256;
 
+    /// The report with no missing and no confirmed host requirements.
     public static final HostCheckResults NONE = new HostCheckResults(List.of(), List.of());
 
     public HostCheckResults {
@@ -20,6 +21,8 @@ public record HostCheckResults(List<String> missing, List<String> confirmed) {
         confirmed = sanitizeKeys(confirmed);
     }
 
+    /// Sanitizes a list of host requirement IDs (hashes) from an untrusted node. Drops IDs of the wrong length,
+    /// limits the list's size, and sorts the list.
     private static List<String> sanitizeKeys(List<String> keys) {
         return keys.stream()
                 .filter(key -> key.length() == HostRequirement.KEY_CHARACTERS)
@@ -33,8 +36,8 @@ public record HostCheckResults(List<String> missing, List<String> confirmed) {
         return !missing.isEmpty() && missing.contains(requirement.key());
     }
 
-    /// Returns whether the node has yet to report on a requirement that needs a confirmation. Returns false if the
-    /// report is full.
+    /// Returns whether the node has yet to report whether the host meets a requirement. Meant for requirements
+    /// that the node must confirm. Returns false if the report has reached its size limit.
     public boolean isPending(HostRequirement requirement) {
         boolean isFull = missing.size() + confirmed.size() >= REQUIREMENTS_MAX;
         return !isFull && !lacks(requirement) && !confirmed.contains(requirement.key());

@@ -8,6 +8,7 @@ import java.util.List;
 /// port.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface HostRequirement {
+    /// The number of hex digits in the hash that identifies a requirement in node reports.
     int KEY_CHARACTERS = 12;
 
     /// Requires the source path of a bind mount to exist on the host.
@@ -45,7 +46,8 @@ public sealed interface HostRequirement {
         };
     }
 
-    /// Returns the short hash under which nodes report on the requirement.
+    /// Returns a short hash that identifies this requirement when a node reports whether the host meets the
+    /// requirement.
     default String key() {
         String identity = switch (this) {
             case BindSource(String path) -> "bind " + path;

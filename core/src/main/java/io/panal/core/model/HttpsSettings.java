@@ -10,8 +10,10 @@ import java.util.stream.Stream;
 /// The administrator's swarm-wide settings for HTTPS routes and ACME certificates. The settings are stored as
 /// swarm labels, which `docker swarm update` preserves.
 public record HttpsSettings(Map<String, String> labels) {
+    /// The default HTTPS settings of a swarm without labels.
     public static final HttpsSettings NONE = new HttpsSettings(Map.of());
 
+    /// The URL of Let's Encrypt's production ACME directory, which is the default.
     static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 
     public HttpsSettings {
@@ -65,11 +67,11 @@ public record HttpsSettings(Map<String, String> labels) {
         return settings().find(Label.HTTPS_EMAIL).orElse("");
     }
 
-    /// Returns whether Traefik's labels on services define routes. Defaults to true if a secret with Traefik's
-    /// files is configured.
+    /// Returns whether Traefik's labels on services define HTTPS routes. Defaults to true if a secret with
+    /// Traefik's configuration files is set.
     ///
-    /// The secret alone enables the labels, so that a leader of release 0.2.0, which would miss the guards in the
-    /// secret, serves none of these routes.
+    /// The default protects swarms with mixed releases. A leader of release 0.2.0 would ignore the access checks
+    /// in the secret, but does not see routes that only the secret enables.
     public boolean readsTraefikLabels() {
         return settings()
                 .find(Label.HTTPS_TRAEFIK_LABELS)

@@ -15,8 +15,11 @@ public record Ipv6Subnet(long high, long low, int bits) {
     /// endpoint's IPv4 address.
     public static final int PREFIX_LENGTH_MAX = 96;
 
+    /// The number of 16-bit groups in an IPv6 address.
     private static final int GROUPS = 8;
+    /// Matches one group of an IPv6 address: one to four hex digits.
     private static final Pattern GROUP = Pattern.compile("[0-9a-fA-F]{1,4}");
+    /// Selects the last 32 bits of an IPv6 address, which hold the endpoint's IPv4 address.
     private static final long IPV4_MASK = 0xFFFFFFFFL;
 
     /// Parses an IPv6 subnet in CIDR notation, and clears the host bits. An address without a prefix length counts
@@ -64,6 +67,7 @@ public record Ipv6Subnet(long high, long low, int bits) {
         return left < 1 ? Optional.empty() : Optional.of(groups);
     }
 
+    /// Parses colon-separated 16-bit hex groups without `::`; empty if any group is malformed.
     private static Optional<List<Integer>> parseHexGroups(String text) {
         List<Integer> groups = new ArrayList<>();
         for (String group : text.isEmpty() ? new String[0] : text.split(":", -1)) {
@@ -75,6 +79,7 @@ public record Ipv6Subnet(long high, long low, int bits) {
         return Optional.of(groups);
     }
 
+    /// Packs the four 16-bit groups starting at index `from` into one half of an IPv6 address.
     private static long packFourGroups(List<Integer> groups, int from) {
         long half = 0;
         for (int group : groups.subList(from, from + 4)) {
@@ -100,8 +105,8 @@ public record Ipv6Subnet(long high, long low, int bits) {
         return contains(other) || other.contains(this);
     }
 
-    /// Returns the IPv6 address in this subnet whose last 32 bits are an endpoint's IPv4 address, without a prefix
-    /// length.
+    /// Derives an endpoint's IPv6 address in this subnet by using the endpoint's IPv4 address as the last 32 bits.
+    /// The result has no prefix length.
     public String addressOf(long ipv4) {
         return formatAddress(high, low | ipv4);
     }
@@ -114,10 +119,13 @@ public record Ipv6Subnet(long high, long low, int bits) {
                 .map(subnet -> subnet.low & IPV4_MASK);
     }
 
+    /// Returns the subnet's first address as text, without the prefix length.
     private String networkAddress() {
         return formatAddress(high, low);
     }
 
+    /// Formats the two 64-bit halves of an IPv6 address as in RFC 5952, with the longest run of zero groups as
+    /// `::`.
     private static String formatAddress(long high, long low) {
         int[] groups = new int[GROUPS];
         for (int i = 0; i < GROUPS; i++) {

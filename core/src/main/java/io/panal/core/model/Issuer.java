@@ -10,6 +10,7 @@ package io.panal.core.model;
 public record Issuer(
         Id<Issuer> id, Meta meta, String rootCertificate, String rootKey, String accountKeys, String thumbprint)
         implements Stored<Issuer> {
+    /// The fixed id of the swarm's only certificate issuer object.
     public static final Id<Issuer> ID = new Id<>("issuer");
 
     @Override

@@ -18,6 +18,7 @@ public final class LabelErrors {
     /// volume as a whole.
     private static final List<String> PER_MOUNT_KEYS = List.of(Label.VOLUME_PIN.key(), Label.VOLUME_WRITERS.key());
 
+    /// The error format for a backup or replication label on a volume that is not bound to one node.
     private static final String NOT_PINNED_MESSAGE =
             "only a pinned volume %s, and this service does not pin it: use a named local"
                     + " volume without driver_opts or pin=false, and one replica or {{.Task.Slot}} in the name";
@@ -47,8 +48,8 @@ public final class LabelErrors {
         return !labels.isEmpty() && labels.keySet().stream().anyMatch(Settings::isReserved);
     }
 
-    /// Returns the errors in a service's own labels, container labels and mount labels, including backup or
-    /// standby labels on a volume that is not pinned.
+    /// Validates a service's own labels, container labels and mount labels, and returns the errors. Backup and
+    /// standby labels are valid only on a volume that is pinned (bound to one node).
     public static List<LabelError> of(ServiceSpec spec) {
         List<LabelError> errors = new ArrayList<>(spec.settings().errors());
         spec.taskTemplate()
@@ -80,6 +81,7 @@ public final class LabelErrors {
                 .toList();
     }
 
+    /// Returns whether this mount would bind the volume to one node, given the service's spec.
     private static boolean isPinned(ContainerSpec.Mount mount, ServiceSpec spec) {
         Service any = Service.create(new Id<>("any"), spec, new Id<>("any"), Instant.EPOCH);
         return VolumeUse.of(any, mount, 1).filter(VolumeUse::isPinned).isPresent();

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// Copies of a spec share the map, so the labels of an object in the cluster state are parsed only once. The cache
 /// is never stored.
 final class Labels extends AbstractMap<String, String> {
+    /// The raw label keys and values, immutable and sorted by key.
     private final Map<String, String> entries;
+    /// The kind of object that has these labels, which determines the valid `io.panal.*` keys.
     private final LabelPlace place;
 
     /// Caches the settings, parsed at first use. A race between two threads is harmless: the results are equal and
@@ -33,6 +35,8 @@ final class Labels extends AbstractMap<String, String> {
         this.place = place;
     }
 
+    /// Returns an immutable label map for the kind of object named by `place`. Reuses `texts` and the cached
+    /// settings if `texts` is already such a map.
     static Labels of(Map<String, String> texts, LabelPlace place) {
         return texts instanceof Labels labels && labels.place == place ? labels : new Labels(texts, place);
     }
@@ -42,6 +46,8 @@ final class Labels extends AbstractMap<String, String> {
         return texts.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(texts));
     }
 
+    /// Parses the Traefik configuration in a secret's content, and caches the last result. Returns empty for other
+    /// content.
     Optional<TraefikFiles> traefikFiles(String data) {
         ParsedSecret parsed = traefik;
         if (parsed == null || !parsed.data().equals(data)) {
@@ -51,6 +57,7 @@ final class Labels extends AbstractMap<String, String> {
         return parsed.files();
     }
 
+    /// Returns the typed values of the `io.panal.*` labels, parsed on first use.
     Settings settings() {
         Settings parsed = settings;
         if (parsed == null) {

@@ -9,21 +9,25 @@ import java.util.Optional;
 
 /// A node's status in the managers' Raft group, as observed and written by the leader only.
 ///
-/// @param member the node's Raft log that has a vote
+/// @param member the identity under which the node votes in Raft; each new copy of the log has a new identity
 /// @param reachable whether that member responds to the leader's Raft messages
-/// @param dismissed the node's last Raft log that will never vote again
+/// @param dismissed the node's most recently removed Raft identity, which will never vote again
 /// @param report the node's own report; empty until the node connects
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record Membership(
         Phase phase, Optional<LogId> member, boolean reachable, Optional<LogId> dismissed, Optional<Report> report) {
+    /// The length to which ids and addresses in an untrusted node's report are truncated.
     private static final int NAME_CHARACTERS_MAX = 100;
+    /// The length to which the error message in an untrusted node's report is truncated.
     private static final int PROBLEM_CHARACTERS_MAX = 1000;
 
     /// The progress of a node's promotion or demotion towards the role in the node's spec.
     public enum Phase {
+        /// The node is a worker, with no promotion or demotion in progress.
         WORKER,
         /// The node should be a manager, and has no Raft vote yet.
         JOINING,
+        /// The node is a manager, and has a Raft vote.
         VOTER,
         /// The node should be a worker, and may still have a Raft vote.
         LEAVING;
@@ -173,9 +177,9 @@ public record Membership(
         }
     }
 
-    /// The desired membership state that the leader sends to a node.
+    /// The leader's instructions to a node about the node's membership in the Raft group.
     ///
-    /// @param generation the generation of the leader's Raft log
+    /// @param generation the generation of the leader's Raft log, which counts the swarm's recreations
     /// @param dismissed the Raft log that the node must erase. The dismissal is committed and final, and so valid
     ///     even from a deposed leader
     public record Orders(Phase phase, long generation, Optional<LogId> dismissed) {}
@@ -185,6 +189,7 @@ public record Membership(
         return phase == Phase.VOTER || member.isPresent();
     }
 
+    /// Returns a copy with the node's latest report on the Raft log and host health.
     Membership withReport(Optional<Report> next) {
         return new Membership(phase, member, reachable, dismissed, next);
     }

@@ -18,16 +18,20 @@ public record MovingAddress(
         String hook,
         int routerId,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hookOnWorkers) {
+    /// The placement constraint that keeps a floating IP address, and thus the secret of the failover webhook, off
+    /// workers.
     private static final String MANAGERS_ONLY = "node.role==manager";
 
-    /// Limits the moving addresses of a swarm. Each address costs three small processes on each candidate node.
+    /// Limits the floating IP addresses of a swarm. Each address costs three small processes on each candidate
+    /// node.
     public static final int COUNT_MAX = 16;
 
     public MovingAddress {
         constraints = List.copyOf(constraints);
     }
 
-    /// Returns whether a worker could get the hook's secret without consent, as release 0.3.0 allowed.
+    /// Returns whether the secret of this floating IP's failover webhook could reach a worker without an
+    /// administrator's consent. Panal 0.3.0 allowed such a configuration.
     public boolean exposesHook() {
         return !hook.isEmpty()
                 && !hookOnWorkers
@@ -35,8 +39,8 @@ public record MovingAddress(
                         .noneMatch(constraint -> constraint.replace(" ", "").equals(MANAGERS_ONLY));
     }
 
-    /// Returns a copy constrained to managers if workers could otherwise get the hook's secret without an
-    /// administrator's consent.
+    /// Returns this floating IP restricted to managers, if workers could otherwise get the failover webhook's
+    /// secret without an administrator's consent.
     public MovingAddress withProtectedHook() {
         List<String> limited =
                 Stream.concat(constraints.stream(), Stream.of(MANAGERS_ONLY)).toList();

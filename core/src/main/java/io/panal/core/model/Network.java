@@ -172,6 +172,7 @@ public record Network(
     ///
     /// @param since the time at which the current key came into use
     public record KeyRing(List<Key> keys, Instant since) {
+        /// The number of encryption keys that a network keeps: the previous, the current and the next key.
         private static final int KEYS_MAX = 3;
 
         public KeyRing {

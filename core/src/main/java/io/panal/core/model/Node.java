@@ -45,6 +45,7 @@ public record Node(
     /// Limits the host addresses taken from a node's report, because the addresses are sent to all nodes.
     private static final int ADDRESSES_MAX = 256;
 
+    /// The longest textual IP address. Longer strings in a node's report are ignored.
     private static final int ADDRESS_CHARACTERS_MAX = 45;
 
     public Node {
@@ -88,11 +89,11 @@ public record Node(
         return new Node(id, meta, next, description, status, managerAddress, attachments, observed, Optional.empty());
     }
 
-    /// Returns whether the spec is unchanged since `version`, so that an update based on that version overwrites
-    /// no other update.
+    /// Returns whether the node's spec is unchanged since `version`, so that an update based on that version is
+    /// safe to accept.
     ///
-    /// The leader's status writes also raise the node's version, most often while a user changes roles, and the
-    /// stock Docker client does not retry on a conflict.
+    /// Requiring the latest version would cause false conflicts, which the stock Docker client does not retry. The
+    /// leader's status writes also raise the node's version, most often while a user changes roles.
     public boolean hadSpecAt(long version) {
         return version <= meta.version().index()
                 && version >= specSince.orElse(meta.version().index());
@@ -151,8 +152,8 @@ public record Node(
         return new Node(id, meta, spec, description, status, Optional.empty(), attachments, observed, specSince);
     }
 
-    /// Returns the node's Raft membership as written by the leader, or else as derived from the role and the
-    /// manager address.
+    /// Returns the node's status in the Raft group, such as joining or voter. If the leader has not recorded a
+    /// status, derives the status from the role and the manager address.
     public Membership membership() {
         return observed.orElseGet(() -> {
             boolean votes = managerAddress.isPresent();
@@ -367,10 +368,13 @@ public record Node(
 
     /// The machine-readable reason why a node is down.
     public enum Reason {
+        /// The node is down because of `docker swarm leave`.
         LEFT,
+        /// The node is down, and cannot connect because the node's certificate has expired.
         CERTIFICATE_EXPIRED,
         /// The host has just begun to shut down, and the tasks there may still be stopping.
         SHUTTING_DOWN,
+        /// The node is down for a reason that only the status message describes, such as missed heartbeats.
         OTHER;
 
         /// Derives the reason from the status message, because release 0.2.0 stores only the message.
@@ -501,8 +505,11 @@ public record Node(
 
     /// The scheduling mode of a node: accepting tasks, keeping only existing tasks, or evicting all tasks.
     public enum Availability {
+        /// The scheduler may assign new tasks to the node.
         ACTIVE,
+        /// The node keeps existing tasks, but gets no new tasks.
         PAUSE,
+        /// The node gets no new tasks, and existing tasks move to other nodes.
         DRAIN;
 
         /// Returns the availability's lower-case name, as in the Engine API.
@@ -522,9 +529,13 @@ public record Node(
 
     /// The reachability of a node, as shown by `docker node ls`.
     public enum State {
+        /// The node's reachability is not established, as between joining and the first connection.
         UNKNOWN,
+        /// The leader considers the node unreachable, for example after missed heartbeats.
         DOWN,
+        /// The node has connected to the leader, and has not timed out.
         READY,
+        /// The Engine API's state for a node whose session with the leader has closed.
         DISCONNECTED;
 
         /// Returns the state's lower-case name, as in the Engine API.

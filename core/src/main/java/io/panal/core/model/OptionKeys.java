@@ -6,29 +6,44 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Lists the keys that Docker 28.5 supports in each map of network options, and whether Panal supports or rejects
-/// each key.
+/// Validates the option keys of network drivers, IPAM and endpoints. Each constant lists the keys that Docker 28.5
+/// knows for one kind of options, and whether Panal supports or rejects each key.
 ///
-/// Keys are handled like request fields (docs/decisions/unknown-fields.md). Unlisted keys are stored and shown,
-/// and cause a warning. Only requests are validated, never stored objects.
+/// Unknown keys are stored and shown, and cause a warning. The policy is the same as for request fields
+/// (docs/decisions/unknown-fields.md). Only requests are validated, never stored objects.
 public enum OptionKeys {
+    /// The driver options (`--opt`) of a bridge network.
     BRIDGE("the bridge driver"),
+    /// The driver options (`--opt`) of an overlay network.
     OVERLAY("the overlay driver"),
+    /// The driver options (`--opt`) of a macvlan network.
     MACVLAN("the macvlan driver"),
+    /// The driver options (`--opt`) of an ipvlan network.
     IPVLAN("the ipvlan driver"),
+    /// The IPAM options (`--ipam-opt`) of a node-local network.
     IPAM_OF_HOST("IPAM of a local network"),
+    /// The IPAM options (`--ipam-opt`) of a swarm-scoped network.
     IPAM_OF_SWARM("IPAM of a swarm network"),
+    /// The driver options of a standalone container's connection to a network.
     ENDPOINT("a container's endpoint"),
+    /// The driver options of a service's attachment to a network.
     ATTACHMENT("a service's attachment");
 
+    /// The key of Docker's driver option that switches IPv4 on or off for a network.
     public static final String ENABLE_IPV4 = "com.docker.network.enable_ipv4";
+    /// The key of Docker's driver option that switches IPv6 on or off for a network.
     public static final String ENABLE_IPV6 = "com.docker.network.enable_ipv6";
 
+    /// The common prefix of Docker's network option keys.
     private static final String DOCKER_PREFIX = "com.docker.network.";
+    /// Limits the warnings about unknown keys in one map of network options.
     private static final int WARNINGS_MAX = 20;
+    /// The length to which an unknown option key is truncated in a warning.
     private static final int KEY_CHARACTERS_MAX = 200;
+    /// The option values that Go's `strconv.ParseBool` reads as false.
     private static final List<String> FALSE_VALUES = List.of("false", "0", "f", "F", "FALSE", "False");
 
+    /// The component that takes the options, as a phrase for messages, such as "the bridge driver".
     private final String owner;
 
     OptionKeys(String owner) {
@@ -55,7 +70,8 @@ public enum OptionKeys {
         return owner;
     }
 
-    /// Returns all options that Docker supports in this map, each marked as supported or rejected by Panal.
+    /// Returns the network options that Docker supports for this driver, IPAM or endpoint configuration, each
+    /// marked as supported or rejected by Panal.
     public List<Key> keys() {
         return switch (this) {
             case BRIDGE -> concat(bridgeKeys(), ipFamilyKeys(), advertisementKeys());
@@ -79,6 +95,7 @@ public enum OptionKeys {
         };
     }
 
+    /// Returns the options of Docker's bridge driver, each marked as supported or rejected by Panal.
     private static List<Key> bridgeKeys() {
         return concat(
                 supportedKeys(
@@ -107,21 +124,26 @@ public enum OptionKeys {
                                 "eth")));
     }
 
+    /// Returns the supported network options that enable IPv4 and IPv6.
     private static List<Key> ipFamilyKeys() {
         return supportedKeys("", ENABLE_IPV4, ENABLE_IPV6);
     }
 
+    /// Returns Docker's options for announcing container addresses by gratuitous ARP, which Panal rejects.
     private static List<Key> advertisementKeys() {
         String instead = "Panal does not announce a container's addresses; leave it out";
         return List.of(rejectedKey("advertise_addr_nmsgs", instead, "0"), rejectedKey("advertise_addr_ms", instead));
     }
 
+    /// Returns an entry for each network option `prefix + name`, marked as supported.
     private static List<Key> supportedKeys(String prefix, String... names) {
         return Stream.of(names)
                 .<Key>map(name -> new Key.Honoured(prefix + name))
                 .toList();
     }
 
+    /// Declares the network option `com.docker.network.NAME` as unsupported. A request with the option fails with
+    /// `advice`, unless the value is in `acceptedValues`.
     private static Key rejectedKey(String name, String advice, String... acceptedValues) {
         return new Key.Refused(DOCKER_PREFIX + name, advice, List.of(acceptedValues));
     }

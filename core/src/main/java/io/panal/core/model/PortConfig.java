@@ -24,7 +24,8 @@ public record PortConfig(
         int publishedPort,
 
         PublishMode publishMode) {
-    /// The wildcard address, with which a user reopens on all addresses a port that was bound to a single address.
+    /// The wildcard address `0.0.0.0`. A user specifies this address to undo a published port's restriction to a
+    /// single host address.
     public static final String ALL_ADDRESSES = "0.0.0.0";
 
     public PortConfig {
@@ -50,6 +51,7 @@ public record PortConfig(
                 .orElse("");
     }
 
+    /// Returns the bind address in a port name of the form `NAME@ADDRESS`; empty without `@`.
     private static Optional<String> parseAddressSuffix(String name) {
         int at = name.lastIndexOf('@');
         return at < 0 ? Optional.empty() : Optional.of(name.substring(at + 1));
@@ -76,8 +78,8 @@ public record PortConfig(
                         || address().equals(other.address()));
     }
 
-    /// Returns whether two services cannot publish these two ports. Two ports in host mode can coexist on
-    /// different nodes.
+    /// Returns whether this port and `other` conflict if different services publish them. Two ports in host mode
+    /// do not conflict, because the tasks can run on different nodes.
     public boolean conflictsAcrossServices(PortConfig other) {
         return overlaps(other) && (publishMode != PublishMode.HOST || other.publishMode != PublishMode.HOST);
     }
@@ -106,7 +108,9 @@ public record PortConfig(
     /// Selects where a published port accepts connections: on every node (the ingress routing mesh), or only on
     /// the task's node.
     public enum PublishMode {
+        /// Publishes the port on every node, through the routing mesh.
         INGRESS,
+        /// Publishes the port only on the node that runs the task.
         HOST;
 
         /// Returns the mode's lower-case name, as in the Engine API.

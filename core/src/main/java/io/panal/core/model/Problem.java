@@ -32,6 +32,7 @@ public record Problem(
     /// @param type the kind of object: `swarm`, `node`, `service`, `volume`, `route`, `address` or `alert`
     /// @param id the object's id; for a route, the service's id
     public record Subject(String type, String id, String name) {
+        /// The subject of a problem that affects the whole swarm rather than one object.
         public static final Subject SWARM = new Subject("swarm", "", "");
 
         /// Returns the subject for a node, named by host name, or by id if the host name is unknown.
@@ -60,7 +61,8 @@ public record Problem(
         Objects.requireNonNull(since, "a problem needs a time");
     }
 
-    /// Creates the problem for an object's condition, with a stable id made of the object and the condition's key.
+    /// Converts a fault of an object, such as a node, to an entry in the swarm's problem list. The entry's stable
+    /// ID combines the object and the fault's key.
     public static Problem of(Subject object, Condition condition) {
         String owner = object.id().isEmpty() ? object.type() : object.type() + "/" + object.id();
         return new Problem(
@@ -92,7 +94,7 @@ public record Problem(
         return new Problem(id, kind, severity, object, since, other, cure, follows, refersToTasks);
     }
 
-    /// Returns a copy flagged as having a remedy that only points to `panal service why`.
+    /// Returns a copy marked as having no specific remedy: the advice only refers the user to `panal service why`.
     public Problem withTaskReferral() {
         return new Problem(id, kind, severity, object, since, cause, cure, follows, true);
     }

@@ -10,6 +10,7 @@ public record RequestCounts(long requests, long errors, long timeouts, long slow
     /// Caps each counter, so that adding up the values from untrusted workers cannot overflow.
     private static final long COUNTER_MAX = 1L << 52;
 
+    /// The counters of a route without any requests.
     public static final RequestCounts NONE = new RequestCounts(0, 0, 0, 0, 0);
 
     public RequestCounts {

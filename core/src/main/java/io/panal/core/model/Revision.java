@@ -31,6 +31,7 @@ public record Revision(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isPrepared,
         Optional<StackRecord.Sized> history)
         implements Stored<Revision> {
+    /// The prefix of the pseudo service id, `stack/NAME`, that marks a revision as an entry of a stack's history.
     private static final String STACK_OWNER_PREFIX = "stack/";
 
     public Revision {
@@ -63,24 +64,25 @@ public record Revision(
                 Optional.of(entry));
     }
 
-    /// Returns the pseudo service id, `stack/NAME`, of the revisions that store a stack's history.
+    /// Returns the pseudo service id `stack/NAME`, under which a stack's deployment history is stored as
+    /// revisions.
     public static Id<Service> historyOwnerId(String stack) {
         return new Id<>(STACK_OWNER_PREFIX + stack);
     }
 
-    /// Returns whether this revision was created to store stack history, even if a manager of Panal 0.2.0 has
-    /// since dropped the entry.
+    /// Returns whether this object belongs to a stack's deployment history rather than to a service. Stays true
+    /// even if a manager of Panal 0.2.0 has dropped the stored history entry.
     public boolean isStackHistory() {
         return serviceId.value().startsWith(STACK_OWNER_PREFIX);
     }
 
-    /// Returns the name of the stack whose history this revision carries; see [#isStackHistory].
+    /// Returns the stack's name, for a revision that stores a stack's deployment history; see [#isStackHistory].
     public String historyStack() {
         return serviceId.value().substring(STACK_OWNER_PREFIX.length());
     }
 
-    /// Returns the stack release stored in this revision; empty for a service's revision or another kind of
-    /// history entry.
+    /// Returns the recorded stack deployment that this object stores. Returns empty if this object is an ordinary
+    /// service revision, or stores another kind of stack history.
     public Optional<StackRelease> release() {
         return history.isPresent() && history.get().content() instanceof StackRelease release
                 ? Optional.of(release)
@@ -95,8 +97,8 @@ public record Revision(
                 && extensions.equals(other.extensions().taskExtensions());
     }
 
-    /// Returns whether a rollback of the service needs this revision, as the only record of the previous spec's
-    /// registry credentials or resolved image digest.
+    /// Returns whether this revision must be kept for a rollback of the service. That is the case if the revision
+    /// holds the previous spec's registry credentials or resolved image digest, which are stored nowhere else.
     public boolean isKeptForRollbackOf(Service service) {
         return !(managerDigest.isEmpty() && registryAuth.isEmpty())
                 && service.previousSpec().filter(this::matches).isPresent();
@@ -113,14 +115,14 @@ public record Revision(
                 id, meta, serviceId, spec, hostPorts, extensions, credentials, managerDigest, isPrepared, history);
     }
 
-    /// Returns a copy with the digest of the image that a manager has under the spec's tag.
+    /// Returns a copy that records the digest to which the spec's image tag resolves on a manager.
     public Revision withManagerDigest(String digest) {
         return new Revision(
                 id, meta, serviceId, spec, hostPorts, extensions, registryAuth, digest, isPrepared, history);
     }
 
-    /// Returns a copy which records that a task has passed the dependencies and run the run-once `pre_start`
-    /// commands.
+    /// Returns a copy whose start conditions are marked as fulfilled: the dependencies were met, and a task has
+    /// run the run-once `pre_start` commands.
     public Revision markPrepared() {
         return new Revision(
                 id, meta, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, true, history);

@@ -38,17 +38,26 @@ public record Route(
     /// [#hasExtendedName].
     public static final String EXTENDED_RELEASE = "0.3.1";
 
+    /// Matches the special characters that a URL path may contain only if the route comes from a Traefik rule.
+    /// Nodes older than [#EXTENDED_RELEASE] reject these characters.
     private static final Pattern EXTENDED_CHARACTER = Pattern.compile("[+@:=]");
+    /// Matches one lower-case DNS label of a host name.
     private static final Pattern HOST_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+    /// Matches a valid route path: segments other than `.` and `..`, optionally followed by `*` or `$`.
     private static final Pattern PATH = Pattern.compile("(/(?!\\.{1,2}(/|$))[A-Za-z0-9._~+@:=-]++)*+(/?(?<=.)[*$])?");
+    /// Splits a route such as `example.com/api:9000` into host, path and port.
     private static final Pattern ENTRY = Pattern.compile("([^/:]*+)([^:]*+):([0-9]{1,5})");
+    /// Limits the proxy rules of one route, such as access checks and header changes.
     private static final int RULES_MAX = 64;
     /// Limits the total length of the headers that a route sets. HAProxy reserves 8 KB of each buffer for added
     /// headers.
     private static final int HEADER_CHARACTERS_MAX = 6000;
+    /// Limits the total text of the proxy rules over all routes of one service.
     private static final long SERVICE_RULE_CHARACTERS_MAX = 500_000;
 
+    /// The maximum length of a route's host name, which is the limit of DNS.
     private static final int HOST_CHARACTERS_MAX = 253;
+    /// The maximum length of a route's URL path prefix.
     private static final int PATH_CHARACTERS_MAX = 200;
 
     /// Validates the host, path, port and the size of the rules.
@@ -72,12 +81,16 @@ public record Route(
         }
     }
 
+    /// Validates the syntax and length of a route's URL path.
+    ///
+    /// @throws IllegalArgumentException with a message for the user
     static void requirePath(String path) {
         if (path.length() > PATH_CHARACTERS_MAX || !PATH.matcher(path).matches()) {
             throw invalidPath(path);
         }
     }
 
+    /// Returns the exception that explains the valid syntax of route paths to the user.
     private static IllegalArgumentException invalidPath(String path) {
         return new IllegalArgumentException("%s is no path: write segments of letters, digits and ._~- such as /api/v1"
                 .formatted(quoteForMessage(path)));
@@ -85,8 +98,8 @@ public record Route(
 
     /// Rejects a service whose routes have more than 500,000 characters of rules in total.
     ///
-    /// Call this method before building the rules, because each route has a separate copy in the leader and in
-    /// every node's orders.
+    /// Call this method before building the rules, because the leader and every node hold a separate copy for each
+    /// route.
     ///
     /// @param characters the length of the labels and passwords behind a service's rules, counted once for each
     ///     route
@@ -184,6 +197,7 @@ public record Route(
         return byKey.values().stream().distinct().toList();
     }
 
+    /// Returns user input in double quotes, as one printable line of at most 100 characters.
     static String quoteForMessage(String text) {
         return "\"" + Printable.line(text, 100) + "\"";
     }
@@ -198,8 +212,8 @@ public record Route(
         return host.equals(ANY_HOST);
     }
 
-    /// Returns whether the route has the catch-all host, or any of `+@:=` in the path. Only Traefik rules produce
-    /// such routes, which nodes older than [#EXTENDED_RELEASE] reject.
+    /// Returns whether the route uses syntax that nodes older than [#EXTENDED_RELEASE] reject: the catch-all host,
+    /// or any of `+@:=` in the path. Only Traefik rules produce such routes.
     public boolean hasExtendedName() {
         return matchesAnyHost() || EXTENDED_CHARACTER.matcher(path).find();
     }
@@ -221,6 +235,7 @@ public record Route(
                         || rule.paths().stream().anyMatch(excluded -> includes(excluded, other.path)));
     }
 
+    /// Returns the rules that exclude hosts or paths from this route.
     private Stream<RouteRule.Exclude> exclusions() {
         return rules.stream().filter(RouteRule.Exclude.class::isInstance).map(RouteRule.Exclude.class::cast);
     }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /// @param warnings the Traefik features that Panal ignores, none of which restricts access
 public record RouteClaim(
         List<Route> routes, boolean isOfTraefik, String problem, List<Router> routers, List<String> warnings) {
+    /// The value for a service whose labels request no HTTPS routes.
     public static final RouteClaim NONE = new RouteClaim(List.of(), false, "", List.of());
 
     /// The warning that Traefik's sticky sessions are unsupported, which matters only for a service with several
@@ -81,14 +82,15 @@ public record RouteClaim(
             return new TraefikRule(rule, 1).isUnderstood();
         }
 
-        /// Returns whether this Traefik router can affect routes that share no lookup key ([Route#keys]) with
-        /// the router. This is the case for hosts that are not known exactly, a catch-all host, and paths with
-        /// any of `+@:=`.
+        /// Returns whether a lookup by [Route#keys] could miss routes that overlap with this Traefik router.
+        /// This is the case for hosts that are not known exactly, a catch-all host, and paths with any of
+        /// `+@:=`.
         public boolean mayOverlapOtherKeys() {
             return !vagueHosts.isEmpty() || routes.stream().anyMatch(Route::hasExtendedName);
         }
 
-        /// Returns whether a part of the rule that yields no route may match requests for `host`.
+        /// Returns whether an untranslatable part of this Traefik router's rule, such as a host regex, may
+        /// match requests for `host`.
         public boolean mayMatch(String host) {
             return vagueHosts.stream().anyMatch(words -> words.stream().allMatch(host::contains));
         }
@@ -100,13 +102,13 @@ public record RouteClaim(
         warnings = List.copyOf(warnings);
     }
 
-    /// Creates a claim without warnings.
+    /// Creates a service's request for HTTPS routes, without warnings.
     public RouteClaim(List<Route> routes, boolean isOfTraefik, String problem, List<Router> routers) {
         this(routes, isOfTraefik, problem, routers, List.of());
     }
 
-    /// Creates a claim for the routes of the given Traefik routers. If the same host and path lead to two ports,
-    /// the claim has an error message and no routes.
+    /// Collects the HTTPS routes that a service requests through Traefik routers. If the same host and path lead
+    /// to two ports, the result has an error message and no routes.
     public static RouteClaim ofRouters(List<Router> routers, List<String> warnings) {
         try {
             List<Route> routes = Route.distinct(routers.stream()
@@ -119,10 +121,11 @@ public record RouteClaim(
         }
     }
 
-    /// Returns this claim extended by the routers from Traefik's configuration files that target the same service.
+    /// Returns the service's requested routes, extended by the routers in Traefik's configuration files that
+    /// target the service.
     ///
-    /// A claim from Panal's own route label stays unchanged, because that label overrides these routers too. A
-    /// claim whose routers were rejected also stays unchanged.
+    /// Adds nothing if the service uses Panal's own route label, which overrides these routers. Also adds nothing
+    /// if the routers in the service's Traefik labels were rejected.
     public RouteClaim withFileRouters(List<Router> fileRouters) {
         boolean takesRouters = equals(NONE) || (isOfTraefik && (problem.isEmpty() || routers.isEmpty()));
         return takesRouters && !fileRouters.isEmpty()
@@ -131,13 +134,14 @@ public record RouteClaim(
                 : this;
     }
 
-    /// Returns a claim without routes, with `reason` as the problem. The Traefik routers are kept.
+    /// Returns a copy in which the service's requested HTTPS routes are rejected. The copy has no routes, has
+    /// `reason` as the error, and keeps the Traefik routers.
     public RouteClaim withRejection(String reason) {
         return new RouteClaim(List.of(), isOfTraefik, reason, routers);
     }
 
-    /// Returns this claim, or [#NONE] if the claim comes from Traefik's labels and the settings disable these
-    /// labels.
+    /// Returns the requested routes that apply under the swarm's HTTPS settings. The result is [#NONE] if the
+    /// routes come from Traefik's labels and the settings disable these labels.
     public RouteClaim effectiveUnder(HttpsSettings settings) {
         return isOfTraefik && !settings.readsTraefikLabels() ? NONE : this;
     }

@@ -11,24 +11,33 @@ import java.util.function.BiFunction;
 
 /// Defines the value types of the `io.panal.https*` labels, and builds a service's routes from the parsed values.
 record RouteLabels(Settings settings) {
+    /// Parses a label value that lists routes, such as `shop.example.com:8080`.
     static final ValueType<List<Route>> ROUTES = new ValueType<>(
             "names with ports", "shop.example.com:8080", "[^:,]+:[0-9]+\\s*(,[^:,]+:[0-9]+\\s*)*", Route::parse);
+    /// Parses a label value that lists IP addresses or CIDR networks.
     static final ValueType<List<String>> NETWORKS =
             new ValueType<>("a network", "192.0.2.0/24", "[0-9A-Fa-f.:/]+", RouteRule.Allow::normalizeNetwork).list();
+    /// Parses a label value that lists host names.
     static final ValueType<List<String>> HOSTS =
             ValueType.text("a host name", "www.example.com", "[\\w*.-]+").list();
+    /// Parses a label value that lists HTTP header names.
     static final ValueType<List<String>> HEADER_NAMES =
             ValueType.text("a header's name", "X-User", "[\\w.-]+").list();
+    /// Validates a label value as an HTTP header value: one line of printable ASCII.
     static final ValueType<String> HEADER = ValueType.text("one line of ASCII characters", "no-store", "[ -~]*");
+    /// Parses a label value such as `20/s` into a rate limit rule.
     static final ValueType<RouteRule> RATE = ValueType.of(
             "a rate such as 20/s or 100/5m", "20/s", "[1-9][0-9]{0,8}/[0-9]*[smh]", RouteLabels::parseRate);
+    /// Parses a label value of the form `SERVICE:PORT/PATH` into a forward-auth rule.
     static final ValueType<RouteRule.ForwardAuth> AUTH = new ValueType<>(
             "SERVICE:PORT/PATH",
             "login:4180/",
             "(http://)?[\\w-]+(:[0-9]+)?(/.*)?",
             address -> RouteRule.ForwardAuth.parse(address, List.of()));
+    /// Validates a label value as an email address.
     static final ValueType<String> EMAIL =
             ValueType.text("an email address", "ana@example.com", "[\\w.+'-]+@[A-Za-z0-9.-]+");
+    /// Validates a label value as the HTTPS URL of an ACME directory.
     static final ValueType<String> DIRECTORY = ValueType.text(
             "the address of an ACME directory by HTTPS",
             HttpsSettings.LETS_ENCRYPT,
@@ -79,6 +88,8 @@ record RouteLabels(Settings settings) {
                         .orElse(routes);
     }
 
+    /// Returns the route with the proxy rules in execution order: leading rules, basic auth, forward auth, prefix
+    /// stripping and trailing rules.
     private Route withRules(
             Route route, List<RouteRule> leadingRules, Optional<RouteRule> auth, List<RouteRule> trailingRules) {
         List<RouteRule> rules = new ArrayList<>(leadingRules);
@@ -93,6 +104,8 @@ record RouteLabels(Settings settings) {
         return route.withRules(rules);
     }
 
+    /// Returns the routes plus one route for each of `hosts`, which redirects to the first route's host with
+    /// status 308.
     private static List<Route> withRedirects(List<Route> routes, List<RouteRule> leadingRules, List<String> hosts) {
         List<RouteRule> rules = new ArrayList<>(leadingRules);
         rules.add(new RouteRule.Redirect(routes.getFirst().host(), 308));
@@ -106,6 +119,7 @@ record RouteLabels(Settings settings) {
         return Route.distinct(all);
     }
 
+    /// Parses `20/s` or `100/5m` into a token bucket rule; empty if the period is invalid.
     private static Optional<RouteRule> parseRate(String text) {
         String[] parts = text.split("/", 2);
         int requests = Integer.parseInt(parts[0]);
@@ -113,6 +127,8 @@ record RouteLabels(Settings settings) {
                 .map(period -> new RouteRule.RateLimit(period.dividedBy(requests), requests));
     }
 
+    /// Creates a proxy rule from the header name and value of each label in a family such as
+    /// `io.panal.https.request-header.NAME`.
     private List<RouteRule> headerRules(Setting<String> setting, BiFunction<String, String, RouteRule> rule) {
         List<RouteRule> rules = new ArrayList<>();
         settings.byName(setting)

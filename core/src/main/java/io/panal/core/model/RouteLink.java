@@ -2,8 +2,8 @@ package io.panal.core.model;
 
 import java.util.stream.Stream;
 
-/// The kinds of names through which a service's routes refer to other services. The cluster state indexes services
-/// by each kind.
+/// The relations by which services are indexed for resolving HTTP routes, such as defining a Traefik middleware or
+/// using a forward-auth service.
 public enum RouteLink {
     /// The names of the Traefik middlewares that a service defines.
     DEFINES,
@@ -13,13 +13,15 @@ public enum RouteLink {
     NEEDS,
     /// A service's own name and network aliases.
     IS_CALLED,
-    /// The [Route#keys] of a service's Traefik routers, and [#ANY_HOST] if the routers may match further hosts.
+    /// The host and path prefixes ([Route#keys]) that a service's Traefik routers match, plus [#ANY_HOST] if the
+    /// routers may match further hosts.
     COVERS;
 
     /// The index key for a Traefik router whose hosts cannot be enumerated.
     public static final String ANY_HOST = "?";
 
-    /// Returns the names under which a service spec is indexed for this kind of link.
+    /// Returns a service's index keys for this relation, such as the names of the Traefik middlewares that the
+    /// service defines.
     public Stream<String> namesOf(ServiceSpec spec) {
         return switch (this) {
             case DEFINES -> TraefikMiddleware.allOf(spec.labels()).keySet().stream();

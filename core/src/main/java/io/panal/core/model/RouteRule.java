@@ -34,7 +34,9 @@ public sealed interface RouteRule {
 
     /// An IP allowlist: clients outside these networks get status 403.
     record Allow(List<String> networks) implements RouteRule {
+        /// The regular expression for one IPv4 octet, 0 to 255.
         private static final String BYTE = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
+        /// Matches an IPv4 address with an optional prefix length.
         private static final Pattern IPV4 = Pattern.compile("(%1$s\\.){3}%1$s(/(3[0-2]|[12]?[0-9]))?".formatted(BYTE));
 
         public Allow {
@@ -43,6 +45,9 @@ public sealed interface RouteRule {
             requireText(String.join(",", networks));
         }
 
+        /// Validates an IP address or CIDR network, and converts IPv6 to the canonical form.
+        ///
+        /// @throws IllegalArgumentException if the text is neither
         static String normalizeNetwork(String text) {
             Optional<Ipv6Subnet> ipv6 = Ipv6Subnet.parse(text);
             require(ipv6.isPresent() || IPV4.matcher(text).matches(), text, "address or network such as 192.0.2.0/24");
@@ -77,6 +82,7 @@ public sealed interface RouteRule {
     /// @param users the htpasswd lines; if empty, every client is rejected
     /// @param userHeader the header that passes the user's name to the application; may be empty
     record Passwords(List<String> users, String realm, String userHeader) implements RouteRule {
+        /// Limits the htpasswd entries of one route.
         private static final int USERS_MAX = 1000;
         /// Matches an htpasswd line with a supported hash. The hash cost is limited, because all routes of a
         /// node share the thread that verifies passwords.
@@ -115,6 +121,8 @@ public sealed interface RouteRule {
     /// @param path the path, including any query
     /// @param headers the headers of the auth response that replace the request's headers
     record ForwardAuth(String service, int port, String path, List<String> headers) implements RouteRule {
+        /// Splits an auth service address such as `login:4180/verify` into service, optional port and optional
+        /// path.
         private static final Pattern ADDRESS = Pattern.compile("(?:http://)?([\\w-]++)(?::([0-9]{1,5}))?(/.*)?");
 
         public ForwardAuth {
@@ -125,6 +133,10 @@ public sealed interface RouteRule {
             requireText(service + path + headers);
         }
 
+        /// Parses an auth service address of the form `SERVICE:PORT/PATH`. The port defaults to 80, and the
+        /// path to `/`.
+        ///
+        /// @param headers the auth response headers to copy to the request
         static ForwardAuth parse(String address, List<String> headers) {
             Matcher parts = ADDRESS.matcher(address.strip());
             if (!parts.matches()) {
@@ -240,6 +252,7 @@ public sealed interface RouteRule {
     @Since("0.3.1")
     record PlainHttp() implements RouteRule {}
 
+    /// Rejects an invalid HTTP header name, and headers that control message framing, such as `Content-Length`.
     private static void requireHeader(String name) {
         require(
                 name.matches("(?i)(?!(content-length|transfer-encoding|te|expect)$)[\\w.-]{1,100}"),
@@ -256,6 +269,7 @@ public sealed interface RouteRule {
         }
     }
 
+    /// Throws an `IllegalArgumentException` saying that `text` is not a valid `kind`, unless `isValid` is true.
     private static void require(boolean isValid, String text, String kind) {
         if (!isValid) {
             throw new IllegalArgumentException("%s is no %s".formatted(Route.quoteForMessage(text), kind));

@@ -13,6 +13,7 @@ import java.util.Optional;
 /// @param idle the time without a request after which the service sleeps
 /// @param cooldown the time for which the load must stay low before tasks are removed
 public record ScalePolicy(long min, long max, Measure measure, double target, Duration idle, Duration cooldown) {
+    /// The common prefix of the autoscaling label keys.
     public static final String PREFIX = "io.panal.scale.";
 
     /// The metric that drives autoscaling.

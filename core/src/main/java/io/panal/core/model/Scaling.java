@@ -19,7 +19,9 @@ public record Scaling(
         List<Step> steps,
         Optional<Step> overload,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isStopped) {
+    /// The state of a service that has never been autoscaled.
     public static final Scaling NONE = new Scaling(0, List.of(), Optional.empty(), false);
+    /// The number of replica count changes kept in a service's autoscaling history.
     private static final int STEPS_KEPT = 10;
 
     /// A change of the replica count in a service's autoscaling history.
@@ -31,8 +33,8 @@ public record Scaling(
         steps = List.copyOf(steps);
     }
 
-    /// Returns a copy with `step` appended to the history of the last ten steps, and with the overload and the
-    /// stop cleared.
+    /// Returns a copy with a replica count change appended to the history of the last ten changes. Clears the
+    /// overload and the stopped-by-user flag.
     public Scaling withStep(Step step) {
         return new Scaling(
                 baseVersion,
@@ -47,6 +49,8 @@ public record Scaling(
         return new Scaling(baseVersion, steps, next, isStopped);
     }
 
+    /// Returns a copy that records where the autoscaler's uninterrupted series of changes began. All changes after
+    /// the service version `version` came from the autoscaler. The value is 0 after a user's change.
     Scaling withBaseVersion(long version) {
         return new Scaling(version, steps, overload, isStopped);
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param deliveredAt the time of the last delivered message or test. A ping or a repeated message sets the time
 ///     only after an error
 public record SentAlerts(List<Problem> problems, String error, Optional<Instant> deliveredAt) {
+    /// The state of an alert receiver to which nothing has been sent.
     public static final SentAlerts NONE = new SentAlerts(List.of(), "", Optional.empty());
 
     public SentAlerts {

@@ -82,6 +82,8 @@ public record Service(
         return withRollback(previous, previousRevision, status, Optional.empty());
     }
 
+    /// Returns the service reverted to the spec `previous`, with `newPreviousSpec` as the target of a later
+    /// rollback.
     private Service withRollback(
             ServiceSpec previous,
             Id<Revision> previousRevision,
@@ -109,7 +111,8 @@ public record Service(
                 : next.withScaledCount(spec.replicas());
     }
 
-    /// Returns an autoscaled service after a user's stop (count 0) or restart (any other count).
+    /// Returns a copy of an autoscaled service with a replica count that a user has set manually. A count of 0
+    /// stops the service, and any other count starts the service again.
     public Service withManualCount(long count, Instant now) {
         ServiceSpec next = count == 0 ? spec.withReplicas(0) : spec.withScaledCount(count);
         Scaling noted = scaling.orElse(Scaling.NONE).withManualCount(next.replicas(), now);
@@ -142,14 +145,16 @@ public record Service(
         return withScaling(spec.withScaledCount(count), based);
     }
 
-    /// Starts the update of a service that is scaled to zero with a single task, so that a broken version fails
-    /// before a request arrives.
+    /// Starts the update of a service that is scaled to zero, by scaling the service to one task. A broken version
+    /// then fails during the update, before a request arrives.
     public Service wakeForUpdate(Instant now) {
         Scaling woken = scaling.orElse(Scaling.NONE).withStep(new Scaling.Step(now, 1, "an update is tried: 1"));
         var status = new UpdateStatus(UpdateState.UPDATING, Optional.of(now), Optional.empty(), "update in progress");
         return withScaling(spec.withScaledCount(1), woken).withUpdateStatus(status);
     }
 
+    /// Returns a copy with another autoscaling state, and with the spec `counted`, which has the new replica
+    /// count.
     private Service withScaling(ServiceSpec counted, Scaling next) {
         return new Service(
                 id,
@@ -293,6 +298,7 @@ public record Service(
             @JsonInclude(Include.ALWAYS) Optional<ServiceSpec.EndpointSpec> spec,
             List<PortConfig> ports,
             List<VirtualIp> virtualIps) {
+        /// The endpoint of a service with no ports or virtual IPs allocated.
         public static final Endpoint NONE = new Endpoint(Optional.empty(), List.of(), List.of());
 
         public Endpoint {
@@ -336,8 +342,8 @@ public record Service(
         return mayRollBack ? previousSpec : Optional.empty();
     }
 
-    /// Returns whether the last update was rolled back automatically. A user's rollback differs by leaving a
-    /// previous spec.
+    /// Returns whether the last update was rolled back automatically. A manual rollback does not count, and is
+    /// recognized by the service still having a previous spec.
     public boolean isRolledBack() {
         return previousSpec.isEmpty()
                 && updateStatus
@@ -373,11 +379,17 @@ public record Service(
 
     /// The phase of a service's rolling update or rollback.
     public enum UpdateState {
+        /// A rolling update is replacing the service's tasks.
         UPDATING,
+        /// The rolling update has stopped after failures.
         PAUSED,
+        /// The rolling update has finished.
         COMPLETED,
+        /// A rollback is replacing the tasks with the previous spec.
         ROLLBACK_STARTED,
+        /// The rollback has stopped after failures.
         ROLLBACK_PAUSED,
+        /// The rollback to the previous spec has finished.
         ROLLBACK_COMPLETED;
 
         /// Returns the state's lower-case name, as in the Engine API.

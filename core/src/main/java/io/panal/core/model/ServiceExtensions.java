@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 /// @param host the container's access to the host; [ServiceHostOptions#NONE] for the normal isolation
 public record ServiceExtensions(
         Map<String, Dependency> dependsOn, Hooks hooks, Optional<Schedule> schedule, ServiceHostOptions host) {
+    /// The value for a service without dependencies, hooks, schedule or host options.
     public static final ServiceExtensions NONE =
             new ServiceExtensions(Map.of(), Hooks.NONE, Optional.empty(), ServiceHostOptions.NONE);
 
@@ -35,6 +36,7 @@ public record ServiceExtensions(
         dependsOn = dependsOn.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(dependsOn));
     }
 
+    /// Collects the dependencies, hooks, schedule and host options from a service's parsed labels.
     static ServiceExtensions of(Settings settings) {
         Hooks hooks = settings.find(Label.HOOKS).orElse(Hooks.NONE);
         return new ServiceExtensions(
@@ -99,8 +101,11 @@ public record ServiceExtensions(
 
     /// The state that a dependency must reach, named as in compose's `depends_on`.
     public enum Condition {
+        /// Waits until the dependency's tasks have started, healthy or not.
         SERVICE_STARTED,
+        /// Waits until the dependency's tasks run and have passed any health check.
         SERVICE_HEALTHY,
+        /// Waits until the dependency's tasks have exited successfully.
         SERVICE_COMPLETED_SUCCESSFULLY;
 
         /// Returns the name used in compose files, such as `service_healthy`.
@@ -129,6 +134,7 @@ public record ServiceExtensions(
             @JsonProperty("pre_start") List<Hook> preStart,
             @JsonProperty("post_start") List<Hook> postStart,
             @JsonProperty("pre_stop") List<Hook> preStop) {
+        /// The value for a task without lifecycle hooks.
         public static final Hooks NONE = new Hooks(List.of(), List.of(), List.of());
 
         public Hooks {
@@ -137,6 +143,7 @@ public record ServiceExtensions(
             preStop = List.copyOf(preStop);
         }
 
+        /// Returns a copy that runs the command with `/bin/sh -c` as the last `pre_stop` hook.
         private Hooks withPreStopAppended(String shellCommand) {
             var last = new Hook(List.of("/bin/sh", "-c", shellCommand), "", false, "", List.of(), "", false);
             return new Hooks(
@@ -250,6 +257,9 @@ public record ServiceExtensions(
         }
     }
 
+    /// Returns the constant whose `spelling` equals `word`.
+    ///
+    /// @throws IllegalArgumentException with a list of the valid spellings, if no constant matches
     private static <E> E parseEnum(E[] values, Function<E, String> spelling, String word) {
         return Arrays.stream(values)
                 .filter(value -> spelling.apply(value).equals(word))

@@ -24,6 +24,7 @@ public record ServiceHostOptions(
         String ipcMode,
         String networkMode,
         long shmSize) {
+    /// The default container isolation, with no privileges, devices or host namespaces.
     public static final ServiceHostOptions NONE =
             new ServiceHostOptions(false, List.of(), List.of(), List.of(), "", "", "", 0);
 

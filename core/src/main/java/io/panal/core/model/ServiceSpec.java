@@ -29,8 +29,8 @@ public record ServiceSpec(
     public static final UpdateConfig DEFAULT_UPDATE = new UpdateConfig(
             1, Optional.empty(), FailureAction.PAUSE, Optional.of(Duration.ofSeconds(5)), 0, Order.STOP_FIRST);
 
-    /// The number of values that [#measure] charges for each list entry in a volume's label, because the label is
-    /// parsed again at each change of the volume.
+    /// The weight of each list entry of a volume label in the spec's size estimate ([#measure]). Such entries
+    /// count extra, because the label is parsed again at each change of the volume.
     private static final int VOLUME_LABEL_ENTRY_VALUES = 10;
 
     public ServiceSpec {
@@ -65,8 +65,8 @@ public record ServiceSpec(
         return mode instanceof Mode.Replicated replicated ? replicated.count() : 0;
     }
 
-    /// Returns whether the tasks run under leases, so that a slot never has two active tasks. The label
-    /// `io.panal.fence` or a volume with automatic failover enables fencing.
+    /// Returns whether the service has split-brain protection: tasks stop when the node loses the leader, so that
+    /// a replica never runs twice. Enabled by the label `io.panal.fence`, or by a volume with automatic failover.
     public boolean isFenced() {
         return settings().value(Label.FENCE)
                 || mounts().stream()
@@ -123,6 +123,7 @@ public record ServiceSpec(
         return new HeapSize(size.bytes(), size.values() + VOLUME_LABEL_ENTRY_VALUES * listEntries);
     }
 
+    /// Returns a copy in replicated mode with exactly `count` replicas, ignoring autoscaling limits.
     ServiceSpec withReplicas(long count) {
         var next = new Mode.Replicated(Optional.of(count));
         return new ServiceSpec(name, labels, taskTemplate, next, updateConfig, rollbackConfig, networks, endpointSpec);
@@ -167,6 +168,7 @@ public record ServiceSpec(
     /// single field: `{"Replicated": {"Replicas": 3}}`.
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     public sealed interface Mode {
+        /// The default service mode: replicated, with one replica.
         Mode REPLICATED_ONCE = new Replicated(Optional.of(1L));
 
         /// The mode of a service that keeps a specified number of tasks running.
@@ -229,8 +231,11 @@ public record ServiceSpec(
 
     /// The action that an update takes if too many new tasks fail.
     public enum FailureAction {
+        /// Stops a failing update, leaving the remaining old tasks in place.
         PAUSE,
+        /// Continues the update despite failed tasks.
         CONTINUE,
+        /// Reverts a failing update to the service's previous spec.
         ROLLBACK;
 
         /// Returns the action's lower-case name, as in the Engine API.
@@ -250,7 +255,9 @@ public record ServiceSpec(
 
     /// Selects whether an update stops the old task before or after starting the new task.
     public enum Order {
+        /// Stops the old task before an update starts the new task.
         STOP_FIRST,
+        /// Keeps the old task running until the update's new task is ready.
         START_FIRST;
 
         /// Returns the Engine API's name: `stop-first` or `start-first`.

@@ -27,11 +27,14 @@ public final class Settings {
     /// The definitions of all labels in [Label], in declaration order.
     public static final List<Setting<?>> ALL = loadDefinitions();
 
+    /// The definitions of all `io.panal.*` labels, by label key.
     private static final Map<String, Setting<?>> BY_KEY = indexDefinitionsByKey();
 
     /// The service labels whose value is the name of a secret.
     public static final List<Setting<String>> SERVICE_SECRETS = List.of(Label.HTTPS_CERTIFICATE, Label.HTTPS_USERS);
 
+    /// Matches likely typos of the label prefix `io.panal.`, such as `io.panel.`, so that such labels are reported
+    /// instead of ignored.
     private static final Pattern MISSPELLED_PREFIX =
             Pattern.compile("(?i)\\s*+((?<exact>io.panal(?![a-z0-9]))|(io.|com.)?p[aeln]{3,5}\\.(?=https|[a-z]+\\.))");
 
@@ -39,11 +42,17 @@ public final class Settings {
     /// have thousands of labels.
     private static final int SUGGESTIONS_MAX = 20;
 
+    /// The parsed value of each valid `io.panal.*` label, by label key.
     private final Map<String, Object> values = new TreeMap<>();
+    /// The errors of unknown, misplaced or invalid labels, in the order found.
     private final List<LabelError> errors = new ArrayList<>();
+    /// The HTTPS routes that the labels request.
     private final RouteClaim routeClaim;
+    /// The autoscaling policy; empty if the scaling labels are missing or invalid.
     private final Optional<ScalePolicy> scalePolicy;
+    /// The dependencies, hooks, schedule and host options that the labels define.
     private final ServiceExtensions extensions;
+    /// A job's parsed cron schedule; empty if the schedule label is missing or invalid.
     private final Optional<Cron> jobSchedule;
 
     Settings(Map<String, String> labels, LabelPlace place) {
@@ -73,7 +82,8 @@ public final class Settings {
         return Labels.of(labels, place).settings();
     }
 
-    /// Returns an equal, immutable map that [#of] parses only once.
+    /// Returns an immutable copy of the labels that caches the parsed settings, so that repeated calls of [#of]
+    /// parse only once.
     public static Map<String, String> withCachedSettings(Map<String, String> labels, LabelPlace place) {
         return Labels.of(labels, place);
     }
@@ -118,8 +128,8 @@ public final class Settings {
                 .orElseGet(() -> setting.defaultValue().orElseThrow().value());
     }
 
-    /// Returns the values of a label family whose key ends with the placeholder `NAME`, keyed and sorted by that
-    /// name.
+    /// Returns the values of a setting that can have several labels, each ending in a user-chosen `NAME`. The map
+    /// is keyed and sorted by that name.
     public <T> Map<String, T> byName(Setting<T> setting) {
         Map<String, T> named = new TreeMap<>();
         values.forEach((key, value) -> {
@@ -157,6 +167,8 @@ public final class Settings {
         return jobSchedule;
     }
 
+    /// Stores the parsed value of one label, or records an error if the label is unknown, invalid or on the wrong
+    /// kind of object.
     private void parse(String key, String text, LabelPlace place) {
         Optional<Setting<?>> found = definition(key);
         if (found.isEmpty()) {
@@ -169,6 +181,7 @@ public final class Settings {
         }
     }
 
+    /// Returns a "did you mean" suffix with the known label that is most similar to an unknown key.
     private static String suggestNearestKey(String key, LabelPlace place) {
         String typed = Printable.line(key, 80);
         Map<String, Setting<?>> candidates = new LinkedHashMap<>();
@@ -201,19 +214,23 @@ public final class Settings {
         }
     }
 
+    /// Returns the first validation error among the labels whose key starts with `prefix`.
     Optional<LabelError> firstErrorWithPrefix(String prefix) {
         return errors.stream().filter(error -> error.label().startsWith(prefix)).findFirst();
     }
 
+    /// Adds a validation error for the label with this key.
     private void recordError(String key, String reason) {
         errors.add(new LabelError("", key, reason));
     }
 
+    /// Casts a parsed label value to the setting's type. The setting serves only to infer that type.
     @SuppressWarnings("unchecked") // only the setting's own parser has put a value under its key
     private static <T> T castValue(Setting<T> unused, Object value) {
         return (T) value;
     }
 
+    /// Reads all label definitions from the constants of [Label], by reflection.
     private static List<Setting<?>> loadDefinitions() {
         List<Setting<?>> rows = new ArrayList<>();
         for (Field row : Label.class.getFields()) {
@@ -226,6 +243,7 @@ public final class Settings {
         return List.copyOf(rows);
     }
 
+    /// Builds the lookup table from label key to label definition.
     private static Map<String, Setting<?>> indexDefinitionsByKey() {
         Map<String, Setting<?>> byKey = new LinkedHashMap<>();
         ALL.forEach(setting -> byKey.put(setting.key(), setting));

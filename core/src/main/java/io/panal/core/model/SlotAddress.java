@@ -3,12 +3,14 @@ package io.panal.core.model;
 import io.panal.core.codec.Since;
 import java.util.List;
 
-/// A stable overlay address that a pinned volume reserves for the replica slot writing to the volume.
+/// An overlay IP address that stays the same when a stateful replica's task is replaced. The node-pinned volume to
+/// which the replica writes holds the reservation.
 ///
 /// @param address the IPv4 address with prefix length, from which the IPv6 addresses are derived
 @Since(SlotAddress.RELEASE)
 public record SlotAddress(Id<Service> service, int slot, Id<Network> network, String address) {
-    /// The first Panal release whose nodes can attach a task while a predecessor still has the same address.
+    /// The first Panal version that supports stable IP addresses for replicas. From this version on, a node can
+    /// attach a task while the replaced task still has the same address.
     public static final String RELEASE = "0.3.1";
 
     /// Returns whether the address is reserved for the task's service and slot.

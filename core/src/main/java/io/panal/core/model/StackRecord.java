@@ -26,10 +26,11 @@ public sealed interface StackRecord {
             refused = List.copyOf(refused);
         }
 
-        /// Returns a copy with the services after another request of the same deployment.
+        /// Returns this deployment record with an updated set of services, after a further request of the same
+        /// `stack deploy`.
         ///
         /// Clients do not mark the last request, so each request resets the outcome to pending, unless the
-        /// release was rolled back.
+        /// deployment was rolled back.
         public StackRelease withServices(Map<String, Id<Revision>> next, List<String> nextRefused) {
             Outcome kept = judgement.verdict() == Verdict.ROLLED_BACK ? judgement : Outcome.PENDING;
             return new StackRelease(number, origin, next, nextRefused, kept);
@@ -40,13 +41,14 @@ public sealed interface StackRecord {
             return new StackRelease(number, origin, services, refused, next);
         }
 
-        /// Returns whether the leader has found the release successful.
+        /// Returns whether this deployment or rollback of the stack has succeeded, according to the leader.
         public boolean hasSucceeded() {
             return judgement.verdict() == Verdict.SUCCEEDED;
         }
     }
 
-    /// The desired state of a service in a stack release. Releases with an identical service share the record.
+    /// A service's configuration, as recorded in a stack's deployment history. Deployments in which the service is
+    /// identical share this record.
     ///
     /// @param deployment the services that share volumes with this service, and the security restrictions
     record Member(ServiceSpec spec, String registryAuth, String managerDigest, Deployment deployment, List<Need> needs)
@@ -56,8 +58,8 @@ public sealed interface StackRecord {
         }
     }
 
-    /// A copy of a removed secret, config or network, kept in the stack's history because a [Member] needs the
-    /// object.
+    /// A copy of a removed secret, config or network, kept in the stack's history because a recorded service
+    /// ([Member]) needs the object for a rollback.
     record Pruned(
             @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
             Stored<?> object) implements StackRecord {}
@@ -79,31 +81,37 @@ public sealed interface StackRecord {
     /// @param returnsTo the number of the release to which a user has rolled back; 0 for a deployment
     record Origin(String stack, String deployment, String caller, Instant at, int returnsTo) {}
 
-    /// The leader's assessment of a stack release, with the cause of any failure.
+    /// The result of a stack deployment, with the cause of any failure.
     ///
     /// @param service the name of the service that caused the failure; empty if there is none
-    /// @param isOpen whether the leader still monitors the release
+    /// @param isOpen whether the leader still monitors the deployment
     record Outcome(Verdict verdict, String service, String cause, boolean isOpen) {
+        /// The outcome of a stack deployment that has neither succeeded nor failed yet.
         public static final Outcome PENDING = new Outcome(Verdict.DEPLOYING, "", "", true);
 
         public Outcome {
             cause = Printable.line(cause, 500);
         }
 
-        /// Returns a copy that the leader no longer monitors. A release that was still deploying becomes
-        /// superseded.
+        /// Returns this stack deployment's outcome marked as final, so that the leader stops monitoring the
+        /// deployment. A deployment that was still in progress becomes superseded.
         public Outcome asFinal() {
             return new Outcome(verdict == Verdict.DEPLOYING ? Verdict.SUPERSEDED : verdict, service, cause, false);
         }
     }
 
-    /// The status of a stack release. If the services differ, the release gets the status that is declared first
-    /// here.
+    /// The outcome of a recorded stack deployment. The constants are in order of precedence: if the services'
+    /// outcomes differ, the first applies to the whole stack.
     enum Verdict {
+        /// The swarm has automatically rolled back a service update of this stack deployment.
         ROLLED_BACK,
+        /// A service of the stack deployment was rejected, or does not run properly.
         FAILED,
+        /// A later change has replaced the stack deployment before the result was known.
         SUPERSEDED,
+        /// The stack deployment's tasks are still starting or being monitored.
         DEPLOYING,
+        /// All services of the stack deployment run stably or have completed.
         SUCCEEDED;
 
         /// Returns the status as text for users, such as `rolled back`.

@@ -27,7 +27,7 @@ public record Standby(
         Optional<Instant> unfitSince,
         Optional<Outage> outage) {
 
-    /// A replication round, which copies a volume's changes to the standby.
+    /// One replication pass, which copies a volume's changes to the replica on another node.
     ///
     /// @param number the round's sequence number; 0 before the first round
     public record Round(long number, Instant startedAt, boolean isRunning) {}
@@ -41,13 +41,14 @@ public record Standby(
     /// @param notice the reason why the standby's node lacks an image; empty if no image is missing
     /// @param isEmpty whether the round found no file in any of the volumes
     public record Copy(long round, Instant at, Duration took, Duration pause, String notice, boolean isEmpty) {
-        /// Returns why the standby's node could not pull the service's image; empty if the node has the image.
+        /// Returns why the node with the volume's replica could not pull the service's image; empty if the
+        /// node has the image.
         public Optional<String> imagePullFailure() {
             return notice.isEmpty() ? Optional.empty() : Optional.of(notice);
         }
     }
 
-    /// The failure of the last replication round to a standby.
+    /// The failure of the last attempt (round) to replicate a volume to another node.
     ///
     /// @param since the start of the first failed round after a successful round
     /// @param isFull whether the node lacks disk space
@@ -68,7 +69,7 @@ public record Standby(
         IMPAIRED
     }
 
-    /// An ongoing period in which a single fault keeps the owner node from serving a volume.
+    /// An ongoing outage of the node that stores a volume's primary copy, with a single cause.
     ///
     /// @param isAnnounced whether the node announced the stop
     /// @param followsBlackout whether the swarm had no leader before, so that the node may just be booting more
@@ -95,14 +96,14 @@ public record Standby(
         }
     }
 
-    /// Creates a standby on `node` that has no copy yet.
+    /// Creates the record of a new volume replica on `node`, with no data copied yet.
     public static Standby create(Id<Node> node, String id, String origin, Instant now) {
         var none = new Round(0, now, false);
         return new Standby(
                 id, origin, node, none, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /// Describes for users the writes that a standby lacks, such as `no write` or `up to 36s of writes`.
+    /// Describes for users the writes that a volume's replica lacks, such as `no write` or `up to 36s of writes`.
     public static String describeLoss(Duration loss) {
         return loss.isZero() ? "no write" : "up to %s of writes".formatted(Durations.format(loss.toNanos()));
     }
@@ -112,16 +113,16 @@ public record Standby(
         return round.isRunning() && round.number() == number;
     }
 
-    /// Returns the standby with replication round `number` running since `now`.
+    /// Returns the volume replica's state with replication round `number` running since `now`.
     public Standby withRoundStarted(long number, Instant now) {
         return new Standby(id, origin, node, new Round(number, now, true), copy, failure, unfitSince, outage);
     }
 
-    /// Returns the standby after the running round has succeeded. The durations reported by the node are clamped
-    /// to the round's duration.
+    /// Returns the volume replica's state after the running replication round has succeeded. The durations
+    /// reported by the node are clamped to the round's duration.
     ///
     /// @param capturedAfter the time from the round's start to the moment that the copy represents
-    /// @param notice the reason why the standby's node lacks an image; empty if no image is missing
+    /// @param notice the reason why the replica's node lacks an image; empty if no image is missing
     public Standby withRoundSucceeded(Duration capturedAfter, Duration pause, String notice, Instant now) {
         Duration took = Duration.between(round.startedAt(), now);
         var next = new Copy(
@@ -134,13 +135,14 @@ public record Standby(
         return withRoundEnded(Optional.of(next), Optional.empty());
     }
 
-    /// Returns the standby with a note on whether the replication round that has just ended found no files.
+    /// Returns the volume replica's state, marked with whether the last replication round found no files.
     public Standby withEmptyCopy(boolean isEmpty) {
         return withRoundEnded(
                 copy.map(made -> new Copy(made.round(), made.at(), made.took(), made.pause(), made.notice(), isEmpty)),
                 failure);
     }
 
+    /// Limits a duration to the range from zero to `limit`.
     private static Duration clamp(Duration time, Duration limit) {
         if (time.isNegative()) {
             return Duration.ZERO;
@@ -148,7 +150,8 @@ public record Standby(
         return time.compareTo(limit) > 0 ? limit : time;
     }
 
-    /// Returns the standby after the running round has failed. The last good copy is kept.
+    /// Returns the volume replica's state after the running replication round has failed. The last good copy is
+    /// kept.
     ///
     /// @param isFull whether the node lacks disk space
     public Standby withRoundFailed(String reason, boolean isFull) {
@@ -156,26 +159,28 @@ public record Standby(
         return withRoundEnded(copy, Optional.of(new Failure(reason, since, isFull)));
     }
 
-    /// Returns the standby with no replication round running. The last good copy is kept.
+    /// Returns the volume replica's state with no replication round running. The last good copy is kept.
     public Standby withRoundCancelled() {
         return withRoundEnded(copy, failure);
     }
 
-    /// Returns the standby without a valid copy, so that no failover uses the node's data until another round has
-    /// succeeded.
+    /// Returns the volume replica's state with the data marked invalid, so that no failover uses the data until
+    /// another replication round has succeeded.
     public Standby withoutCopy() {
         return withRoundEnded(Optional.empty(), failure);
     }
 
+    /// Returns the replica's state after a replication round has ended. `validCopy` describes the usable
+    /// replicated data, and `error` the round's failure, if any.
     private Standby withRoundEnded(Optional<Copy> validCopy, Optional<Failure> error) {
         var endedRound = new Round(round.number(), round.startedAt(), false);
         return new Standby(id, origin, node, endedRound, validCopy, error, unfitSince, outage);
     }
 
-    /// Returns the standby with the current health of the standby's node and the owner node. A state that persists
-    /// keeps the original start time.
+    /// Returns the volume replica's state with the current health of the replica's node and the source node. A
+    /// fault that persists keeps the original start time.
     ///
-    /// @param isFit whether the standby's node is fit for a failover
+    /// @param isFit whether the replica's node is fit for a failover
     public Standby withNodeHealth(boolean isFit, Optional<Outage> ownerOutage, Instant now) {
         Optional<Instant> unfit = isFit ? Optional.empty() : Optional.of(unfitSince.orElse(now));
         Optional<Outage> lasting = ownerOutage.map(

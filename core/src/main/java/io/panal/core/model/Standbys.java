@@ -9,11 +9,12 @@ import java.util.stream.Stream;
 
 /// The replication state of a volume: the current and previous standby replicas, and the last failover.
 ///
-/// @param previous the standbys that get no more rounds, newest first. Each copy is kept until the current standby
-///     has a copy, and then deleted
+/// @param previous the earlier standby replicas, which are no longer updated, newest first. Each is kept until the
+///     current standby has a copy, and then deleted
 /// @param takeover the last failover
 /// @param lastWriteAt the time after which no task can have written to the volume; empty while a task may write
-/// @param failback the owner before the last failover, as long as that node may get the volume back
+/// @param failback the node that stored the volume before the last failover, as long as that node may get the
+///     volume back
 @Since("0.3.0")
 public record Standbys(
         Optional<Standby> current,
@@ -21,10 +22,12 @@ public record Standbys(
         Optional<Standby.Failover> takeover,
         Optional<Instant> lastWriteAt,
         @Since("0.3.1") Optional<Failback> failback) {
+    /// The replication state of a volume with no replica and no past failover.
     static final Standbys NONE =
             new Standbys(Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
-    /// Limits the previous standbys that are tracked. A node deletes an untracked copy after a day anyway.
+    /// Limits how many previous standby replicas of a volume the cluster state remembers. A node deletes an
+    /// untracked replica after a day anyway.
     private static final int PREVIOUS_MAX = 8;
 
     public Standbys {
@@ -46,13 +49,13 @@ public record Standbys(
         return new Standbys(current, previous, takeover, lastWriteAt, next);
     }
 
-    /// Returns the current standby, if any, followed by the previous standbys.
+    /// Returns the volume's current standby replica, if any, followed by the previous replicas.
     public Stream<Standby> all() {
         return Stream.concat(current.stream(), previous.stream());
     }
 
-    /// Returns the state with `next` as the current standby. A standby with another id becomes a previous standby,
-    /// whose copy is invalidated once `next` has a copy.
+    /// Returns a copy with `next` as the volume's current standby replica. Replaced standby replicas are kept as
+    /// previous replicas, and stay usable until `next` has a complete copy.
     public Standbys withCurrent(Standby next) {
         List<Standby> others = all().filter(other -> !other.id().equals(next.id()))
                 .map(other -> next.copy().isPresent() ? other.withoutCopy() : other.withRoundCancelled())
@@ -61,8 +64,7 @@ public record Standbys(
         return new Standbys(Optional.of(next), others, takeover, lastWriteAt, failback);
     }
 
-    /// Returns the state with the matching standbys invalidated and listed as previous, so that the nodes delete
-    /// the copies.
+    /// Returns a copy in which the matching standby replicas are obsolete, so that their nodes delete the data.
     public Standbys retire(Predicate<Standby> which) {
         List<Standby> others = Stream.concat(current.filter(which).stream(), previous.stream())
                 .map(other -> which.test(other) ? other.withoutCopy() : other)
@@ -70,7 +72,7 @@ public record Standbys(
         return new Standbys(current.filter(which.negate()), others, takeover, lastWriteAt, failback);
     }
 
-    /// Returns the state without the matching standbys, for standbys that no longer exist.
+    /// Returns the state without the matching volume replicas, for replicas that no longer exist.
     public Standbys without(Predicate<Standby> which) {
         return new Standbys(
                 current.filter(which.negate()),
@@ -80,9 +82,10 @@ public record Standbys(
                 failback);
     }
 
-    /// Returns the standbys after the volume has begun a new ownership epoch.
+    /// Returns the replication state after the volume has changed owner or data, which begins a new ownership
+    /// epoch.
     ///
-    /// A standby on the new owner node is retired, as are all standbys if there is no owner.
+    /// A replica on the new owner node is retired, as are all replicas if there is no owner.
     ///
     /// @param isMoved whether the volume has the same data as before; otherwise all copies are invalidated
     Standbys forNewEpoch(Optional<Id<Node>> owner, boolean isMoved) {

@@ -7,12 +7,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The stored status of the backups of the swarm's state.
+/// The status of the swarm-state backups, as stored in the cluster state.
 ///
-/// @param author the name with which a restored swarm marks new snapshots; empty if the swarm was never restored
+/// @param author the name that distinguishes a restored swarm's new snapshots from the original swarm's snapshots;
+///     empty if the swarm was never restored
 /// @param last the last attempt to back up the state
 public record SwarmBackupState(String author, Optional<Attempt> last) {
+    /// The state of a swarm that was never backed up or restored.
     static final SwarmBackupState NONE = new SwarmBackupState("", Optional.empty());
+    /// The key of the swarm label with the backup author, for managers of Panal 0.2.0. The author is the name that
+    /// distinguishes a restored swarm's backup snapshots from the original swarm's snapshots.
     private static final String AUTHOR = "io.panal.backup.author";
 
     /// The result of an attempt to back up the swarm's state.
@@ -21,8 +25,8 @@ public record SwarmBackupState(String author, Optional<Attempt> last) {
     /// @param warning a fault that did not prevent the backup; empty if there is none
     public record Attempt(Instant startedAt, String error, String warning) {}
 
-    /// Returns a copy with the name that distinguishes a restored swarm's snapshots from the original swarm's
-    /// snapshots.
+    /// Returns a copy with another name for tagging this swarm's backups. The name distinguishes a restored
+    /// swarm's snapshots from the original swarm's snapshots.
     public SwarmBackupState withAuthor(String next) {
         return new SwarmBackupState(next, last);
     }

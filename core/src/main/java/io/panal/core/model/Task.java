@@ -52,6 +52,7 @@ public record Task(
             List<Instant> restarts,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashes,
             Optional<Fence> fence) {
+        /// The timing of a new task: no start delay, no restart history and no lease.
         public static final Timing AT_ONCE =
                 new Timing(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
 
@@ -81,25 +82,28 @@ public record Task(
             boolean isEnforced,
             @Since("0.3.1") Optional<Duration> extendedAt,
             Optional<Instant> expiredAt) {
-        /// Creates a fence whose lease is neither extended nor expired.
+        /// Creates a task's split-brain protection, with a lease (permission to run) that is neither extended
+        /// nor expired.
         public Fence(String service, long number, boolean isEnforced) {
             this(service, number, isEnforced, Optional.empty(), Optional.empty());
         }
 
-        /// Returns a copy which records that the node is known to stop the task when the lease expires.
+        /// Returns a copy which records that split-brain protection is active: the node will stop the task
+        /// when the task's lease from the leader expires.
         public Fence markEnforced() {
             return new Fence(service, number, true, extendedAt, expiredAt);
         }
 
-        /// Returns the fence after the leader has granted a lease, with any expiry cleared.
+        /// Returns a copy with any expiry cleared, after the leader has renewed the task's lease (permission
+        /// to run).
         ///
         /// @param nextExtendedAt the node's uptime at the request for a long lease; empty for a normal lease
         public Fence withLeaseRenewed(Optional<Duration> nextExtendedAt) {
             return new Fence(service, number, isEnforced, nextExtendedAt, Optional.empty());
         }
 
-        /// Returns a copy that records the expiry time of the lease, unless an earlier leader has recorded a
-        /// time.
+        /// Returns a copy that marks the task's fencing lease as expired at `at`. An expiry time that an
+        /// earlier leader has recorded is kept.
         public Fence withLeaseExpired(Instant at) {
             return new Fence(service, number, isEnforced, extendedAt, Optional.of(expiredAt.orElse(at)));
         }
@@ -163,19 +167,21 @@ public record Task(
         return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
     }
 
-    /// Returns a copy with another lease state; empty lets the task run without a lease.
+    /// Returns a copy with another state of split-brain protection; empty lets the task run without a lease from
+    /// the leader.
     public Task withFence(Optional<Fence> fence) {
         var next = new Timing(pace.startAfter(), pace.runningSince(), pace.restarts(), pace.crashes(), fence);
         return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
     }
 
-    /// Returns the task's lease state; empty if the task may run without a lease.
+    /// Returns the task's split-brain protection, which stops the task when the node loses the leader; empty for
+    /// an ordinary task.
     public Optional<Fence> fence() {
         return pace.fence();
     }
 
-    /// Returns whether the node is known to stop the task when the lease expires. The leader must not abandon such
-    /// a task before the expiry.
+    /// Returns whether the node is known to stop the task when the leader's lease (permission to run) expires. The
+    /// leader must not abandon such a task before the expiry.
     public boolean isLeased() {
         return pace.fence().isPresent() && pace.fence().get().isEnforced();
     }
@@ -236,6 +242,7 @@ public record Task(
         return new Task(id, meta, origin, nodeId, desiredState, next, reportedStatus, networksAttachments);
     }
 
+    /// Returns whether the task is assigned or preassigned to a node.
     private boolean hasNode() {
         return nodeId.isPresent();
     }

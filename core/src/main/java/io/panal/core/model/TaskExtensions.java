@@ -10,12 +10,14 @@ import java.util.stream.Stream;
 
 /// The lifecycle hooks and host options of a task: the part of [ServiceExtensions] that the task's node needs.
 public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
+    /// The value for a task without lifecycle hooks or host options.
     public static final TaskExtensions NONE = new TaskExtensions(Hooks.NONE, ServiceHostOptions.NONE);
 
     /// The names of the settings that an administrator must allow, because each removes some isolation between
     /// container and host.
     public static final List<String> HOST_PRIVILEGES = List.of("privileged", "devices", "pid", "ipc");
 
+    /// The PID or IPC mode that shares the host's namespace.
     private static final String HOST = "host";
 
     public TaskExtensions {

@@ -18,7 +18,7 @@ public record TaskSpec(
         Optional<LogDriver> logDriver,
         @Unsigned @JsonInclude(Include.ALWAYS) long forceUpdate,
         String runtime) {
-    /// A placeholder for records that need no spec.
+    /// A task spec with no settings, used as a placeholder where the spec is irrelevant.
     public static final TaskSpec EMPTY = new TaskSpec(
             Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Optional.empty(), 0, "");
 
@@ -85,6 +85,7 @@ public record TaskSpec(
             @JsonInclude(Include.NON_DEFAULT) long nanoCpus,
             @JsonInclude(Include.NON_DEFAULT) long memoryBytes,
             List<GenericResource> genericResources) {
+        /// The amount with no CPU, memory or generic resources.
         public static final Resources NONE = new Resources(0, 0, List.of());
 
         public Resources {
@@ -113,8 +114,11 @@ public record TaskSpec(
             Optional<Duration> window) {
         /// Selects which ended tasks are replaced (`--restart-condition`).
         public enum Condition {
+            /// Never restarts an ended task.
             NONE,
+            /// Restarts an ended task unless the task has completed successfully.
             ON_FAILURE,
+            /// Restarts an ended task regardless of the exit code; the default.
             ANY;
 
             /// Returns the Engine API's name, such as `on-failure`.

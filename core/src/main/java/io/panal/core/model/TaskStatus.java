@@ -36,9 +36,11 @@ public record TaskStatus(
 
     /// The machine-readable category of a task's error, for the errors that affect decisions.
     public enum Reason {
+        /// The scheduler has found no node that can run the task.
         NO_SUITABLE_NODE,
         /// The task waits for another service, or for the `pre_start` commands of the task's own service.
         DEPENDENCY,
+        /// The task waits for a volume, for example because the volume is moving or on a node that is down.
         VOLUME_UNAVAILABLE,
         /// Another service writes to a volume of the task.
         VOLUME_IN_USE,
@@ -46,10 +48,12 @@ public record TaskStatus(
         OUT_OF_MEMORY,
         /// The task's image is neither on the node nor available from a registry.
         IMAGE_UNAVAILABLE,
-        /// The task must wait, because the previous task of the fenced slot may still be active.
+        /// Split-brain protection delays the task, because the replica's previous task may still be running.
         SLOT_FENCED,
-        /// The node has stopped the fenced task, because the lease has expired.
+        /// Split-brain protection has stopped the task, because the leader's lease (permission to run) has
+        /// expired.
         LEASE_ENDED,
+        /// The task's error fits no specific category.
         OTHER;
 
         /// Derives the category from an error message that has arrived without a category: through the Engine
@@ -103,6 +107,7 @@ public record TaskStatus(
 
     /// The ports that a task publishes in host mode.
     public record PortStatus(List<PortConfig> ports) {
+        /// The status of a task that publishes no host-mode ports.
         public static final PortStatus NONE = new PortStatus(List.of());
 
         public PortStatus {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// `.Node.Platform.OS`, `.Task.ID`, `.Task.Name`, `.Task.Slot`, and `{{index .Service.Labels "name"}}` for a
 /// label. A quoted string is inserted literally: `{{"{{"}}` inserts two braces.
 public final class TaskTemplate {
+    /// The names of Docker's service, node and task placeholders, except the labels.
     private static final List<String> PLACEHOLDERS = List.of(
             ".Service.ID",
             ".Service.Name",
@@ -34,30 +35,37 @@ public final class TaskTemplate {
             ".Task.ID",
             ".Task.Name",
             ".Task.Slot");
+    /// The Go template functions `join` and `index`, by name.
     private static final Map<String, TemplateFunction> FUNCTIONS = functions();
 
     /// The stand-in value of every placeholder during validation. The value is as long as an id, so that a
     /// template can take a substring.
     private static final String DUMMY_VALUE = "1".repeat(25);
 
-    /// Limits the work of expanding all templates of a task, in characters.
+    /// The maximum number of characters that may be processed to expand all Go templates of one task.
     private static final int TASK_WORK_MAX = 2 << 20;
 
-    /// Limits the work, in characters, of expanding a name that managers compute for every task or slot.
+    /// Limits the characters processed when expanding the Go template in a name. Managers expand such names for
+    /// every task or replica slot.
     private static final int NAME_WORK_MAX = 64 << 10;
 
-    /// Limits the expansion work for a non-admin user's task to the size limit of such a spec, so that templates
-    /// take no more of a node's memory than plain text could.
+    /// Limits how much text the Go templates in a non-admin user's task may process. Equals the size limit of such
+    /// a user's spec, so that templates take no more of a node's memory than plain text could.
     private static final int DEPLOYER_WORK_MAX = 64 << 10;
 
     /// The maximum length of a DNS name (RFC 1035, 2.3.4).
     private static final int HOSTNAME_CHARACTERS_MAX = 253;
 
+    /// The start of a placeholder that reads a service label as `.Service.Labels.NAME`.
     private static final String LABEL_PREFIX = ".Service.Labels.";
+    /// The start of a placeholder that reads a service label as `index .Service.Labels "NAME"`.
     private static final String LABEL_INDEX_PREFIX = "index .Service.Labels ";
 
+    /// The replacement text of each known placeholder, by a name such as `.Task.Slot`.
     private final Map<String, String> values = new TreeMap<>();
+    /// The service's labels, which templates read as `.Service.Labels`.
     private final Map<String, String> labels;
+    /// Limits the characters that this instance's template expansions may process in total.
     private final WorkBudget budget;
 
     /// The ids and names of a task that placeholders can insert.
@@ -83,6 +91,7 @@ public final class TaskTemplate {
         addNode(node, description);
     }
 
+    /// Sets the values of the `.Node.*` placeholders.
     private void addNode(Id<Node> node, Node.Description description) {
         values.put(".Node.ID", node.value());
         values.put(".Node.Hostname", description.hostname());
@@ -111,14 +120,16 @@ public final class TaskTemplate {
         return template;
     }
 
-    /// Returns an expander with the same values and the smaller work limit for a non-admin user's task.
+    /// Returns a copy of this template expander for a non-admin user's task, with a lower limit on the cost of
+    /// expanding a template.
     public TaskTemplate withDeployerBudget() {
         var template = new TaskTemplate(labels, DEPLOYER_WORK_MAX);
         template.values.putAll(values);
         return template;
     }
 
-    /// Returns an expander in which each value is as long as the longest task name, to check size budgets.
+    /// Returns a template expander for checking size limits against the worst case. Each placeholder expands to a
+    /// dummy value as long as the longest task name.
     public static TaskTemplate forWorstCaseSize(Map<String, String> labels) {
         var template = new TaskTemplate(labels, TASK_WORK_MAX);
         PLACEHOLDERS.forEach(name -> template.values.put(name, DUMMY_VALUE.repeat(5)));
@@ -138,7 +149,8 @@ public final class TaskTemplate {
         return template;
     }
 
-    /// Returns an expander with the values that all tasks of a slot would have on `node`.
+    /// Returns a template expander for a service's replica on a given node. The expander knows only the
+    /// placeholder values that stay the same across the replica's tasks.
     public static TaskTemplate ofSlotOn(Service service, int slot, Node node) {
         TaskTemplate template = ofSlot(service, slot);
         node.description().ifPresent(description -> template.addNode(node.id(), description));
@@ -153,13 +165,15 @@ public final class TaskTemplate {
         return expandWithin(text, budget);
     }
 
-    /// Expands a host name template like [#expand(String)], with a smaller budget, for a name that is sent to
-    /// every node of a network. Also returns empty if the result is too long for DNS.
+    /// Expands the placeholders in a task's host name, like [#expand(String)]. Allows less template work, because
+    /// the name is sent to every node of a network. Also returns empty if the result is too long for DNS.
     public Optional<String> expandHostname(String text) {
         return expandWithin(text, new WorkBudget(NAME_WORK_MAX))
                 .filter(name -> name.length() <= HOSTNAME_CHARACTERS_MAX);
     }
 
+    /// Renders an untrusted Go template. Returns empty if the template is invalid, or exceeds the character limit
+    /// `work`.
     private Optional<String> expandWithin(String text, WorkBudget work) {
         return text.contains("{{")
                 ? GoTemplate.renderUntrusted(text, FUNCTIONS, buildContext(""), work)
@@ -183,6 +197,7 @@ public final class TaskTemplate {
         return new Row("template.Context", fields);
     }
 
+    /// Creates the Go template functions `join` and `index`, by name.
     private static Map<String, TemplateFunction> functions() {
         Map<String, TemplateFunction> functions = new TreeMap<>();
         functions.put(

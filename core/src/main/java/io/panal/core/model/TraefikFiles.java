@@ -34,21 +34,25 @@ public record TraefikFiles(
         String constraints,
         boolean exposesByDefault,
         @Since("0.3.1") Map<String, String> targets) {
+    /// The value for a swarm that has imported no Traefik configuration.
     public static final TraefikFiles NONE =
             new TraefikFiles(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), "", false, Map.of());
 
     /// The first Panal release that reads the secret with Traefik's configuration.
     public static final String RELEASE = "0.3.0";
 
+    /// The suffix of names that are defined in Traefik's configuration files, as in `auth@file`.
     public static final String PROVIDER = "@file";
 
+    /// Matches one optionally negated `Label(key, value)` term of Traefik's `constraints` expression.
     private static final Pattern CONSTRAINT =
             Pattern.compile("\\s*(!?)Label\\(\\s*[`\"]([^`\"]+)[`\"]\\s*,\\s*[`\"]([^`\"]*)[`\"]\\s*\\)\\s*");
 
     /// Matches the customary names of the labels that select a Traefik instance, such as
     /// `traefik.constraint-label`. Any other unknown label may be a misspelled access restriction.
     private static final Pattern CONSTRAINT_NAME = Pattern.compile("(?i)traefik\\.(constraint[\\w.-]*|tags?)");
-    /// Matches the values of constraint labels that suggest a Traefik for a private network.
+    /// Matches words such as `internal` or `vpn` in Traefik constraint labels, which suggest that a service is not
+    /// meant to be public.
     private static final Pattern PRIVATE_VALUE =
             Pattern.compile("(?i)priv|intern(?!et)|intra|vpn|admin|(?<![a-z])(lan|local|int|office|false)(?![a-z])");
 
@@ -105,8 +109,8 @@ public record TraefikFiles(
         return Release.neededBy(this).orElse(hasExtendedName ? Route.EXTENDED_RELEASE : RELEASE);
     }
 
-    /// Returns a warning if a service's constraint label is assumed to select a public Traefik instance, although
-    /// the settings do not list the label's value.
+    /// Warns that Panal treats a service as public, although the service's constraint label may have selected a
+    /// private Traefik instance. Applies to label values that `--traefik-constraint-labels` does not list.
     public Optional<String> constraintWarning(ServiceSpec spec, HttpsSettings settings) {
         return unconfirmedConstraints(spec, settings)
                 .findFirst()
@@ -115,8 +119,8 @@ public record TraefikFiles(
                                 .formatted(Route.quoteForMessage(label.toString())));
     }
 
-    /// Returns a service's Traefik constraint labels whose values the settings do not list as public; none if
-    /// Traefik's static configuration is known.
+    /// Returns the labels that may restrict a service to a non-public Traefik instance: the constraint labels
+    /// whose values the settings do not list as public. Returns none if Traefik's static configuration is known.
     private Stream<Map.Entry<String, String>> unconfirmedConstraints(ServiceSpec spec, HttpsSettings settings) {
         return hasEntryPoints()
                 ? Stream.empty()
@@ -125,8 +129,9 @@ public record TraefikFiles(
                                 .noneMatch(label.getValue().strip()::equalsIgnoreCase));
     }
 
-    /// Returns why a public Traefik may have ignored a service, such as a missing `traefik.enable`, unmatched
-    /// constraints, or a label that may select a private instance; empty if Traefik would serve the service.
+    /// Returns why a service's Traefik labels may not be meant for public access; empty if a public Traefik would
+    /// serve the service. Reasons include a missing `traefik.enable`, unmatched constraints, and a label that may
+    /// select a private Traefik instance.
     public Optional<String> exclusionReason(ServiceSpec spec, HttpsSettings settings) {
         Map<String, String> labels = spec.labels();
         if (!TraefikLabels.isEnabled(labels)

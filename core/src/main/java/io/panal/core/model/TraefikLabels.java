@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 /// An unsupported label that could restrict or change a request fails the whole parse, because that label may be
 /// the password protection.
 final class TraefikLabels {
+    /// The key of the label that exposes a service through Traefik.
     static final String ENABLE = "traefik.enable";
+    /// The error for Traefik labels that are set on the containers instead of the service.
     static final String MISPLACED_MESSAGE =
             "Traefik's labels must be labels of the service, under deploy.labels, not of its containers";
 
@@ -46,33 +48,49 @@ final class TraefikLabels {
     private static final Pattern TRAEFIK_1_LABEL = Pattern.compile(
             "traefik\\.(?!(http|tcp|udp)\\.)([^.]+\\.)?(port|protocol|weight|domain|backend|frontend|redirectorservice)(\\..*)?");
 
-    /// Matches the custom `traefik.*` label keys that Traefik reads only in provider constraints.
+    /// Matches the user-defined `traefik.*` label keys, which configure no routing. Traefik uses such labels only
+    /// to filter services, in a provider's `constraints`.
     private static final Pattern CONSTRAINT_MARKER =
             Pattern.compile("(?s)traefik\\.(?!http|tcp|udp|tls|docker|swarm|enable).*");
 
+    /// Matches the keys of Traefik's health check labels, which Panal ignores with a warning.
     private static final Pattern HEALTH_CHECK =
             Pattern.compile("traefik\\.http\\.services\\.[^.]+\\.loadbalancer\\.healthcheck\\..+");
+    /// Matches the keys of Traefik's sticky session labels, which Panal ignores with a warning.
     private static final Pattern STICKY =
             Pattern.compile("traefik\\.http\\.services\\.[^.]+\\.loadbalancer\\.sticky(\\..+)?");
+    /// Matches the keys of Traefik's TCP and UDP labels, which Panal ignores with a warning.
     private static final Pattern NOT_HTTP = Pattern.compile("traefik\\.(tcp|udp)\\..+");
+    /// Matches the key of an HTTP router label, capturing the router's name and the option.
     private static final Pattern ROUTER = Pattern.compile("(?i)traefik\\.http\\.routers\\.([^.]+)\\.(.+)");
+    /// Matches the key of the label with a backend's port, capturing the Traefik service's name.
     private static final Pattern PORT =
             Pattern.compile("traefik\\.http\\.services\\.([^.]+)\\.loadbalancer\\.server\\.port");
+    /// Matches the key of the label with a backend's URL scheme, capturing the Traefik service's name.
     private static final Pattern SCHEME =
             Pattern.compile("traefik\\.http\\.services\\.([^.]+)\\.loadbalancer\\.server\\.scheme");
+    /// The names of the Traefik entry points that are assumed to serve HTTP without TLS.
     private static final List<String> PLAIN_ENTRY_POINTS = List.of("web", "http");
 
+    /// Limits the Traefik routers in one service's labels.
     private static final int ROUTERS_MAX = 100;
 
+    /// The parsed router options, by lower-case router name and then by option name.
     private final Map<String, Map<String, String>> routers = new TreeMap<>();
+    /// The container port of each Traefik service, by that service's name.
     private final Map<String, Integer> ports = new TreeMap<>();
+    /// The backend scheme (`http`, `https` or `h2c`) of each Traefik service, by that service's name.
     private final Map<String, String> schemes = new TreeMap<>();
+    /// The errors found in the labels. Any error leaves the service without routes.
     private final List<String> problems = new ArrayList<>();
+    /// The messages about Traefik features that Panal ignores.
     private final Set<String> warnings = new TreeSet<>();
+    /// Indicates that a label in Traefik 1 syntax restricts access by authentication or IP allowlist.
     private boolean hasGuardOfTraefik1;
 
     private TraefikLabels() {}
 
+    /// Returns whether the labels set `traefik.enable` to true.
     static boolean isEnabled(Map<String, String> labels) {
         return Booleans.isTrue(labels.getOrDefault(ENABLE, ""));
     }
@@ -103,11 +121,13 @@ final class TraefikLabels {
                 .toList();
     }
 
+    /// Returns whether a Traefik label is supported, or can be ignored without weakening access control.
     private static boolean isHarmless(String name, String value) {
         return !name.contains("=")
                 && HARMLESS.matcher(name + "=" + value.toLowerCase(Locale.ROOT)).matches();
     }
 
+    /// Returns the error for an unsupported Traefik label, and hides a value that could be a password hash.
     private static String unsupportedLabelMessage(String name, String value) {
         // Other values may be the hashes of passwords.
         String redactedValue = name.matches("(?i).*(constraint|\\.loadbalancer\\.).*") ? value : "...";
@@ -115,6 +135,7 @@ final class TraefikLabels {
                 .formatted(Route.quoteForMessage(name + "=" + redactedValue), Label.HTTPS);
     }
 
+    /// Translates a service's Traefik labels to HTTPS routes, or to a rejection with the first error.
     private RouteClaim read(Map<String, String> labels) {
         new TreeMap<>(labels).forEach((name, value) -> parseLabel(name, value.strip()));
         boolean hasDashboard = routers.values()
@@ -182,6 +203,7 @@ final class TraefikLabels {
                 && hosts(router).equals(List.of(Route.ANY_HOST));
     }
 
+    /// Records one Traefik label as a router option, port or scheme, or adds a warning or error for the label.
     private void parseLabel(String originalKey, String value) {
         String name = originalKey.toLowerCase(Locale.ROOT);
         Matcher router = ROUTER.matcher(originalKey);
@@ -230,6 +252,7 @@ final class TraefikLabels {
         }
     }
 
+    /// Returns whether a Traefik router's options enable TLS, or name an entry point other than `web` and `http`.
     private static boolean hasTls(Map<String, String> router) {
         return !PLAIN_ENTRY_POINTS.containsAll(entryPoints(router))
                 || Booleans.isTrue(router.getOrDefault("tls", ""))
@@ -242,15 +265,18 @@ final class TraefikLabels {
         return !hasTls(router) && !entryPoints(router).isEmpty();
     }
 
+    /// Returns the entry point names listed in a Traefik router's options.
     private static List<String> entryPoints(Map<String, String> router) {
         return ValueType.split(router.getOrDefault("entrypoints", ""));
     }
 
+    /// Returns the host names that a Traefik router's `rule` option matches.
     private static List<String> hosts(Map<String, String> router) {
         return new TraefikRule(router.getOrDefault("rule", ""), 1)
                 .routes().stream().map(Route::host).toList();
     }
 
+    /// Builds a Traefik router's routes from the options, and records an error for a missing or unsupported rule.
     private RouteClaim.Router parseRouter(String name, Map<String, String> options) {
         String text = options.getOrDefault("rule", "");
         int port = resolveTargetPort(options);

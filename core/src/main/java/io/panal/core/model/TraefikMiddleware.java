@@ -24,9 +24,10 @@ import java.util.stream.Stream;
 ///
 /// @param options the options, by lower-case name, such as `basicauth.users`
 public record TraefikMiddleware(Map<String, String> options) {
+    /// Matches the key of a Traefik middleware label, capturing the middleware's name and the option.
     private static final Pattern LABEL = Pattern.compile("(?is)traefik\\.http\\.middlewares\\.([^.]+)\\.(.+)");
-    /// Matches, as `NAME=VALUE`, every middleware option that [#toRules] handles or that requests Panal's fixed
-    /// behaviour.
+    /// Matches the Traefik middleware options that Panal supports, as `NAME=VALUE`. An option is supported if
+    /// [#toRules] translates the option, or if Panal always behaves as the option requests.
     private static final Pattern SUPPORTED_OPTION = Pattern.compile("""
             (?xsi) ( chain\\.middlewares | ip(allow|white)list\\.sourcerange | ratelimit\\.(average|period|burst)
                    | basicauth\\.(users|realm|removeheader|headerfield)
@@ -49,7 +50,9 @@ public record TraefikMiddleware(Map<String, String> options) {
             | buffering\\.max(request|response)bodybytes=0
             | ( ip(allow|white)list | ratelimit\\.sourcecriterion )\\.ipstrategy\\.depth=[01]""");
 
+    /// The key of the middleware option with the URL of the forward-auth service.
     private static final String ADDRESS = "forwardauth.address";
+    /// The key of the middleware option with the path of an htpasswd file.
     private static final String USERS_FILE = "basicauth.usersfile";
     /// The policy response headers. Each name, without hyphens, is also an option of Traefik's `headers`
     /// middleware.
@@ -219,6 +222,8 @@ public record TraefikMiddleware(Map<String, String> options) {
         };
     }
 
+    /// Translates the `forwardauth` address to a proxy rule that copies `headers` from the auth response to the
+    /// request.
     private RouteRule.ForwardAuth forwardAuthRule(List<String> headers) {
         return RouteRule.ForwardAuth.parse(stringOption(ADDRESS).replaceFirst("^http://tasks\\.", "http://"), headers);
     }
@@ -244,8 +249,10 @@ public record TraefikMiddleware(Map<String, String> options) {
                 replacement.group(1));
     }
 
-    /// Returns no rules for an `errors` middleware that is safe to ignore, and otherwise throws. An error page for
-    /// a success status hides the application, and a page for 401 alone lets users sign in.
+    /// Checks that Traefik's `errors` middleware is safe to ignore, because Panal has no error pages. Returns no
+    /// rules if so, and otherwise rejects the middleware.
+    ///
+    /// An error page for a success status may hide the application, and a page for 401 may be the sign-in page.
     private List<RouteRule> validateErrorPages() {
         if (!listOption("errors.status").stream().allMatch(range -> range.matches("(?!401)[45][0-9-]+"))) {
             throw new IllegalArgumentException(
@@ -254,6 +261,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         return List.of();
     }
 
+    /// Translates a `ratelimit` middleware to a token bucket rule; no rule if the average is 0.
     private List<RouteRule> rateLimitRules() {
         String written = options.getOrDefault("ratelimit.period", "1");
         Duration period = Durations.parse(written.matches("[0-9]+") ? written + "s" : written)
@@ -265,6 +273,8 @@ public record TraefikMiddleware(Map<String, String> options) {
                         new RouteRule.RateLimit(period.dividedBy(average), Math.max(1, intOption("ratelimit.burst"))));
     }
 
+    /// Translates a `basicauth` middleware to a password check, followed by the removal of `Authorization` if
+    /// requested.
     private List<RouteRule> basicAuthRules() {
         var check = new RouteRule.Passwords(
                 ValueType.split(stringOption("basicauth.users")),
@@ -301,6 +311,9 @@ public record TraefikMiddleware(Map<String, String> options) {
         throw new IllegalArgumentException("Panal understands only redirects from one host to another");
     }
 
+    /// Translates a `headers` middleware to rules for CORS, security headers and custom headers.
+    ///
+    /// @throws IllegalArgumentException if the middleware does not allow `host`
     private List<RouteRule> headerRules(String host) {
         List<String> allowed = listOption("headers.allowedhosts");
         if ((!allowed.isEmpty() && !allowed.contains(host))
@@ -351,6 +364,8 @@ public record TraefikMiddleware(Map<String, String> options) {
         return rules;
     }
 
+    /// Returns the allowed CORS origins from the literal and the regex options, with `.DOMAIN` standing for
+    /// subdomains.
     private List<String> corsOrigins() {
         List<String> origins = new ArrayList<>(listOption("headers.accesscontrolalloworiginlist"));
         origins.removeIf(origin -> origin.startsWith("."));
@@ -369,24 +384,29 @@ public record TraefikMiddleware(Map<String, String> options) {
         return origins;
     }
 
+    /// Returns `value` if the boolean option `headers.OPTION` is true, and otherwise an empty string.
     private String headerValueIfEnabled(String option, String value) {
         return booleanOption("headers." + option) ? value : "";
     }
 
+    /// Returns the comma-separated values of a middleware option; empty if the option is not set.
     private List<String> listOption(String option) {
         return ValueType.split(stringOption(option));
     }
 
+    /// Returns the value of a middleware option; an empty string if the option is not set.
     private String stringOption(String option) {
         return options.getOrDefault(option, "");
     }
 
+    /// Parses a middleware option as a boolean; false if the option is not set.
     private boolean booleanOption(String option) {
         return Booleans.parse(options.getOrDefault(option, "false"))
                 .orElseThrow(() ->
                         new IllegalArgumentException("its option %s is neither true nor false".formatted(option)));
     }
 
+    /// Parses a middleware option as a non-negative integer; 0 if the option is not set.
     private int intOption(String option) {
         if (!stringOption(option).matches("[0-9]{0,9}")) {
             throw new IllegalArgumentException("its option %s is no number".formatted(option));
@@ -394,7 +414,8 @@ public record TraefikMiddleware(Map<String, String> options) {
         return Integer.parseInt("0" + stringOption(option));
     }
 
-    /// Describes the consequence of ignoring a middleware type that restricts no access.
+    /// Explains to the user how requests behave differently because Panal ignores a Traefik middleware type. Panal
+    /// ignores only types that do not restrict access.
     ///
     /// @return empty if Panal does not ignore the type
     private static Optional<String> effectOfOmitting(String type) {

@@ -15,9 +15,13 @@ import java.util.stream.Stream;
 /// An unsupported matcher counts as true, even after `!`, so the routes still show which requests the rule may
 /// match.
 final class TraefikRule {
+    /// Matches one token of a Traefik rule: a quoted string, a word, an operator or another single character.
     private static final Pattern TOKEN = Pattern.compile("`[^`]*+`|\"[^\"\\\\]*+\"|\\w++|&&|\\|\\||\\S");
+    /// The longest host, path or regex argument of a matcher that is analysed.
     private static final int EXPRESSION_CHARACTERS_MAX = 500;
+    /// Limits the nesting of parentheses and negations in a Traefik rule.
     private static final int DEPTH_MAX = 20;
+    /// Limits the alternative host and path combinations into which a Traefik rule expands.
     private static final int MATCHES_MAX = 200;
     /// Limits the host and path combinations created while parsing all rules of a service. Each `&&` multiplies
     /// the combinations.
@@ -29,6 +33,7 @@ final class TraefikRule {
     /// A combination of host and path that a rule matches, minus the hosts and paths of negated matchers. A rule
     /// is a list of such alternatives. An empty host or path matches everything.
     private record Match(String host, String path, List<String> excludedHosts, List<String> excludedPaths) {
+        /// The parsed form of a Traefik rule that matches every host and path.
         static final List<Match> ALL = List.of(new Match("", ""));
 
         Match(String host, String path) {
@@ -46,8 +51,8 @@ final class TraefikRule {
                     || excludedPaths.stream().anyMatch(excluded -> Route.includes(excluded, path));
         }
 
-        /// Returns a route rule for the excluded hosts and paths that lie within this match; empty if there
-        /// are none.
+        /// Converts this match's negated (`!`) hosts and paths to a proxy rule that excludes those requests;
+        /// empty if no negation applies.
         List<RouteRule> exclusions() {
             List<String> hosts = host.isEmpty() ? excludedHosts : List.of();
             List<String> paths = excludedPaths.stream()
@@ -57,19 +62,26 @@ final class TraefikRule {
         }
     }
 
+    /// The tokens of the rule that the parser has not consumed yet.
     private final Deque<String> tokens = new ArrayDeque<>();
+    /// The routes into which the Traefik rule was translated.
     private final List<Route> routes = new ArrayList<>();
+    /// Approximates the hosts of the rule's parts that Panal cannot translate, such as a host regex. Each entry
+    /// lists the substrings that a hostname must contain to match one part.
     private final List<List<String>> vagueHosts = new ArrayList<>();
+    /// Becomes false when any part of the rule cannot be translated exactly.
     private boolean isUnderstood = true;
 
+    /// Measures the parsing work so far, for comparison with [#WORK_MAX]. Counts each created host and path
+    /// combination, and each exclusion.
     private int matchesCreated;
 
     private TraefikRule(String text) {
         TOKEN.matcher(text).results().forEach(token -> tokens.add(token.group()));
     }
 
-    /// Returns the cost of parsing a rule: the number of host and path combinations created, plus the exclusions
-    /// in the combinations. Stops expanding soon after [#WORK_MAX].
+    /// Estimates the cost of parsing a Traefik router rule. Counts the host and path combinations into which the
+    /// rule expands, plus the exclusions in these combinations. Stops soon after the count exceeds [#WORK_MAX].
     static int measureWork(String text) {
         var rule = new TraefikRule(text);
         var _ = rule.parseOr(0, false);
@@ -103,18 +115,20 @@ final class TraefikRule {
         }
     }
 
+    /// Returns a route for each host and path that the Traefik rule matches. The routes are exact only if
+    /// [#isUnderstood].
     List<Route> routes() {
         return List.copyOf(routes);
     }
 
-    /// Returns the substrings that a host must contain to match, for each part of the rule that yields no route;
-    /// see [RouteClaim.Router].
+    /// Describes which host names the untranslatable parts of this Traefik rule could match. For each part that
+    /// yields no route, returns the substrings that a matching host must contain; see [RouteClaim.Router].
     List<List<String>> vagueHosts() {
         return List.copyOf(vagueHosts);
     }
 
-    /// Returns literal words that every match of a host regex contains, taken from before the first and after the
-    /// last bracket. Returns an empty list if the expression is too complex.
+    /// Approximates a Traefik host regex by the literal words that every matching hostname contains. The words
+    /// come from before the first and after the last bracket. Returns an empty list if the regex is too complex.
     private static List<String> requiredSubstrings(String expression) {
         if (expression.length() > EXPRESSION_CHARACTERS_MAX || expression.matches("(?s).*\\\\[xpPQ0-9].*")) {
             return List.of();
@@ -155,8 +169,8 @@ final class TraefikRule {
         return matches;
     }
 
-    /// Returns the union of two lists of alternatives. Beyond the size or work limit, marks the rule as
-    /// unsupported and returns only the first list.
+    /// Combines two parsed parts of a Traefik rule with OR. If the rule is too complex, marks the rule as
+    /// unsupported and returns only the first part.
     private List<Match> unite(List<Match> matches, List<Match> others) {
         if (matches.size() >= MATCHES_MAX || matchesCreated > WORK_MAX) {
             isUnderstood = false;
@@ -165,8 +179,9 @@ final class TraefikRule {
         return concat(matches, others);
     }
 
-    /// Returns the pairwise intersections of two lists of alternatives. Beyond the size or work limit, marks the
-    /// rule as unsupported and matches every request.
+    /// Combines two parts of a Traefik rule with a logical AND. Each part is a list of alternative matches, so the
+    /// result has one match per pair. Beyond the size or work limit, marks the rule as unsupported, and the result
+    /// matches every request.
     private List<Match> intersect(List<Match> matches, List<Match> others) {
         if ((long) matches.size() * others.size() > MATCHES_MAX) {
             return markUnsupported();
@@ -269,7 +284,7 @@ final class TraefikRule {
         };
     }
 
-    /// Returns the match for the requests that match none of a matcher's arguments.
+    /// Translates a negated Traefik matcher (`!`) to a match that excludes the matcher's hosts or paths.
     private List<Match> negate(List<Match> arguments) {
         List<String> hosts = arguments.stream()
                 .map(Match::host)
@@ -296,6 +311,7 @@ final class TraefikRule {
         return Match.ALL;
     }
 
+    /// Removes the rule's next token if equal to `token`, and returns whether a token was removed.
     private boolean consumeIfNext(String token) {
         return token.equals(tokens.peek()) && tokens.remove(token);
     }

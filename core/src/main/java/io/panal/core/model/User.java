@@ -64,15 +64,16 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
                     .orElseGet(this::impliedFeatures);
         }
 
-        /// Returns the features of a user without a stored feature list, as earlier releases allowed.
+        /// Returns the default permissions of a user who has no stored list of feature grants. The defaults
+        /// match what earlier Panal versions allowed.
         private List<Grant> impliedFeatures() {
             return deploy.isEmpty() ? List.of() : Grant.LEGACY_DEFAULTS;
         }
 
-        /// Returns a copy that grants exactly these features.
+        /// Returns a copy that permits exactly these restricted features.
         ///
-        /// No list is stored if an earlier release would allow the same features, so that such users can be
-        /// changed during an upgrade.
+        /// The list is not stored if an earlier Panal version would permit the same features by default. Such
+        /// a user can therefore be edited while the swarm is being upgraded.
         public Rights withFeatures(List<Grant> features) {
             List<Grant> sorted = features.stream().distinct().sorted().toList();
             Optional<List<String>> words = sorted.equals(impliedFeatures())
@@ -116,6 +117,8 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
             this(names, ports, networks, secrets, repositories, Optional.of(List.of()));
         }
 
+        /// Returns a copy with the names of the features that the user may use; an absent list selects the
+        /// defaults of earlier releases.
         Grants withFeatures(Optional<List<String>> next) {
             return new Grants(names, ports, networks, secrets, repositories, next);
         }

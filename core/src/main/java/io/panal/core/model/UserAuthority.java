@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 /// @param hosts the additional names and addresses under which users reach managers
 public record UserAuthority(Id<UserAuthority> id, Meta meta, String certificate, String key, List<String> hosts)
         implements Stored<UserAuthority> {
+    /// The fixed id of the swarm's only CA for user connections.
     public static final Id<UserAuthority> ID = new Id<>("users");
 
     /// Returns a copy with more names and addresses added for the managers' certificates, without duplicates.
@@ -23,7 +24,8 @@ public record UserAuthority(Id<UserAuthority> id, Meta meta, String certificate,
                 Stream.concat(hosts.stream(), more.stream()).distinct().toList());
     }
 
-    /// Returns a copy with the certificate and key of `next`, keeping the host names.
+    /// Returns a copy of this CA with the certificate and private key replaced by those of `next`. Keeps the host
+    /// names.
     public UserAuthority withKeyOf(UserAuthority next) {
         return new UserAuthority(id, meta, next.certificate, next.key, hosts);
     }

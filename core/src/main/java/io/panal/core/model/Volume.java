@@ -50,15 +50,16 @@ public record Volume(
             String arrival,
             List<PreviousOwner> former,
             boolean isRestored) {
-        /// The value of `arrival` after a failback, when the data is the copy that the owner has kept from an
-        /// earlier epoch.
+        /// Marks a volume that has returned to the original owner node's retained copy, because a failover was
+        /// undone. Stored in `arrival` in place of a transfer id.
         public static final String FAILBACK = "failback";
 
         public Ownership {
             former = List.copyOf(former);
         }
 
-        /// Returns the ownership for the next epoch, in which the current owner is listed as a previous owner.
+        /// Returns the ownership after the volume passes to `owner`. Increments the epoch (the data's
+        /// generation number), and lists the current owner as a previous owner.
         ///
         /// @param isMoved whether the new owner has a verified copy of all data
         Ownership nextEpoch(Optional<Node> owner, String transfer, boolean isMoved) {
@@ -98,15 +99,20 @@ public record Volume(
 
     /// The way in which a test write to a volume's file system has failed: with an error, or by hanging.
     public enum DiskFault {
+        /// A test write to the volume's file system returned an error.
         FAILED,
+        /// A test write to the volume's file system hangs.
         STALLED
     }
 
-    /// Indicates whether the owner node has the volume's data of the current epoch.
+    /// The status of a volume's data on the node that currently owns the volume: expected, present, missing or
+    /// being removed.
     public enum State {
         /// The owner node has not yet confirmed having the data.
         EXPECTED,
+        /// The owner node has confirmed having the volume's current data.
         PRESENT,
+        /// The owner node cannot find the volume's current data.
         MISSING,
         /// A user has removed the volume, and the owner has not deleted its files yet.
         REMOVING
@@ -114,8 +120,11 @@ public record Volume(
 
     /// Classifies the data that a node has under a volume's name.
     public enum Content {
+        /// The node has no volume of this name.
         NOTHING,
+        /// The volume exists on the node, and has no files.
         EMPTY,
+        /// The volume exists on the node, and has files.
         FILLED,
         /// The volume mounts a separate file system.
         SHARED
@@ -128,12 +137,12 @@ public record Volume(
     ///     the record
     public record Transfers(Optional<Transfer> current, Optional<Outcome> last, Optional<Standbys> standbys) {}
 
-    /// A move or restore of a volume in progress. The target node builds a copy, which a single Raft entry then
-    /// makes the volume.
+    /// A move or restore of a volume in progress. The target node builds a copy, and a single Raft entry then
+    /// switches the volume to that copy.
     ///
     /// @param id an id shared by all volumes that move together
     /// @param backup the source of a restore; empty for a move
-    /// @param handover the state of a move to a copy that the target already has; empty otherwise
+    /// @param handover the state of a switch to a replica already on the target; empty otherwise
     public record Transfer(
             String id,
             Id<Node> target,
@@ -158,7 +167,8 @@ public record Volume(
             return new Transfer(id, target, backup, phase, next, handover);
         }
 
-        /// Returns the transfer with the state of a move to a copy that the target already has.
+        /// Returns the transfer with a new handover state. A handover moves a volume by switching to a replica
+        /// already on the target node.
         public Transfer withHandover(Handover next) {
             return new Transfer(id, target, backup, phase, progress, Optional.of(next));
         }
@@ -185,6 +195,7 @@ public record Volume(
     /// @param totalBytes the bytes to copy; 0 if unknown
     /// @param isDone whether the target node has finished the current phase
     public record Progress(long doneBytes, long totalBytes, boolean isDone) {
+        /// The progress at the start of a transfer phase: nothing copied, and the total unknown.
         public static final Progress NONE = new Progress(0, 0, false);
     }
 
@@ -204,8 +215,11 @@ public record Volume(
 
     /// The final status of a volume transfer or backup.
     public enum Ending {
+        /// The transfer or backup succeeded.
         GOOD,
+        /// The transfer or backup ended with an error.
         FAILED,
+        /// The transfer or backup was cancelled, which does not count as a failure.
         CANCELLED
     }
 
@@ -217,6 +231,8 @@ public record Volume(
     /// @param size the size of a backup's files
     public record Outcome(
             String id, Instant at, Ending ending, String error, String result, String warning, Optional<Size> size) {
+        /// The error message of a cancelled transfer or backup. Also identifies cancellations in records of
+        /// release 0.2.0.
         private static final String CANCELLATION = "it was cancelled";
 
         /// Converts records of release 0.2.0, which have no `ending` and append the warning to `result`.
@@ -266,8 +282,8 @@ public record Volume(
             return (bytes == 0 && isMeant) || isShrunken(bytes, formerBytes);
         }
 
-        /// Returns whether a backup has become empty or smaller than a hundredth of the baseline
-        /// `plausibleBytes`.
+        /// Returns whether a backup is suspiciously small: newly empty, or less than a hundredth of the
+        /// expected size `plausibleBytes`.
         public static boolean isShrunken(long bytes, long plausibleBytes) {
             return bytes == 0 ? plausibleBytes > 0 : bytes < plausibleBytes / 100;
         }
@@ -284,6 +300,7 @@ public record Volume(
             Optional<Outcome> lastGood,
             Optional<Instant> settledUntil,
             Optional<Checks> checks) {
+        /// The backup state of a new volume: no run, no results and no schedule.
         static final Backups NONE =
                 new Backups(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -292,8 +309,8 @@ public record Volume(
             return new Backups(Optional.of(run), last, lastGood, settledUntil, checks);
         }
 
-        /// Returns the baseline size against which the current backup is checked for shrinkage; 0 if any size
-        /// is accepted.
+        /// Returns the expected backup size, for detecting a suspiciously small backup; 0 if any size is
+        /// accepted.
         public long plausibleBytes() {
             if (current.filter(Run::acceptsSize).isPresent()) {
                 return 0;
@@ -325,13 +342,14 @@ public record Volume(
             return new Backups(Optional.empty(), last, lastGood, settledUntil, Optional.of(next));
         }
 
-        /// Returns a copy in which scheduled backups up to `until` count as started; empty means no schedule.
+        /// Returns a copy that marks the backup schedule as processed up to `until`, so that earlier scheduled
+        /// backups are no longer due. Empty means that there is no schedule.
         public Backups withSettledUntil(Optional<Instant> until) {
             return new Backups(current, last, lastGood, until, checks);
         }
 
-        /// Returns a copy in which scheduled verifications up to `until` count as started; empty means no
-        /// schedule.
+        /// Returns a copy that records how far the schedule of backup verifications has been handled.
+        /// Verifications scheduled up to `until` count as started; empty means no schedule.
         public Backups withChecksSettledUntil(Optional<Instant> until) {
             return until.equals(checks.flatMap(Checks::settledUntil))
                     ? this
@@ -345,8 +363,8 @@ public record Volume(
         }
     }
 
-    /// The last results of `panal volume verify`, and the progress through the verification schedule, as in
-    /// [Backups].
+    /// The status of a volume's backup verifications (`panal volume verify`): the last results, and how far the
+    /// schedule has been processed. The fields have the same meaning as in [Backups].
     public record Checks(Optional<Outcome> last, Optional<Outcome> lastGood, Optional<Instant> settledUntil) {}
 
     /// A backup that the volume's owner node is making or verifying.
@@ -391,8 +409,8 @@ public record Volume(
             revisions = List.copyOf(revisions);
         }
 
-        /// Returns whether the service's current revision may run on the restored volumes in this
-        /// verification.
+        /// Returns whether this backup verification may run the service's current revision on the restored
+        /// volumes.
         public boolean admits(Service service) {
             // Release 0.2.0 stored no revisions.
             return (command.isEmpty() && revisions.isEmpty()) || revisions.contains(service.revision());
@@ -428,12 +446,14 @@ public record Volume(
         return transfers.current();
     }
 
-    /// Returns the state of a running move to a copy that the target node already has, if any.
+    /// Returns the state of the running handover, if any. A handover moves the volume by switching to a replica
+    /// already on the target node.
     public Optional<Handover> handover() {
         return transfer().flatMap(Transfer::handover);
     }
 
-    /// Returns the volume's replication state, which has no entries for a volume without standbys.
+    /// Returns the state of the volume's standby replicas on other nodes; has no entries if the volume is not
+    /// replicated.
     public Standbys standbys() {
         return transfers.standbys().orElse(Standbys.NONE);
     }
@@ -443,7 +463,7 @@ public record Volume(
         return standbys().current();
     }
 
-    /// Returns the replication round to the standby that is in progress, if any.
+    /// Returns the replication pass that is now sending changes to the volume's standby replica, if any.
     public Optional<Standby.Round> runningRound() {
         return standby().map(Standby::round).filter(Standby.Round::isRunning);
     }
@@ -453,8 +473,9 @@ public record Volume(
         return transfer().filter(transfer -> transfer.phase() != Phase.COPYING).isPresent();
     }
 
-    /// Returns the running backup if that backup may pause the tasks. Only the owner node can determine whether a
-    /// file system snapshot is possible instead.
+    /// Returns the running backup if that backup may pause the volume's tasks.
+    ///
+    /// The pause is not certain: the owner node may be able to use a file system snapshot instead.
     public Optional<Run> pausingBackup() {
         return backups.current()
                 .filter(run -> run.check().isEmpty()
@@ -468,8 +489,8 @@ public record Volume(
                 || runningRound().isPresent();
     }
 
-    /// Returns the nodes that get orders about the volume: the owner, previous owners, a transfer's target, and
-    /// the standbys' nodes.
+    /// Returns all nodes involved with the volume: the owner, previous owners, a transfer's target, and the nodes
+    /// with standby replicas. The leader sends the volume's desired state to these nodes.
     public List<Id<Node>> nodes() {
         return Stream.of(
                         owner().stream(),
@@ -498,8 +519,8 @@ public record Volume(
         return withNewEpoch(home.nextEpoch(Optional.empty(), "", false), 0);
     }
 
-    /// Returns the volume after a successful move or restore, with the copy on `target` as the data of a new
-    /// epoch.
+    /// Returns the volume after a successful move or restore. The copy on `target` becomes the authoritative data,
+    /// under a new ownership version (epoch).
     public Volume completeTransfer(Node target, Instant now) {
         Transfer done = transfer().orElseThrow();
         Ownership next =
@@ -509,11 +530,11 @@ public record Volume(
                 .withTransferEnded("", now);
     }
 
-    /// Returns the volume after a failover, in which the standby's copy becomes the data. The previous owner keeps
-    /// the old copy under another name.
+    /// Returns the volume after a failover, which promotes the standby replica on `target`. The previous owner
+    /// keeps the old copy under another name.
     ///
     /// @param request the id of the user's request; empty for an automatic failover
-    /// @param loss the time from the copy to the last possible write
+    /// @param loss the data loss window: the time from the replica's copy to the last possible write
     public Volume failOverTo(Node target, String request, Duration loss, Instant now) {
         Standby used = standby().orElseThrow();
         var failover = new Standby.Failover(
@@ -537,7 +558,7 @@ public record Volume(
                         target.id().value()));
     }
 
-    /// Returns the volume after a lossless handover, in which the fully synchronized standby becomes the data.
+    /// Returns the volume after a planned, lossless switch to the fully synchronized standby replica on `target`.
     public Volume completeHandover(Node target, Instant now) {
         Standby used = standby().orElseThrow();
         Ownership next = home.nextEpoch(Optional.of(target), used.id(), true);
@@ -553,53 +574,55 @@ public record Volume(
                 .withTransferEnded(new Outcome(transfer, now, "", target.id().value()));
     }
 
-    /// Returns the volume without the running attempt to undo a failover. Records no outcome, because no user
-    /// waits for the result.
+    /// Returns a copy with the failback ended. A failback is an attempt to return the volume to the previous node
+    /// after a failover. Records no outcome, because no user waits for the result.
     ///
-    /// @param next the failback option that remains; empty makes the failover final
+    /// @param next the previous owner to which a later failback is still possible; empty makes the failover final
     public Volume withFailbackEnded(Optional<Standbys.Failback> next) {
         return withTransfers(new Transfers(
                         transfer().filter(transfer -> !transfer.isFailback()), transfers.last(), transfers.standbys()))
                 .withStandbys(standbys().withFailback(next));
     }
 
-    /// Returns a copy with the time after which no task can have written to the volume; empty while a task may
-    /// write.
+    /// Returns a copy with the time of the last possible write to the volume. `next` is empty while a task may
+    /// still write.
     public Volume withLastWriteAt(Optional<Instant> next) {
         return withStandbys(standbys().withLastWriteAt(next));
     }
 
-    /// Returns the volume with new ownership, awaiting the owner's confirmation, and with all standby copies
-    /// invalidated.
+    /// Returns a copy for a change of the volume's owner node. The new owner has yet to confirm having the volume,
+    /// and all standby replicas become invalid.
     private Volume withNewEpoch(Ownership next, long sizeBytes) {
         return withHome(next)
                 .withCondition(new Condition(State.EXPECTED, sizeBytes, ""))
                 .withStandbys(standbys().forNewEpoch(next.node(), false));
     }
 
-    /// Returns the volume with the epoch raised to that of the owner's copy, which is higher after the swarm's
-    /// state was restored from an older backup.
+    /// Returns the volume with the epoch (the data's generation number) raised to at least `epoch`.
+    ///
+    /// The owner's copy can be ahead after the swarm's state was restored from an older backup.
     public Volume withEpochAtLeast(long epoch) {
         long latest = Math.max(epoch, home.epoch());
         return withHome(
                 new Ownership(home.node(), home.hostname(), latest, home.arrival(), home.former(), home.isRestored()));
     }
 
-    /// Returns a copy marked as coming from a backup of the swarm's state, since which the volume may have moved
-    /// to another node.
+    /// Returns a copy marked as restored from a backup of the swarm's state. The recorded owner may be stale,
+    /// because the volume may have moved since that backup.
     public Volume markStateRestored() {
         return withHome(new Ownership(home.node(), home.hostname(), home.epoch(), home.arrival(), home.former(), true));
     }
 
-    /// Returns the volume owned by a node that has reported a copy of a later epoch, after [#markStateRestored].
-    /// The current owner keeps the old copy under another name.
+    /// Returns the volume reassigned to `node`, which has reported newer data than the restored cluster state
+    /// records (see [#markStateRestored]). The current owner keeps the old copy under another name.
     public Volume withNewerCopyOn(Node node, long epoch) {
         return withNewEpoch(home.nextEpoch(Optional.of(node), "", false), condition.sizeBytes())
                 .withEpochAtLeast(epoch)
                 .markStateRestored();
     }
 
-    /// Returns the volume without a previous owner that has set the stale copy aside or left the swarm.
+    /// Returns the volume with `node` removed from the previous owners. Used once that node has set the stale copy
+    /// aside or left the swarm.
     public Volume withoutPreviousOwner(Id<Node> node) {
         List<PreviousOwner> rest = home.former().stream()
                 .filter(owner -> !owner.node().equals(node))
@@ -608,6 +631,7 @@ public record Volume(
                 new Ownership(home.node(), home.hostname(), home.epoch(), home.arrival(), rest, home.isRestored()));
     }
 
+    /// Returns a copy with another record of which node owns the volume's data.
     private Volume withHome(Ownership next) {
         return new Volume(id, meta, name, labels, next, condition, transfers, backups, addresses);
     }
@@ -646,6 +670,7 @@ public record Volume(
         return withTransfers(new Transfers(transfers.current(), transfers.last(), stored));
     }
 
+    /// Returns a copy with another state of the volume's moves, restores and standby replicas.
     private Volume withTransfers(Transfers next) {
         return new Volume(id, meta, name, labels, home, condition, next, backups, addresses);
     }

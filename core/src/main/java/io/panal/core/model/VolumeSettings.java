@@ -15,6 +15,7 @@ import java.util.TreeMap;
 /// The backup, move and standby settings from the labels of a volume or of the swarm. A string is empty if the
 /// label is missing.
 public record VolumeSettings(Settings settings) {
+    /// The label value type for backup retention rules, such as `daily=7,weekly=4`.
     static final ValueType<Map<String, Integer>> RETENTION = ValueType.text(
                     "a number above 0 for last, hourly, daily, weekly, monthly or yearly",
                     "daily=7",
@@ -32,8 +33,11 @@ public record VolumeSettings(Settings settings) {
 
     /// The technique that makes a backup of a volume consistent.
     public enum Method {
+        /// Pauses the volume's tasks, so that the backup gets consistent files.
         PAUSE,
+        /// Saves the output of a dump command instead of the volume's files.
         DUMP,
+        /// Reads the files from a file system snapshot.
         SNAPSHOT,
         /// Reads the files while tasks may change the data, with no guarantee of consistency.
         LIVE
@@ -41,19 +45,25 @@ public record VolumeSettings(Settings settings) {
 
     /// The policy for moving a volume to another node automatically.
     public enum Move {
+        /// The volume never moves automatically.
         NEVER,
+        /// The volume moves to another node when the owner node is drained.
         DRAIN
     }
 
-    /// Selects whether a user or the leader starts the failover to a volume's standby.
+    /// Selects who starts the failover to a volume's standby replica: a user or the leader.
     public enum FailoverMode {
+        /// A user must request the failover to the volume's standby replica.
         MANUAL,
+        /// The leader promotes the standby replica when the volume's node is lost.
         AUTO
     }
 
     /// The number of tasks that may write to a volume at once.
     public enum Writers {
+        /// Allows only a single task to write to the volume at a time.
         ONE,
+        /// Several tasks may write to the volume concurrently.
         MANY
     }
 
@@ -78,7 +88,8 @@ public record VolumeSettings(Settings settings) {
                                 .formatted(Label.BACKUP_DUMP)));
     }
 
-    /// Returns the first scheduled time that no successful backup has followed; empty without a schedule.
+    /// Returns when the volume's next backup is or was due: the first scheduled time after the last successful
+    /// backup. Empty without a schedule.
     public static Optional<Instant> backupDueAt(Volume volume) {
         return volume.backups()
                 .lastGood()
@@ -93,17 +104,18 @@ public record VolumeSettings(Settings settings) {
         return settings.value(Label.VOLUME_MOVE) == Move.DRAIN;
     }
 
-    /// Returns whether the label forbids a drain to move the volume, even to its standby.
+    /// Returns whether a label explicitly keeps the volume on a drained node, even if another node has a standby
+    /// replica.
     public boolean staysAtDrain() {
         return settings.find(Label.VOLUME_MOVE).equals(Optional.of(Move.NEVER));
     }
 
-    /// Returns the time between the starts of two replication rounds; empty if no standby is configured.
+    /// Returns how often replication to the volume's standby replica starts; empty if no replica is configured.
     public Optional<Duration> standbyInterval() {
         return settings.find(Label.VOLUME_STANDBY);
     }
 
-    /// Returns whether the volume is configured with a standby and fails over without a user's request.
+    /// Returns whether the volume is configured with a standby replica, and fails over without a user's request.
     public boolean hasAutomaticFailover() {
         return standbyInterval().isPresent() && settings.value(Label.VOLUME_FAILOVER) == FailoverMode.AUTO;
     }
@@ -128,8 +140,9 @@ public record VolumeSettings(Settings settings) {
         return settings.find(Label.BACKUP_VERIFY).map(cron -> cron.withZone(settings.value(Label.BACKUP_TIMEZONE)));
     }
 
-    /// Returns the configured backup method. Empty means the default: a snapshot on btrfs, and a pause elsewhere.
-    /// If stored labels contradict each other, the dump wins.
+    /// Returns how the volume's backups are made consistent, according to the labels. Empty means the default: a
+    /// file system snapshot on btrfs, and pausing the containers elsewhere. If the labels request both a database
+    /// dump and another method, the dump applies.
     public Optional<Method> method() {
         return isDump()
                 ? Optional.of(Method.DUMP)
@@ -146,6 +159,7 @@ public record VolumeSettings(Settings settings) {
         return settings.find(Label.BACKUP_KEEP).orElse(Map.of());
     }
 
+    /// Parses backup retention rules such as `daily=7` into snapshot counts by period. `last` defaults to 3.
     private static Map<String, Integer> parseRetention(List<String> rules) {
         if (rules.isEmpty()) {
             throw new IllegalArgumentException("write at least one rule, such as daily=7");

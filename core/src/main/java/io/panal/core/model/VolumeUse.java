@@ -28,10 +28,11 @@ public record VolumeUse(
         boolean isOfSlot,
         boolean isPinned,
         boolean mayFollow) {
-    /// Limits the characters that placeholders may add to a volume's name or label, because managers keep the
-    /// result for each slot.
+    /// Limits how many characters longer a volume's name or label may become through template expansion. Managers
+    /// keep the expanded text in memory for each replica.
     public static final int GROWTH_MAX = 512;
 
+    /// Matches a valid volume name.
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
 
     public VolumeUse {
@@ -98,8 +99,8 @@ public record VolumeUse(
                 .toList();
     }
 
-    /// Returns the host directory in which a writable volume with `o: bind` keeps a task's data; empty if a label
-    /// disables pinning.
+    /// Returns the host directory behind a writable volume that has the driver option `o: bind`. Returns empty if
+    /// a label says not to pin the volume to a node.
     public static Optional<String> writableBindDirectory(ContainerSpec.Mount mount) {
         boolean isKept = !mount.readOnly()
                 && mount.volumeOptions()
@@ -139,8 +140,8 @@ public record VolumeUse(
         return Settings.of(labels, LabelPlace.VOLUME).value(Label.VOLUME_WRITERS) == VolumeSettings.Writers.MANY;
     }
 
-    /// Returns whether several tasks write to separate per-node volumes of this name, although no label requests
-    /// that.
+    /// Returns whether the service's data is split by accident: several tasks write to separate volumes of this
+    /// name, on different nodes, and no label requests that.
     public boolean isScattered() {
         return isWritable && !isPinned && allowsPinning(labels) && !allowsManyWriters(labels);
     }
@@ -162,7 +163,8 @@ public record VolumeUse(
                         .isEmpty();
     }
 
-    /// Resolves a mount's volume name and pinning for a slot; empty unless the mount is a named local volume.
+    /// Determines which volume a service's replica mounts, and whether that volume is bound to one node. Returns
+    /// empty unless the mount is a named local volume.
     public static Optional<VolumeUse> of(Service service, ContainerSpec.Mount mount, int slot) {
         if (!isNamedAndLocal(mount)) {
             return Optional.empty();
@@ -203,6 +205,7 @@ public record VolumeUse(
         return filled;
     }
 
+    /// Returns whether a service in this mode runs at most a single task at a time.
     private static boolean hasOneTask(ServiceSpec.Mode mode) {
         return switch (mode) {
             case ServiceSpec.Mode.Replicated replicated -> replicated.count() <= 1;

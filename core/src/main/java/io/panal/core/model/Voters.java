@@ -17,9 +17,11 @@ import java.util.TreeSet;
 /// @param answering the leader, and the members that have responded to the leader's last messages
 /// @param isSettled whether this list is committed, with no member being added or removed
 public record Voters(long generation, Map<Id<Node>, String> members, Set<Id<Node>> answering, boolean isSettled) {
+    /// An empty placeholder for when the voting Raft members are not known.
     public static final Voters UNKNOWN = new Voters(0, Map.of(), Set.of(), false);
 
-    /// The time without a response after which a Raft member has missed two heartbeats.
+    /// The time after which a silent Raft member counts as unresponsive, which corresponds to two missed
+    /// heartbeats.
     public static final Duration SILENCE_LIMIT = Duration.ofMillis(5_500);
 
     public Voters {
@@ -27,8 +29,8 @@ public record Voters(long generation, Map<Id<Node>, String> members, Set<Id<Node
         answering = Collections.unmodifiableSet(new TreeSet<>(answering));
     }
 
-    /// Creates a settled member list of the first generation, in which all members respond and each member id
-    /// equals the node id.
+    /// Creates the voter list of a healthy swarm that was never recreated. All members respond, no membership
+    /// change is in progress, and each member id equals the node id.
     public static Voters of(Collection<Id<Node>> nodes) {
         Map<Id<Node>, String> members = new TreeMap<>();
         nodes.forEach(node -> members.put(node, node.value()));

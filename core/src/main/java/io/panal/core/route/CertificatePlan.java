@@ -29,21 +29,24 @@ public record CertificatePlan(
     /// The time by which the private CA backdates the start of validity, for clients whose clock is behind.
     public static final Duration BACKDATING = Duration.ofHours(1);
 
-    /// The delay beyond which a stored retry time is ignored. No CA requests such a long wait, so the time must
-    /// come from a clock that was ahead.
+    /// The longest credible wait before retrying a certificate order. A stored retry time further in the future is
+    /// ignored: no CA requests such a wait, so the time must come from a clock that was ahead.
     private static final Duration PLAUSIBLE_RETRY_DELAY_MAX = Duration.ofDays(8);
 
     /// The first retry delay after a failure that does not count against the CA's rate limits, such as a name that
     /// does not reach the swarm, or a CA that is down.
     private static final Duration BACKOFF_INITIAL = Duration.ofSeconds(5);
 
+    /// The longest retry delay after a certificate failure that does not count against the CA's rate limits.
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(15);
 
     /// The first retry delay after a failure that counts against the CA's rate limits. Let's Encrypt allows five
     /// failed validations of a name per hour (2026), so attempts run at 0, 2, 6, 14 and 30 minutes.
     private static final Duration RATE_LIMITED_BACKOFF_INITIAL = Duration.ofMinutes(2);
 
+    /// The longest retry delay after a certificate failure that counts against the CA's rate limits.
     private static final Duration RATE_LIMITED_BACKOFF_MAX = Duration.ofHours(6);
+    /// Limits the length of the stored error message of a failed certificate request.
     private static final int REASON_CHARACTERS_MAX = 400;
 
     /// A host's stored certificate state, with the source that should supply the certificate.
@@ -71,7 +74,8 @@ public record CertificatePlan(
                     earliest.filter(retryAt::isBefore).orElse(retryAt)));
         }
 
-        /// Returns the stored certificate, if obtained from this job's source.
+        /// Returns the host's stored TLS certificate, provided that the certificate came from the source that
+        /// this job uses, such as a CA or a user's secret.
         public Optional<Certificate.Issued> certificateFromSource() {
             return present.issued().filter(issued -> issued.source().equals(source.key()));
         }
@@ -141,7 +145,7 @@ public record CertificatePlan(
                 obtain, inquire, abandon, forget, times.stream().min(Comparator.naturalOrder()));
     }
 
-    /// Returns whether the time `at` is set and has been reached.
+    /// Returns whether a certificate job that is scheduled for `at` should run now; false if no time is set.
     ///
     /// @param later a list that collects the time if still in the future
     private static boolean isDue(Optional<Instant> at, Instant now, List<Instant> later) {

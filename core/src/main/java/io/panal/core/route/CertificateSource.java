@@ -22,7 +22,8 @@ public sealed interface CertificateSource {
     /// @param reason the cause and remedy, for the user
     record None(String reason) implements CertificateSource {}
 
-    /// Returns the string that identifies this source in a stored `Certificate`; empty for [None].
+    /// Returns the string with which a stored `Certificate` records where the certificate came from, such as an
+    /// ACME directory; empty for [None].
     default String key() {
         return switch (this) {
             case UserSupplied(Secret secret) -> "secret " + secret.id();

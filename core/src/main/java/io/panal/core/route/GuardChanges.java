@@ -13,14 +13,14 @@ import java.util.Optional;
 
 /// Warns when a change of a route's guards (access restrictions) cannot reach every node's proxy.
 public final class GuardChanges {
-    /// The prefix that identifies the warning about unreached nodes, because the Engine API's warnings have no
-    /// type.
+    /// The prefix of the warning that a route's new access restrictions cannot reach every node's proxy. The
+    /// prefix identifies the warning, because the Engine API's warnings have no type.
     public static final String WARNING = "the new guards do not reach ";
 
     private GuardChanges() {}
 
-    /// Returns a warning that names the nodes which would keep the old access restrictions; empty if `next`
-    /// changes no guard or all nodes get the change.
+    /// Warns that a change of a route's access restrictions cannot reach some nodes, and names those nodes.
+    /// Returns empty if `next` leaves the restrictions unchanged, or if all nodes get the change.
     ///
     /// @param view the cluster state before the change
     public static Optional<String> warning(ServiceSpec next, View view) {
@@ -43,9 +43,12 @@ public final class GuardChanges {
     ///
     /// @param middlewares the Traefik middlewares that the service defines, which may protect other services
     private record Guards(List<Route> routes, Map<String, TraefikMiddleware> middlewares) {
+        /// The value for a service without access restrictions or middlewares.
         static final Guards NONE = new Guards(List.of(), Map.of());
     }
 
+    /// Collects a service's access restrictions: the protected routes, and the Traefik middlewares that the
+    /// service defines.
     private static Guards guards(ServiceSpec spec, View view) {
         return new Guards(
                 Routes.resolve(spec, view).routes().stream()

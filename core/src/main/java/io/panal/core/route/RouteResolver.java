@@ -19,15 +19,16 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Resolves the references in a service's [RouteClaim]: middlewares, an auth service and passwords.
+/// Resolves the names that a service's requested HTTPS routes ([RouteClaim]) refer to: middlewares, an
+/// authentication service and passwords.
 ///
 /// The resolver needs no Panal state, so a client can predict the routes for the services of any swarm.
 ///
-/// @param services a lookup of the services that have a name of a [RouteLink] kind
-/// @param reaches whether the first service's labels may refer to the second service as the auth service
-/// @param unconfined a lookup like `services`, over all services that no deployer (non-admin user) has written
-/// @param isConfined whether a deployer has written the service to resolve
-/// @param hasOlderNodes whether any node runs a release older than [Route#EXTENDED_RELEASE]
+/// @param services a lookup of the services that are related to a name in the way that a [RouteLink] specifies
+/// @param reaches whether the first service may use the second service for authentication
+/// @param unconfined a lookup like `services`, but only over administrators' services
+/// @param isConfined whether a non-admin user has deployed the service to resolve
+/// @param hasOlderNodes whether any node runs a Panal version older than [Route#EXTENDED_RELEASE]
 public record RouteResolver(
         HttpsSettings settings,
         TraefikFiles files,
@@ -36,6 +37,7 @@ public record RouteResolver(
         BiFunction<RouteLink, String, List<ServiceSpec>> unconfined,
         boolean isConfined,
         BooleanSupplier hasOlderNodes) {
+    /// The key of the label with a service's stack name.
     private static final String STACK = "com.docker.stack.namespace";
     /// Marks the name of an auth service that was not found. No real service name can start with this prefix.
     private static final String UNRESOLVED_PREFIX = "?";
@@ -45,7 +47,8 @@ public record RouteResolver(
         return forServices(all, settings, TraefikFiles.NONE);
     }
 
-    /// Creates a resolver over a list of service specs, in which every service may refer to every other.
+    /// Creates a resolver for the references in these services' HTTPS routes, such as middlewares and auth
+    /// services. No access restrictions apply, so any service may refer to any other.
     public static RouteResolver forServices(List<ServiceSpec> all, HttpsSettings settings, TraefikFiles files) {
         Map<List<?>, List<ServiceSpec>> index = new LinkedHashMap<>();
         for (RouteLink link : RouteLink.values()) {
@@ -59,7 +62,8 @@ public record RouteResolver(
         return new RouteResolver(settings, files, linked, (_, _) -> true, linked, false, () -> false);
     }
 
-    /// Returns a resolver that sees only the services written solely by administrators.
+    /// Returns a resolver for route references, such as middlewares, that ignores every service that a non-admin
+    /// user has written.
     RouteResolver ofAdministrators() {
         return new RouteResolver(settings, files, unconfined, reaches, unconfined, false, hasOlderNodes);
     }
@@ -111,10 +115,12 @@ public record RouteResolver(
         }
     }
 
+    /// Returns whether the service is replicated with at most a single replica, and so needs no sticky sessions.
     private static boolean hasOneTask(ServiceSpec spec) {
         return spec.mode() instanceof ServiceSpec.Mode.Replicated(Optional<Long> count) && count.orElse(1L) <= 1;
     }
 
+    /// Returns the names of the services that these routes call for forward authentication.
     static Stream<String> authServices(List<Route> routes) {
         return routes.stream()
                 .flatMap(route -> route.rules().stream())

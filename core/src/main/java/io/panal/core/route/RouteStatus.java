@@ -84,6 +84,7 @@ public record RouteStatus(
         return all;
     }
 
+    /// Returns a copy with `reason` as the error shown for the route.
     private RouteStatus withProblem(String reason) {
         return new RouteStatus(name, service, port, ready, issuer, end, isUserSupplied, reason, asleep);
     }
@@ -100,6 +101,7 @@ public record RouteStatus(
                         : claim.problem());
     }
 
+    /// Counts the service's tasks that can get requests: desired, running and attached to the ingress network.
     private static long countReadyTasks(Service service, View view) {
         Optional<Id<Network>> ingress = view.ingress().map(Network::id);
         return view.tasksOf(service.id()).stream()
@@ -109,6 +111,7 @@ public record RouteStatus(
                 .count();
     }
 
+    /// Builds a route's status from the number of ready tasks and the certificate state in `job`.
     private static RouteStatus of(Route route, Service service, long ready, CertificatePlan.Job job) {
         Optional<Certificate.Issued> issued = job.present().issued();
         Optional<Certificate.Failure> failure = job.present()

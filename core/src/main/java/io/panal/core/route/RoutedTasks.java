@@ -16,17 +16,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Derives the information that proxies need while the tasks behind a route are being replaced.
+/// Determines the state of task replacements behind an HTTPS route, for the nodes' proxies. For example, tells
+/// whether a service without a ready task is expected to have a task soon.
 public final class RoutedTasks {
+    /// The states of a task that exited or failed without being stopped by the orchestrator.
     private static final Set<TaskState> UNPLANNED_END_STATES =
             EnumSet.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED);
 
     private RoutedTasks() {}
 
-    /// Returns whether a service without a ready task is expected to have a task soon, because an update, a
-    /// rollback or a drain has stopped the last task.
+    /// Returns whether the proxy can soon expect a task of a service that has no ready task.
     ///
-    /// After a crash, no task can be expected. A service that scales to zero gets a task on demand.
+    /// A task is expected after an update, a rollback or a drain has stopped the last task, and for a service that
+    /// scales up from zero on demand. No task is expected after a crash.
     public static boolean isReplacing(Service service, View view) {
         boolean wantsTasks = switch (service.spec().mode()) {
             case ServiceSpec.Mode.Replicated replicated -> replicated.count() > 0;
@@ -52,10 +54,12 @@ public final class RoutedTasks {
                                 .isPresent());
     }
 
-    /// Returns the previous routes for an old task whose target port an update has changed together with the
-    /// container. Such a task still listens on the previous port.
+    /// Returns the proxy routes that keep an old task reachable while a rolling update changes the service's
+    /// target port.
     ///
-    /// @return the affected routes without rules; empty for any other task
+    /// If the update changed both the port and the container, the old task still listens on the previous port.
+    ///
+    /// @return the affected routes, with the previous port and without rules; empty for any other task
     public static List<Route> previousRoutes(Service service, Task task, View view) {
         if (task.origin().revision().equals(service.revision())
                 || container(task.origin().revision(), view).equals(container(service.revision(), view))) {
@@ -71,6 +75,7 @@ public final class RoutedTasks {
                 .toList();
     }
 
+    /// Returns the container spec of a stored service revision, if any.
     private static Optional<ContainerSpec> container(Id<Revision> revision, View view) {
         return view.revisions().find(revision).flatMap(stored -> stored.spec().containerSpec());
     }

@@ -37,11 +37,11 @@ import java.util.stream.Stream;
 public final class Routes {
     private Routes() {}
 
-    /// Returns the hosts and paths that a service has reserved. The rules of these routes are unresolved, so the
-    /// routes must not be sent to nodes: see [#resolve].
+    /// Returns the HTTPS host names and paths that a service has reserved. Do not send these routes to nodes,
+    /// because the references in the routes' rules are not resolved yet: see [#resolve].
     ///
-    /// The list is empty if neither the labels nor Traefik's files request a route, if the request is unsupported,
-    /// or if the routes are Traefik's and the swarm has disabled Traefik labels.
+    /// The list is empty if neither the labels nor Traefik's files request a route, or if the request is
+    /// unsupported. Routes from Traefik are also omitted if the swarm has disabled Traefik labels.
     public static List<Route> of(ServiceSpec spec, View view) {
         RouteClaim claim = spec.routeClaim();
         return claim.routes().isEmpty() && !isTargetOfFiles(spec, view)
@@ -72,9 +72,10 @@ public final class Routes {
                 .orElse(claim);
     }
 
-    /// Returns an error message if another service has reserved any of the claim's routes.
+    /// Returns an error message if another service already uses any of the requested HTTPS routes.
     ///
-    /// Older releases reserved no routes for unsupported labels, and so may have accepted both services.
+    /// Such a conflict can exist even between stored services, because older Panal versions reserved no routes for
+    /// labels that these versions did not support.
     private static Optional<String> findRouteConflict(ServiceSpec spec, RouteClaim claim, View view) {
         Set<String> keys = claim.routes().stream()
                 .flatMap(route -> route.keys().stream())
@@ -140,6 +141,8 @@ public final class Routes {
                         .flatMap(settings::traefikFiles);
     }
 
+    /// Returns the imported Traefik configuration; an empty configuration if Traefik support is off or the secret
+    /// is unusable.
     private static TraefikFiles activeTraefikFiles(View view) {
         HttpsSettings settings = view.httpsSettings();
         return settings.readsTraefikLabels()
@@ -147,8 +150,8 @@ public final class Routes {
                 : TraefikFiles.NONE;
     }
 
-    /// Creates the route resolver for a service. Middlewares and aliases do not resolve into or out of the stack
-    /// of a deployer (a non-admin user).
+    /// Creates the resolver for the names that a service's HTTPS routes refer to. A middleware or alias in another
+    /// stack is found only if neither service belongs to a non-admin user.
     private static RouteResolver resolver(ServiceSpec referrer, View view) {
         boolean isConfined = isConfined(referrer, view);
         Predicate<Service> isInScope = other -> Objects.equals(
@@ -216,7 +219,8 @@ public final class Routes {
                 .map(Service::spec);
     }
 
-    /// Returns the services whose [#authPorts] may change when the service with this spec changes.
+    /// Returns the authentication services (targets of forward auth) that a change to this service spec may
+    /// affect. The [#authPorts] of these services may change.
     public static Stream<Service> affectedAuthServices(ServiceSpec spec, View view) {
         return Stream.concat(
                         RouteLink.ASKS.namesOf(spec),

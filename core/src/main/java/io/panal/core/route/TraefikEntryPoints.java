@@ -20,16 +20,17 @@ import java.util.stream.Stream;
 /// Determines whether Traefik exposes a router publicly, and which middlewares and TLS options the router's entry
 /// points impose on clients.
 record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
+    /// The name of the TLS options that Traefik applies if a router names none.
     private static final String DEFAULT_TLS = "default";
     /// Matches the Traefik TLS options that only tune the handshake, and do not authenticate the client.
     private static final Pattern TLS_TUNING = Pattern.compile(
             "(min|max)version|(preferserver)?ciphersuites|curvepreferences|snistrict|alpnprotocols|disablesessiontickets");
 
-    /// Returns the routes that a service may claim in this swarm, from labels and from Traefik's files. Traefik
-    /// routes are rejected if Traefik may have ignored the service or kept the service private.
+    /// Returns the HTTPS routes that a service may have in this swarm, from labels and from Traefik's files.
+    /// Rejects Traefik routes that Traefik itself might not have exposed publicly.
     ///
-    /// @param isConfined whether a deployer (a non-admin user) has written the service, which forbids catch-all
-    ///     hosts and routers from files
+    /// @param isConfined whether a non-admin user has written the service, which forbids catch-all hosts and
+    ///     routers from files
     RouteClaim effectiveClaim(ServiceSpec spec, boolean isConfined) {
         RouteClaim ofLabels = spec.routeClaim();
         List<Router> ofFiles = files.routersOf(spec.name());
@@ -53,8 +54,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         return claim.routers().stream().anyMatch(this::isPrivate) ? omitPrivateRouters(claim, serving) : claim;
     }
 
-    /// Returns a claim that reserves only the routes of the `serving` routers, with a warning for each router that
-    /// is omitted because of a private entry point.
+    /// Removes the Traefik routers with a non-public entry point from a service's requested HTTPS routes, with a
+    /// warning for each. Only the routes of the `serving` routers remain.
     private RouteClaim omitPrivateRouters(RouteClaim claim, List<Router> serving) {
         List<String> warnings = new ArrayList<>(claim.warnings());
         claim.routers().stream()
@@ -70,10 +71,10 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         return !router.entryPoints().isEmpty() && router.entryPoints().stream().noneMatch(this::isPublic);
     }
 
-    /// Returns the Traefik routers of a claim that become routes.
+    /// Selects which of a service's Traefik routers become routes in Panal's proxy.
     ///
-    /// Omits plain-HTTP routers whose hosts all have another router too, because Panal already redirects port 80.
-    /// Also omits routers on private entry points if the claim has a public router with TLS.
+    /// Omits a plain-HTTP router if other routers cover all of its hosts, because Panal already redirects port 80.
+    /// Also omits routers on private entry points if the service has a public router with TLS.
     List<Router> effectiveRouters(RouteClaim claim) {
         boolean hasPublicTls = claim.routers().stream()
                 .anyMatch(router -> !router.entryPoints().isEmpty()
@@ -112,8 +113,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                 .toList();
     }
 
-    /// Returns whether Traefik could give `other` the requests that Panal gives to `router`, based on the entry
-    /// points.
+    /// Returns whether two Traefik routers may listen on the same public entry point, so that `other` could take
+    /// requests from `router`.
     boolean competes(Router router, Router other) {
         if (isPlainHttp(other) && !isPlainHttp(router)) {
             return false;
@@ -179,6 +180,7 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                 : Optional.empty();
     }
 
+    /// Returns the router's public entry points, except entry points that only redirect.
     private Stream<EntryPoint> publicEntryPoints(Router router) {
         return entryPointNames(router).stream()
                 .filter(this::isPublic)
@@ -186,6 +188,7 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                 .filter(entry -> !entry.redirects());
     }
 
+    /// Returns whether the router serves only unencrypted HTTP: no TLS, and no public port other than 80.
     private boolean isPlainHttp(Router router) {
         return !router.hasTls()
                 && entryPointNames(router).stream()
@@ -194,6 +197,10 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                 && publicEntryPoints(router).allMatch(entry -> entry.port() == 80);
     }
 
+    /// Returns whether the named Traefik entry point is open to everybody.
+    ///
+    /// A swarm setting lists the public entry points. If that setting is absent and Traefik's files define entry
+    /// points, the entry points on ports 80 and 443 are public.
     private boolean isPublic(String name) {
         boolean goesByPorts =
                 files.hasEntryPoints() && !settings.labels().containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key());
@@ -202,10 +209,12 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                 : settings.traefikEntryPoints().stream().anyMatch(name::equalsIgnoreCase);
     }
 
+    /// Returns the entry point of this name from Traefik's configuration files, or an empty stream.
     private Stream<EntryPoint> find(String name) {
         return Stream.ofNullable(files.entryPoints().get(name));
     }
 
+    /// Returns the entry points that the router names, or Traefik's default entry points if the router names none.
     private List<String> entryPointNames(Router router) {
         return router.entryPoints().isEmpty()
                 ? files.entryPoints().entrySet().stream()

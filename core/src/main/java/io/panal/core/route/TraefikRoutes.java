@@ -45,13 +45,22 @@ final class TraefikRoutes {
     /// Pairs a route with the Traefik router whose rule produced the route.
     private record RouterRoute(Router router, Route route) {}
 
+    /// Looks up the other services that define middlewares or competing routers.
     private final RouteResolver resolver;
+    /// The service whose Traefik routers are being translated.
     private final ServiceSpec spec;
+    /// The configuration imported from Traefik's files.
     private final TraefikFiles files;
+    /// Determines which routers are public, and which middlewares the entry points add.
     private final TraefikEntryPoints entryPoints;
+    /// The swarm's public Traefik routers that match any host, and so may compete with this service's routes.
     private final List<Router> hostlessRouters;
+    /// Caches the Traefik routers of all services by route key (host and path).
     private final Map<String, List<RouterRoute>> routersByKey = new TreeMap<>();
+    /// Caches the lookups of Traefik middleware definitions. The key is the middleware's name, plus whether
+    /// Traefik's own configuration applies the middleware.
     private final Map<String, Definition> definitions = new TreeMap<>();
+    /// Collects the warnings for the user during the translation of the service's routers.
     private final Set<String> warnings = new LinkedHashSet<>();
 
     TraefikRoutes(RouteResolver resolver, ServiceSpec spec) {
@@ -75,6 +84,9 @@ final class TraefikRoutes {
         return router.vagueHosts().isEmpty() && router.routes().stream().anyMatch(Route::matchesAnyHost);
     }
 
+    /// Translates the Traefik routers and middlewares that a service requests into routes for Panal's proxy.
+    ///
+    /// @throws IllegalArgumentException with the reason why the service gets no route
     RouteClaim resolve(RouteClaim claim) {
         Map<String, Route> routes = new LinkedHashMap<>();
         warnings.addAll(claim.warnings());
@@ -172,8 +184,8 @@ final class TraefikRoutes {
         }
     }
 
-    /// Returns a rule that excludes from a host's route the longer paths that Traefik may match first with a
-    /// router without a host.
+    /// Returns a rule that excludes sub-paths from a host's route where Traefik may prefer a catch-all router (a
+    /// router without a host).
     ///
     /// @return the rule; empty if there are no such paths, the route has no host, or some nodes run an older
     ///     version
@@ -200,6 +212,8 @@ final class TraefikRoutes {
         return other.priority() >= router.priority() && entryPoints.competes(router, other);
     }
 
+    /// Returns whether the Traefik router `other` matches all requests of a host-specific route, through a rule
+    /// that has no host condition.
     private static boolean coversWithoutHost(Router other, Route route) {
         return !route.matchesAnyHost()
                 && other.routes().stream()
@@ -208,7 +222,8 @@ final class TraefikRoutes {
                                 && !wider.excludes(route));
     }
 
-    /// Refuses a route whose requests Traefik gives to a guarded router without a host.
+    /// Rejects a route that would bypass the access restrictions of a preceding catch-all Traefik router (a router
+    /// without a host).
     private void requireNoHostlessGuard(Route route, Router router) {
         for (Router other : hostlessRouters) {
             // An unknown middleware for all hosts and paths is usually the redirect to HTTPS.
@@ -224,8 +239,8 @@ final class TraefikRoutes {
         }
     }
 
-    /// Returns whether the Traefik router `other` may match requests of a route that Panal's proxy cannot exclude
-    /// from the route.
+    /// Returns whether the Traefik router `other` may match some of a route's requests, in a way that Panal's
+    /// proxy cannot separate.
     private boolean mayOverlap(Router other, Route route) {
         boolean needsNewNodes = other.routes().stream()
                 .anyMatch(rival -> rival.matchesAnyHost()
@@ -255,8 +270,10 @@ final class TraefikRoutes {
         }
     }
 
-    /// Returns the Traefik routers that cover a route key (host and path) with a higher priority than `router`,
-    /// and do not exclude `route`.
+    /// Returns the higher-priority Traefik routers that would take requests for `route` away from `router`. A
+    /// router whose rule excludes `route` does not count.
+    ///
+    /// @param key the host and path to examine
     private Stream<Router> precedingRouters(Router router, Route route, String key) {
         return routersByKey.computeIfAbsent(key, this::routersWith).stream()
                 .filter(other -> !other.route().excludes(route))
@@ -265,11 +282,11 @@ final class TraefikRoutes {
                 .filter(other -> !files.hasEntryPoints() || entryPoints.competes(router, other));
     }
 
-    /// Returns the routes that have a route key (host and path), each with the Traefik router, from the services'
-    /// labels.
+    /// Finds the Traefik routers in services' labels that serve a host and path (the route key), each with the
+    /// matching route.
     ///
-    /// For a key without a host only administrators' services count, because such a rule of a deployer (a
-    /// non-admin user) has no effect.
+    /// For a key without a host, searches only administrators' services, because a non-admin user's rule without a
+    /// host has no effect.
     private List<RouterRoute> routersWith(String key) {
         RouteResolver scope = key.startsWith(Route.ANY_HOST) ? resolver.ofAdministrators() : resolver;
         return scope.services().apply(RouteLink.COVERS, key).stream()
@@ -280,8 +297,9 @@ final class TraefikRoutes {
                 .toList();
     }
 
-    /// Rejects a route that may be protected by a router from Traefik's files, or by a router without a literal
-    /// host. [Routes#blockedRoutes] handles the longer paths of such routers.
+    /// Rejects a route that could bypass another Traefik router's access restrictions. Considers routers from
+    /// Traefik's files, and routers without a literal host. [Routes#blockedRoutes] handles the longer paths of
+    /// such routers.
     private void requireNoGuardElsewhere(Route route, Router router) {
         Map<String, Router> others = new LinkedHashMap<>(files.routers());
         for (ServiceSpec service : resolver.unconfined().apply(RouteLink.COVERS, RouteLink.ANY_HOST)) {
@@ -317,6 +335,9 @@ final class TraefikRoutes {
         return other.middlewares().isEmpty() ? mayOverlap(other, route) : addsGuard(other, router, route, true);
     }
 
+    /// Returns whether `other` has a middleware that restricts access to the route, and that `router` lacks.
+    ///
+    /// @param isUnknownAGuard the result if a middleware cannot be resolved or translated
     private boolean addsGuard(Router other, Router router, Route route, boolean isUnknownAGuard) {
         try {
             List<String> added = other.middlewares().stream()
@@ -353,6 +374,11 @@ final class TraefikRoutes {
         return found;
     }
 
+    /// Looks up a middleware by name, in service labels and in Traefik's files.
+    ///
+    /// @param isImposed whether the name comes from Traefik's configuration, so that non-admin users' definitions
+    ///     do not count
+    /// @throws IllegalArgumentException if the middleware is undefined, or the definitions conflict
     private Definition findDefinition(String name, boolean isImposed) {
         boolean isStored = files.middlewares().containsKey(name) && (isImposed || !resolver.isConfined());
         RouteResolver scope = isImposed || isStored ? resolver.ofAdministrators() : resolver;
@@ -395,6 +421,7 @@ final class TraefikRoutes {
                 scope);
     }
 
+    /// Translates a Traefik middleware into proxy rules for a route, with auth service names resolved.
     private Stream<RouteRule> rules(Definition definition, Route route) {
         try {
             return definition.middleware().toRules(route.host(), resolver.settings()).stream()
@@ -405,6 +432,7 @@ final class TraefikRoutes {
         }
     }
 
+    /// Prefixes a warning or error with the middleware's name.
     private static String formatMiddlewareMessage(Definition definition, String text) {
         return "middleware %s: %s".formatted(Printable.line(definition.name(), 100), text);
     }

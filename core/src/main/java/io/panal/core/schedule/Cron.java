@@ -19,16 +19,24 @@ import java.util.stream.Stream;
 /// If a daylight saving change skips a scheduled time, the run starts at the change. If a scheduled time occurs
 /// twice, only the first occurrence counts. A schedule for every hour ignores such changes.
 public final class Cron {
+    /// The number of fields in a cron expression.
     private static final int FIELDS = 5;
+    /// The hours in a day, for recognizing a schedule that runs every hour.
     private static final int HOURS = 24;
     /// Limits how far ahead the next run is searched. There can be eight years between two 29 Februaries.
     private static final int SEARCH_YEARS = 9;
 
+    /// The minutes of the hour at which the schedule runs.
     private final CronField minute;
+    /// The hours of the day at which the schedule runs.
     private final CronField hour;
+    /// The days of the month on which the schedule runs.
     private final CronField day;
+    /// The months in which the schedule runs, from 1 to 12.
     private final CronField month;
+    /// The days of the week on which the schedule runs; 0 is Sunday.
     private final CronField weekday;
+    /// The time zone in which the cron fields are interpreted.
     private final ZoneId zone;
 
     private Cron(List<CronField> fields, ZoneId zone) {
@@ -63,6 +71,7 @@ public final class Cron {
         return cron;
     }
 
+    /// Replaces an alias such as `@daily` with five cron fields; returns other expressions unchanged.
     private static String expandAlias(String expression) {
         return switch (expression.toLowerCase(Locale.ROOT)) {
             case "@hourly" -> "0 * * * *";
@@ -132,6 +141,7 @@ public final class Cron {
         return month.matches(date.getMonthValue()) && (isEither ? inMonth || inWeek : inMonth && inWeek);
     }
 
+    /// Returns the scheduled times of day as instants on `date`.
     private Stream<Instant> runsOn(LocalDate date) {
         return hour.values().stream()
                 .flatMap(at -> minute.values().stream().flatMap(past -> toInstants(date.atTime(at, past))));

@@ -20,9 +20,13 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
         /// The day of the week, where both 0 and 7 mean Sunday.
         WEEKDAY("day of the week", 0, 7, "sun mon tue wed thu fri sat");
 
+        /// The cron field's name in error messages.
         private final String title;
+        /// The lowest valid number in this cron field.
         private final int min;
+        /// The highest valid number in this cron field.
         private final int max;
+        /// The space-separated symbolic values, such as `jan feb`, starting at `min`; empty if there are none.
         private final String names;
 
         Kind(String title, int min, int max, String names) {
@@ -32,6 +36,7 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
             this.names = names;
         }
 
+        /// Parses a number or a name such as `mon`, and rejects values outside the cron field's range.
         private int parseValue(String word) {
             List<String> named = List.of(names.split(" "));
             int place = word.isEmpty() ? -1 : named.indexOf(word.toLowerCase(Locale.ROOT));
@@ -71,6 +76,7 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
         return new CronField(values, text.startsWith("*"));
     }
 
+    /// Expands a list item of a cron field, such as `8-18/2`, into the matching numbers.
     private static List<Integer> parseRange(Kind kind, String text) {
         String[] stepped = text.split("/", 2);
         String[] range = stepped[0].split("-", 2);
@@ -96,6 +102,7 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
         return values;
     }
 
+    /// Parses the positive number after the slash in a cron range.
     private static int parseStep(Kind kind, String text) {
         boolean isNumber = !text.isEmpty()
                 && text.length() <= 4
@@ -108,6 +115,7 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
         return step;
     }
 
+    /// Returns whether this cron field includes a minute, hour, day or month number.
     boolean matches(int value) {
         return values.contains(value);
     }

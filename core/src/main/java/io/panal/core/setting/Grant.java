@@ -6,10 +6,15 @@ import java.util.stream.Stream;
 
 /// A feature that a deployer (a non-admin user) may use only after an administrator's `panal user update --grant`.
 public enum Grant {
+    /// Permits a non-admin user to use templates with placeholders.
     TEMPLATES,
+    /// Permits a non-admin user to configure volumes with `io.panal.*` labels.
     VOLUME_LABELS,
+    /// Permits a non-admin user to move a volume to another node.
     MOVE,
+    /// Permits a non-admin user to verify a backup by a test restore.
     VERIFY,
+    /// Permits a non-admin user to fail a volume over to the standby replica.
     TAKEOVER;
 
     /// The features that every non-admin user with deploy rights had before release 0.3.1. Never add a new grant
@@ -21,7 +26,7 @@ public enum Grant {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// Returns the names of all grants.
+    /// Returns the permission names that `panal user update --grant` accepts.
     public static List<String> words() {
         return Stream.of(values()).map(Grant::word).toList();
     }

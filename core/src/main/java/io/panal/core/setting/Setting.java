@@ -19,7 +19,9 @@ public record Setting<T>(
         Access access,
         boolean isVisible,
         Optional<Setting<?>> prerequisite) {
+    /// The common prefix of the label keys that Panal interprets.
     public static final String PREFIX = "io.panal.";
+    /// The placeholder at the end of a label key that matches any suffix.
     private static final String ANY_NAME = "NAME";
 
     /// The default value of a label, both as a string and parsed.
@@ -69,8 +71,9 @@ public record Setting<T>(
                 : label.equals(key);
     }
 
-    /// Returns whether an empty value counts as an absent label, as when an empty variable switches a backup off.
-    /// False for service labels, because an empty access restriction must not open a route.
+    /// Returns whether an empty value is accepted and means that the label is unset. An empty variable can thus
+    /// switch a backup off. False for service labels, where an empty access restriction must not make an HTTPS
+    /// route public.
     public boolean mayBeEmpty() {
         return defaultValue.isEmpty() && (places.contains(LabelPlace.VOLUME) || places.contains(LabelPlace.SWARM));
     }

@@ -21,34 +21,49 @@ import java.util.stream.Stream;
 /// @param parser a function that parses a trimmed string, or throws `IllegalArgumentException` with a reason for
 ///     users
 public record ValueType<T>(String description, String example, String pattern, Function<String, T> parser) {
+    /// A regular expression that matches any string, including line breaks.
     public static final String ANYTHING = "[\\s\\S]*";
 
+    /// Accepts any string as a label's value.
     public static final ValueType<String> TEXT = text("a text", "value", ANYTHING);
+    /// Accepts a shell command as a label's value, without validation.
     public static final ValueType<String> COMMAND = text("a shell command", "COMMAND", ANYTHING);
+    /// Accepts a well-formed secret name as a label's value.
     public static final ValueType<String> SECRET_NAME = text("the name of a secret", "my-secret", "[\\w.-]+");
+    /// Parses a label's value as a boolean, such as `true`, `F` or `1`.
     public static final ValueType<Boolean> BOOLEAN =
             of("true or false", "true", "true|false|True|False|TRUE|FALSE|t|f|T|F|1|0", Booleans::parse);
+    /// Parses a label's value as a non-negative integer of up to nine digits.
     public static final ValueType<Long> COUNT =
             text("a whole number", "2", "[0-9]{1,9}").map(Long::valueOf);
+    /// Parses a label's value as an integer from 1 to 999999.
     public static final ValueType<Integer> LIMIT =
             text("a number from 1 to 999999", "200", "[1-9][0-9]{0,5}").map(Integer::valueOf);
+    /// Parses a label's value as a positive decimal number, such as `0.7`.
     public static final ValueType<Double> AMOUNT = text(
                     "a number above 0, such as 0.7 or 20", "2", "(?=.*[1-9])[0-9]{0,6}\\.?[0-9]{1,3}")
             .map(Double::valueOf);
+    /// Parses a label's value from `1%` to `99%` into a fraction.
     public static final ValueType<Double> SHARE = text("a share from 1% to 99%", "10%", "[1-9][0-9]?%")
             .map(text -> Integer.parseInt(text.replace("%", "")) / 100.0);
+    /// Parses a label's value as a duration, such as `30s`.
     public static final ValueType<Duration> DURATION =
             of("a time", "30s", "0|\\+?[0-9.][0-9.nuµμmsh]*[smh]", Durations::parse);
+    /// Parses a label's value as a duration that may include days, such as `7d`.
     public static final ValueType<Duration> AGE =
             of("a time such as 12h or 7d", "30d", "0|[0-9][0-9.smhd]*[smhd]", Durations::parseWithDays);
+    /// Parses a label's value such as `2g` into bytes.
     public static final ValueType<Long> SIZE =
             of("a size such as 500m or 2g", "2g", "[0-9][0-9.]*[kmgtKMGT]?i?[bB]?", Sizes::parse);
+    /// Parses a label's value as a duration from 1 second to 168 hours.
     public static final ValueType<Duration> DELAY = delay(1, "15m");
+    /// Parses a label's value as a cron schedule in UTC.
     public static final ValueType<Cron> CRON = new ValueType<>(
             "five fields as in crontab, or a word with @",
             "@daily",
             "@[A-Za-z]+|\\S+(\\s+\\S+){4}",
             text -> Cron.of(text, ""));
+    /// Parses a label's value as a time zone name; empty means UTC.
     public static final ValueType<ZoneId> TIME_ZONE =
             new ValueType<>("a time zone", "Europe/Madrid", "[\\w/+:-]*", Cron::parseZone);
 

@@ -14,6 +14,8 @@ import java.util.TreeMap;
 /// @param diskPercent the disk usage above which unused images are removed, however small
 /// @param minimumAge the time after the last use during which an image is always kept
 public record ImageBudget(long unusedBytes, int diskPercent, Duration minimumAge) {
+    /// The default garbage collection policy: 2 GiB of unused images, 85% disk usage, and a minimum age of 5
+    /// minutes.
     public static final ImageBudget DEFAULT = new ImageBudget(2L << 30, 85, Duration.ofMinutes(5));
 
     /// A local image, as input to garbage collection.

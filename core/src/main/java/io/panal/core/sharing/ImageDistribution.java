@@ -22,57 +22,62 @@ import java.util.stream.Stream;
 /// A node serves each piece as soon as the download is complete, so the number of sources keeps doubling. While a
 /// node fetches a piece from the registry, other nodes wait for that copy.
 public final class ImageDistribution implements Actor<SharingEvent, SharingEffect> {
-    /// The stand-in for a piece's digest that identifies connections to the swarm's built-in registry.
+    /// A marker sent in place of a blob digest, to authorize a connection to the swarm's built-in registry.
     public static final String REGISTRY = "registry";
 
-    /// The stand-in for a piece's digest that identifies connections announcing a push to the built-in registry.
+    /// A marker sent in place of a blob digest, to authorize a push to the swarm's built-in registry.
     public static final String PUSH = "push";
 
-    /// Limits the pieces that a node uploads at the same time. With more uploads, all would be slower and none
-    /// would finish earlier.
+    /// Limits the image blobs that a node uploads at the same time. With more uploads, all would be slower and
+    /// none would finish earlier.
     static final int UPLOADS_MAX = 3;
-    /// Limits how many uploads to the same receiver count towards [#UPLOADS_MAX], so that a single receiver cannot
-    /// block a source.
+    /// Prevents one downloading node from occupying all of a peer's capacity for image uploads. At most this many
+    /// uploads to the same node count towards [#UPLOADS_MAX].
     static final int COUNTED_UPLOADS_PER_RECEIVER_MAX = 2;
-    /// Limits the nodes that fetch the same piece from the registry at the same time. The second fetch is a hedge
-    /// against a slow first fetch.
+    /// Limits the nodes that fetch the same image blob from the registry at the same time. The second fetch is a
+    /// hedge against a slow first fetch.
     static final int REGISTRY_FETCHES_MAX = 2;
-    /// Limits a node's waiting and running piece requests; normally there are only a few.
+    /// Limits a node's waiting and running requests for image blobs; normally there are only a few.
     static final int REQUESTS_PER_NODE_MAX = 200;
-    /// The time to wait for nodes to report which pieces are available locally. Nodes normally respond
+    /// The time to wait for nodes to report which image blobs are available locally. Nodes normally respond
     /// immediately.
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
     /// The time without a progress report after which a transfer counts as ended. Nodes report every few seconds.
     static final Duration SILENCE_LIMIT = Duration.ofSeconds(20);
-    /// The time after which a node stops waiting for peers to fetch a piece, and uses the registry. If a peer has
-    /// the piece but is busy, the wait continues.
+    /// The time after which a node stops waiting for peers to fetch an image blob, and uses the registry. If a
+    /// peer has the blob but is busy, the wait continues.
     static final Duration PEER_WAIT_TIMEOUT = Duration.ofMinutes(2);
 
-    /// The time after an image's last request for which the locations of the pieces are cached.
+    /// The time for which the locations of an image's blobs stay cached after the last request.
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
+    /// The connected nodes that take part in peer-to-peer image distribution.
     private final Map<Id<Node>, Member> members = new TreeMap<>();
+    /// The blob locations of each recently requested image, by image digest.
     private final Map<String, PieceLocations> images = new TreeMap<>();
-    /// The piece requests that have no source yet, in order of arrival.
+    /// The requests for image blobs that have no source yet, in order of arrival.
     private final Map<Request, Demand> waiting = new LinkedHashMap<>();
 
+    /// The running downloads of image blobs, from peers or from a registry.
     private final Map<Request, Transfer> transfers = new TreeMap<>();
     /// The node that stores the images of the swarm's built-in registry, as last announced to the nodes.
     private Optional<Id<Node>> registryNode = Optional.empty();
 
-    /// The version of the cluster state that named the registry's node. Events with an older state do not revert
-    /// the choice.
+    /// The cluster state version from which the node of the built-in registry was last read. Prevents an event
+    /// with an older state from switching back to a previous node.
     private long registryNodeVersion;
 
+    /// The time of the next check for timeouts; empty while idle.
     private Optional<Instant> wake = Optional.empty();
 
     /// A node that has a session with the leader and takes part in image distribution.
     ///
-    /// @param port the port that serves pieces; 0 if the node serves none
+    /// @param port the port that serves image blobs; 0 if the node serves none
     private record Member(String session, int port) {}
 
     /// Identifies a request by the requesting node and that node's request number.
     private record Request(Id<Node> node, long number) implements Comparable<Request> {
+        /// Orders requests by node, then by request number.
         private static final Comparator<Request> ORDER =
                 Comparator.comparing(Request::node).thenComparingLong(Request::number);
 
@@ -82,10 +87,10 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
-    /// A piece request that waits for a source, with the known locations of the image's pieces.
+    /// A node's request for an image blob that has no source yet, with the known locations of the image's blobs.
     private record Demand(NodeImageMessage.Seeks message, PieceLocations locations, Instant since) {}
 
-    /// A running download of an image piece.
+    /// A running download of an image blob.
     ///
     /// @param from the source node; empty for the registry
     /// @param lastProgressAt the time of the receiver's last progress report
@@ -119,6 +124,7 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return wake;
     }
 
+    /// Notifies all connected nodes if the swarm's built-in registry has been assigned to another node.
     private void announceRegistryChange(View view, List<SharingEffect> effects) {
         Optional<Id<Node>> requested =
                 view.cluster().flatMap(cluster -> cluster.spec().registryNode());
@@ -133,13 +139,14 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return view.nodes().find(node).filter(Node::isManager).isPresent();
     }
 
+    /// Returns whether the node has registered for image distribution in this session.
     private boolean isMember(Id<Node> node, String session) {
         Member member = members.get(node);
         return member != null && member.session().equals(session);
     }
 
-    /// Registers a node at the first message of a session, dispatches later messages, and ignores messages of
-    /// other sessions.
+    /// Handles a node's message about peer-to-peer image distribution. The first message of a session registers
+    /// the node, and later messages are dispatched. Messages from any other session of the node are ignored.
     private void onMessage(SharingEvent.MessageReceived received, Instant now, List<SharingEffect> effects) {
         Id<Node> node = received.node();
         if (received.message() instanceof NodeImageMessage.Lends(int port)) {
@@ -152,6 +159,7 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
+    /// Handles an image distribution message from a registered node, and adds any responses to `effects`.
     private void onMemberMessage(SharingEvent.MessageReceived received, Instant now, List<SharingEffect> effects) {
         Id<Node> node = received.node();
         switch (received.message()) {
@@ -189,6 +197,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
+    /// Queues a node's request for a download source of an image blob. For a new image, asks the other nodes to
+    /// list the blobs in stock. Directs unauthorized or excess requests to the registry.
     private void onPieceRequested(
             SharingEvent.MessageReceived received,
             NodeImageMessage.Seeks seeks,
@@ -213,6 +223,7 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         waiting.put(new Request(node, seeks.request()), new Demand(seeks, copies, now));
     }
 
+    /// Queries which blobs of an image a node has, unless the node serves no blobs.
     private void queryPieces(
             Id<Node> node, String image, PieceLocations copies, Instant now, List<SharingEffect> effects) {
         if (member(node).port() > 0) {
@@ -221,15 +232,18 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
+    /// Returns a registered node's session and port; throws if the node has no session.
     private Member member(Id<Node> node) {
         return Optional.ofNullable(members.get(node))
                 .orElseThrow(() -> new IllegalStateException("node %s has no session".formatted(node)));
     }
 
+    /// Returns the effect that sends a message over a node's current session.
     private SharingEffect messageTo(Id<Node> node, LeaderImageMessage message) {
         return new SharingEffect(node, member(node).session(), message);
     }
 
+    /// Discards a node's registration, reported blobs, requests and downloads.
     private void removeNode(Id<Node> node) {
         members.remove(node);
         images.values().forEach(copies -> copies.removeNode(node));
@@ -237,7 +251,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         transfers.keySet().removeIf(request -> request.node().equals(node));
     }
 
-    /// Responds to each waiting piece request that can start now, with the least busy peer or with the registry.
+    /// Assigns a download source, the least busy peer or the registry, to each waiting blob request that can start
+    /// now.
     private void assignSources(View view, Instant now, List<SharingEffect> effects) {
         for (Map.Entry<Request, Demand> entry : List.copyOf(waiting.entrySet())) {
             Request request = entry.getKey();
@@ -264,8 +279,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
-    /// Returns the messages that authorize the download at the source node, if any, and name the source to the
-    /// requester.
+    /// Builds the messages that direct a node to the download source of an image blob. If the source is another
+    /// node, also authorizes the download at that node.
     private List<SharingEffect> respond(Request request, String piece, Optional<Id<Node>> lender, View view) {
         List<SharingEffect> messages = new ArrayList<>();
         lender.ifPresent(node -> messages.add(messageTo(node, new LeaderImageMessage.Admits(request.node(), piece))));
@@ -275,17 +290,20 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return messages;
     }
 
-    /// Returns the number of a node's running uploads, counting only a limited number per receiver.
+    /// Returns how busy a node is with uploading image blobs, for choosing the least busy source. Counts the
+    /// running uploads, up to a cap per receiving node.
     private long uploadLoad(Id<Node> lender) {
         return uploadsByReceiver(lender).values().stream()
                 .mapToLong(count -> Math.min(count, COUNTED_UPLOADS_PER_RECEIVER_MAX))
                 .sum();
     }
 
+    /// Counts the image blobs that `lender` is now uploading to `borrower`.
     private long uploadsBetween(Id<Node> lender, Id<Node> borrower) {
         return uploadsByReceiver(lender).getOrDefault(borrower, 0L);
     }
 
+    /// Counts the running blob uploads of the node `lender`, per receiving node.
     private Map<Id<Node>, Long> uploadsByReceiver(Id<Node> lender) {
         Map<Id<Node>, Long> borrowers = new TreeMap<>();
         transfers.forEach((request, transfer) -> {
@@ -296,12 +314,14 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return borrowers;
     }
 
+    /// Counts the running downloads of the blob with this digest, on all nodes.
     private long countTransfersOf(String piece) {
         return transfers.values().stream()
                 .filter(transfer -> transfer.piece().equals(piece))
                 .count();
     }
 
+    /// Drops the cached blob locations of images without recent or waiting requests.
     private void evictIdleImages(Instant now) {
         images.entrySet()
                 .removeIf(entry ->

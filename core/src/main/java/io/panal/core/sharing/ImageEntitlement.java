@@ -14,11 +14,11 @@ import java.util.Optional;
 final class ImageEntitlement {
     private ImageEntitlement() {}
 
-    /// Returns whether a node may fetch the image with this digest from peers.
+    /// Returns whether a node may fetch the image with this digest from peers. Any of these suffices:
     ///
-    /// The node must have a task, to run or to prepare, that uses the image; or must receive the volume of such a
-    /// task, keep the standby, or verify the backup. A manager may fetch all needed images, for the swarm's
-    /// backup.
+    /// - The node must run or prepare a task with the image.
+    /// - The node receives, replicates or verifies the backup of such a task's volume.
+    /// - The node is a manager, which may fetch all needed images for the swarm's backup.
     static boolean mayFetch(View view, Id<Node> node, String image) {
         return view.tasksOn(node).stream()
                         .anyMatch(task -> isMeantToRun(task)
@@ -36,17 +36,20 @@ final class ImageEntitlement {
                         && NeededImages.of(view).contains(image));
     }
 
+    /// Returns whether the task is still desired and has not ended.
     private static boolean isMeantToRun(Task task) {
         return task.isDesired() && !task.status().state().isTerminal();
     }
 
+    /// Returns whether a service revision runs the image with this digest.
     private static boolean usesImage(Revision revision, String image) {
         return revision.imageName().endsWith("@" + image)
                 || (!image.isEmpty() && revision.managerDigest().equals(image));
     }
 
-    /// Returns whether the image belongs to the current revision of the task's service. An update pulls the new
-    /// image on the old task's node.
+    /// Returns whether a task's node may fetch an image in preparation for a rolling update. True if the current
+    /// revision of the task's service uses the image, because an update pulls the new image on the old task's
+    /// node.
     private static boolean isPrePulledForUpdate(Task task, String image, View view) {
         return view.services()
                 .find(task.serviceId())
@@ -54,6 +57,8 @@ final class ImageEntitlement {
                 .isPresent();
     }
 
+    /// Returns whether the node is verifying a volume's backup, and needs the image for a supporting service of
+    /// that test.
     private static boolean isNeededForBackupCheck(View view, Id<Node> node, String image) {
         return view.volumesOn(node).stream()
                 .filter(volume -> volume.isOwnedBy(node))

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// A message of the image distribution protocol, from the leader to a node.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface LeaderImageMessage {
-    /// Queries which pieces of an image the node has. The node responds with [NodeImageMessage.Has].
+    /// Queries which blobs of an image the node has. The node responds with [NodeImageMessage.Has].
     record Asks(String image) implements LeaderImageMessage {}
 
     /// The leader's response to a node's numbered request about images.
@@ -18,26 +18,26 @@ public sealed interface LeaderImageMessage {
         long request();
     }
 
-    /// Lists the image keys from a [NodeImageMessage.Spares] request that a service still needs, and that the node
-    /// must keep.
+    /// Lists the images that the node must keep, because services still need these images. Responds to
+    /// [NodeImageMessage.Spares].
     record Needs(long request, List<String> keys) implements Reply {
         public Needs {
             keys = List.copyOf(keys);
         }
     }
 
-    /// Names the peer from which the node can fetch a requested piece, or at which the swarm's registry runs.
+    /// Names the peer to connect to, in response to a request for an image blob or for the swarm's registry.
     ///
     /// @param lender the peer; empty if the node must use the image's registry, or if the node with the swarm's
     ///     registry is unreachable
     record Source(long request, Optional<Lender> lender) implements Reply {}
 
-    /// A peer node that serves image pieces or the swarm's registry.
+    /// A peer node that serves image blobs or the swarm's registry.
     ///
     /// @param address the address without port, as in the cluster state
     record Lender(Id<Node> node, String address, int port) {}
 
-    /// Authorizes another node to fetch an image piece from the receiving node once.
+    /// Authorizes another node to fetch an image blob from the receiving node once.
     record Admits(Id<Node> node, String piece) implements LeaderImageMessage {}
 
     /// Announces the node that stores the images of the swarm's built-in registry from now on.

@@ -65,6 +65,7 @@ public final class NeededImages {
         return keys;
     }
 
+    /// Adds to `keys` the images of a stack's latest successful deployments and of the default rollback target.
     private static void addReleaseImages(StackHistory history, NavigableSet<String> keys) {
         Stream<StackRelease> good =
                 history.releases().stream().filter(StackRelease::hasSucceeded).limit(SUCCESSFUL_RELEASES_KEPT);
@@ -79,10 +80,12 @@ public final class NeededImages {
         }
     }
 
+    /// Returns whether the task was created from the revision and still holds resources.
     private static boolean isUsedByTask(Revision revision, Task task) {
         return !task.isReleased() && task.origin().revision().equals(revision.id());
     }
 
+    /// Adds to `keys` the images of a task's container and pre-start hooks.
     private static void addTaskImages(TaskSpec spec, Optional<TaskExtensions> extensions, NavigableSet<String> keys) {
         Stream.concat(
                         spec.containerSpec().stream().map(ContainerSpec::image),

@@ -9,9 +9,9 @@ import java.util.List;
 /// configurations, manifests) are identified by digests such as `sha256:...`.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface NodeImageMessage {
-    /// Announces the port from which other nodes can fetch image pieces, as the first message of each session.
+    /// Announces the port from which other nodes can fetch image blobs, as the first message of each session.
     ///
-    /// @param port the port at the node's address; 0 if the node serves no pieces
+    /// @param port the port at the node's address; 0 if the node serves no blobs
     record Lends(int port) implements NodeImageMessage {
         public Lends {
             if (port < 0 || port > 0xffff) {
@@ -20,12 +20,13 @@ public sealed interface NodeImageMessage {
         }
     }
 
-    /// Requests a source for an image piece that a task needs. The leader responds with
+    /// Requests a source for an image blob that a task needs. The leader responds with
     /// [LeaderImageMessage.Source].
     ///
     /// @param request a number that the node uses only once
-    /// @param without the nodes to exclude, which did not send the piece or sent wrong data
+    /// @param without the nodes to exclude, which did not send the blob or sent wrong data
     record Seeks(long request, String image, String piece, List<Id<Node>> without) implements NodeImageMessage {
+        /// Limits the peers that a request for an image blob may exclude as sources.
         private static final int EXCLUDED_NODES_MAX = 100;
 
         public Seeks {
@@ -50,16 +51,16 @@ public sealed interface NodeImageMessage {
         }
     }
 
-    /// Reports that the node is still downloading the piece of a request, as a keepalive.
+    /// Reports that the node is still downloading a requested image blob, as a keepalive.
     record Goes(long request) implements NodeImageMessage {}
 
-    /// Reports that the node has finished or abandoned downloading the piece of a request.
+    /// Reports that the node has finished or abandoned downloading a requested image blob.
     record Ends(long request) implements NodeImageMessage {}
 
-    /// Reports the pieces of an image that the node has and can serve to peers.
+    /// Reports which blobs of an image the node can serve to peers.
     ///
-    /// @param pieces the pieces that have just arrived, or all pieces after [LeaderImageMessage.Asks]; empty if
-    ///     the node lacks the image
+    /// @param pieces the blobs that have just arrived, or all blobs after [LeaderImageMessage.Asks]; empty if the
+    ///     node lacks the image
     record Has(String image, List<String> pieces) implements NodeImageMessage {
         public Has {
             pieces = List.copyOf(pieces);

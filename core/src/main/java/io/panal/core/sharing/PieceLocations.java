@@ -11,25 +11,31 @@ import java.util.TreeSet;
 
 /// Tracks which nodes have which pieces (blobs) of an image, according to the nodes' reports.
 final class PieceLocations {
-    /// Limits the pieces accepted from each node's reports; the rest is ignored. Real images have a few dozen
-    /// pieces.
+    /// Limits the blobs of an image accepted from each node's reports; the rest is ignored. Real images have a few
+    /// dozen blobs.
     private static final int PIECES_PER_NODE_MAX = 2000;
 
+    /// The nodes that have each blob of the image, by blob digest.
     private final Map<String, Set<Id<Node>>> holders = new TreeMap<>();
-    /// The number of pieces recorded for each node, so that a node's false reports cannot crowd out other nodes'
-    /// pieces.
+    /// The number of image blobs recorded for each node, so that a node's false reports cannot crowd out other
+    /// nodes' blobs.
     private final Map<Id<Node>, Integer> pieceCounts = new TreeMap<>();
-    /// The queried nodes that have not responded yet.
+    /// The nodes that were asked which blobs of the image they have, and have not responded yet.
     private final Set<Id<Node>> awaitedNodes = new TreeSet<>();
 
+    /// The deadline for the queried nodes to report which of the image's blobs they have.
     private Instant responseDeadline = Instant.EPOCH;
+    /// The last time at which a node was requesting a blob of the image, for cache eviction.
     private Instant lastRequested = Instant.EPOCH;
 
+    /// Records that a node was queried for the image's blobs, with `until` as the response deadline.
     void recordQuery(Id<Node> node, Instant until) {
         awaitedNodes.add(node);
         responseDeadline = until;
     }
 
+    /// Records which of the image's blobs a node has, according to the node's report. The node's response then no
+    /// longer counts as outstanding.
     void recordPieces(Id<Node> node, List<String> pieces) {
         awaitedNodes.remove(node);
         for (String piece : pieces) {
@@ -40,12 +46,14 @@ final class PieceLocations {
         }
     }
 
+    /// Removes a node as a source of the image's blobs, and stops waiting for the node's report.
     void removeNode(Id<Node> node) {
         awaitedNodes.remove(node);
         pieceCounts.remove(node);
         holders.values().removeIf(nodes -> nodes.remove(node) && nodes.isEmpty());
     }
 
+    /// Returns the nodes that have the image blob with this digest.
     Set<Id<Node>> holders(String piece) {
         return holders.getOrDefault(piece, Set.of());
     }
@@ -55,10 +63,12 @@ final class PieceLocations {
         return !awaitedNodes.isEmpty() && now.isBefore(responseDeadline);
     }
 
+    /// Marks the image as requested now, which postpones cache eviction.
     void recordRequest(Instant now) {
         lastRequested = now;
     }
 
+    /// Returns the last time at which a node was requesting a blob of the image.
     Instant lastRequested() {
         return lastRequested;
     }

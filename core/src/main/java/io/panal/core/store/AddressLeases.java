@@ -31,29 +31,36 @@ import org.pcollections.TreePMap;
 /// Derived from services, tasks that have not ended, nodes, standalone containers and volumes: an address is free
 /// as soon as the last object with that address is gone.
 public final class AddressLeases implements DerivedIndex<AddressLeases> {
+    /// The index of an empty cluster state, with no IP address in use.
     static final AddressLeases NONE = new AddressLeases(TreePMap.empty());
 
+    /// The IPv4 addresses in use in each network.
     private final PSortedMap<Id<Network>, UsedAddresses> networks;
 
     private AddressLeases(PSortedMap<Id<Network>, UsedAddresses> networks) {
         this.networks = networks;
     }
 
-    /// The addresses in use in a network.
+    /// The IP addresses in use in a network.
     ///
     /// @param latest the last address that was allocated, which may be free again
-    /// @param sharers the number of each address's owners beyond the first, because a [SlotAddress] belongs to
-    ///     volumes and tasks
+    /// @param sharers the number of additional owners of each shared address; volumes and tasks can own the same
+    ///     [SlotAddress]
     private record UsedAddresses(UsedNumbers numbers, long latest, PSortedMap<Long, Integer> sharers) {
+        /// The state of a network in which no address was ever allocated.
         static final UsedAddresses NOTHING =
                 new UsedAddresses(UsedNumbers.NONE, Ipv4Addresses.INVALID, TreePMap.empty());
 
+        /// Returns a copy with an IPv4 address marked as used, or with the address's reference count
+        /// incremented.
         UsedAddresses with(long address) {
             return numbers.has(address)
                     ? new UsedAddresses(numbers, latest, sharers.plus(address, sharers.getOrDefault(address, 0) + 1))
                     : new UsedAddresses(numbers.with(address), address, sharers);
         }
 
+        /// Returns a copy with an IPv4 address's reference count decremented. Releasing the last reference
+        /// frees the address.
         UsedAddresses without(long address) {
             int count = sharers.getOrDefault(address, 0);
             if (count == 0) {
@@ -73,6 +80,7 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         return next;
     }
 
+    /// Returns the addresses in use after a single object was created, changed or deleted.
     private AddressLeases after(Optional<? extends Stored<?>> previous, Optional<? extends Stored<?>> next) {
         List<Task.Attachment> before =
                 previous.map(AddressLeases::attachmentsOf).orElse(List.of());
@@ -103,6 +111,7 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         UsedAddresses apply(UsedAddresses before, long address);
     }
 
+    /// Returns `networks` after `step` has reserved or released each IPv4 address of a network attachment.
     private static PSortedMap<Id<Network>, UsedAddresses> applyToAttachment(
             PSortedMap<Id<Network>, UsedAddresses> networks, Task.Attachment attachment, AddressOperation step) {
         UsedAddresses taken = networks.getOrDefault(attachment.network(), UsedAddresses.NOTHING);
@@ -115,6 +124,7 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
                 : networks.plus(attachment.network(), taken);
     }
 
+    /// Returns the network addresses that a stored object occupies, including a service's virtual IPs.
     private static List<Task.Attachment> attachmentsOf(Stored<?> object) {
         return switch (object) {
             case Service service ->
@@ -160,6 +170,7 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         return new AddressLeases(remembered);
     }
 
+    /// Returns the addresses in use in a network; none for an unknown network.
     private UsedAddresses usedIn(Id<Network> network) {
         return networks.getOrDefault(network, UsedAddresses.NOTHING);
     }

@@ -12,16 +12,23 @@ import java.util.List;
 /// @param ends the cumulative element count up to the end of each child
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) {
+    /// The number of children or elements above which a B-tree node is split.
     private static final int WIDTH_MAX = 32;
+    /// The number of children or elements below which a B-tree node may merge with a neighbour.
     private static final int MERGE_BELOW_WIDTH = 8;
+    /// The empty child array that all B-tree leaves share.
     private static final Branch[] NO_CHILDREN = {};
+    /// The empty array of cumulative child sizes that all B-tree leaves share.
     private static final int[] NO_ENDS = {};
+    /// The root of a B-tree without elements.
     static final Branch EMPTY = leaf(new Object[0], new long[0]);
 
+    /// Creates a B-tree leaf from sorted elements and the matching numeric sort keys, without copying the arrays.
     static Branch leaf(Object[] elements, long[] numbers) {
         return new Branch(elements, numbers, NO_CHILDREN, NO_ENDS);
     }
 
+    /// Creates an inner B-tree node over ordered, non-empty children.
     private static Branch of(List<Branch> children) {
         Object[] firsts = new Object[children.size()];
         long[] numbers = new long[firsts.length];
@@ -117,10 +124,12 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
         return of(kept);
     }
 
+    /// Returns whether this B-tree node or the right neighbour is underfull, and both fit into a single node.
     private boolean shouldMergeWith(Branch next) {
         return Math.min(width(), next.width()) < MERGE_BELOW_WIDTH && width() + next.width() <= WIDTH_MAX;
     }
 
+    /// Returns a B-tree node with the entries of this node followed by the entries of `next`.
     private Branch mergeWith(Branch next) {
         if (!isLeaf()) {
             List<Branch> both = new ArrayList<>(List.of(children));

@@ -10,7 +10,7 @@ import java.util.List;
 ///
 /// @param <D> the implementing class
 sealed interface DerivedIndex<D extends DerivedIndex<D>> permits AddressLeases, Loads, Mounts, Slots {
-    /// Returns the aggregate updated for changes to objects of a single kind. Each object appears at most once in
-    /// `moves`.
+    /// Returns this index, updated for a list of changed cluster objects. The objects are of a single kind, and
+    /// each object appears at most once in `moves`.
     <T extends Stored<T>> D after(List<ObjectChange<T>> moves);
 }

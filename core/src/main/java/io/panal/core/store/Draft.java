@@ -24,11 +24,15 @@ public final class Draft {
         }
     }
 
+    /// The cluster state before any of this draft's changes.
     private final View base;
+    /// The timestamp that all changes of this draft get.
     private final Instant at;
+    /// The latest uncommitted change of each object.
     private final Map<Key, Change> changes = new LinkedHashMap<>();
     /// Caches the values of `changes` in key order; empty until requested, and after each change.
     private Optional<List<Change>> sortedChanges = Optional.empty();
+    /// The cluster state with this draft's changes applied, except the changes still in `pending`.
     private View view;
     /// The changes not yet applied to `view`. Applying many changes at once is cheaper, so the work is deferred
     /// until the next read.
@@ -89,8 +93,8 @@ public final class Draft {
         sortedChanges = Optional.empty();
     }
 
-    /// Merges the changes of a trial draft that started from this draft's current view, reusing the trial's view
-    /// instead of applying the changes again.
+    /// Accepts the tentative changes of another draft, `trial`, into this draft. `trial` must have started from
+    /// this draft's current state, because the resulting state is reused, not recomputed.
     public void adopt(Draft trial) {
         trial.changes().forEach(this::add);
         pending.clear();

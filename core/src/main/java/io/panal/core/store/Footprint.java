@@ -1,11 +1,13 @@
 package io.panal.core.store;
 
-/// An estimate of the heap that a set of objects takes in the daemons, and of the work of a pass over the objects.
+/// Estimates the cost of a set of cluster objects: the heap usage in the daemons, and the work to process the
+/// objects once.
 ///
 /// @param requestedBytes the heap for the specs, tasks, secrets and configs that users have requested
 /// @param retainedBytes the heap for the previous specs, revisions and volumes that the swarm also keeps
-/// @param historyBytes the heap for a stack's recorded releases
-/// @param values the `HeapSize.values` of specs, plus the distinct placeholders of templates
+/// @param historyBytes the heap for a stack's deployment history
+/// @param values a measure of the processing work: the `HeapSize.values` of specs, plus the distinct placeholders
+///     of templates
 /// @param templateBytes the expanded size of templates for all tasks of services with a fixed task count
 /// @param templateBytesPerNode the expanded size of templates for global services, on each node
 public record Footprint(
@@ -15,33 +17,38 @@ public record Footprint(
         long values,
         long templateBytes,
         long templateBytesPerNode) {
+    /// The zero heap estimate, for an empty set of objects.
     public static final Footprint NONE = new Footprint(0, 0, 0, 0, 0, 0);
 
-    /// Creates the footprint of an object that a user has requested, such as a spec or a secret.
+    /// Creates the heap usage estimate for a user-supplied object, such as a spec or a secret.
     static Footprint ofRequested(long bytes, long values) {
         return new Footprint(bytes, 0, 0, values, 0, 0);
     }
 
-    /// Creates the footprint of an object that the swarm keeps in addition, such as a previous spec.
+    /// Creates the heap estimate for data that the swarm keeps besides the users' current objects, such as a
+    /// service's previous spec.
     static Footprint ofRetained(long bytes) {
         return new Footprint(0, bytes, 0, 0, 0, 0);
     }
 
+    /// Creates the heap estimate of an entry in a stack's deployment history.
     static Footprint ofHistory(long bytes) {
         return new Footprint(0, 0, bytes, 0, 0, 0);
     }
 
-    /// Returns the heap of all objects except the stack history, which the leader trims automatically.
+    /// Returns the estimated heap usage in bytes, excluding the stacks' deployment history, which the leader trims
+    /// automatically.
     public long objectBytes() {
         return requestedBytes + retainedBytes;
     }
 
-    /// Returns the total expanded size of all templates in a swarm of `nodes` nodes.
+    /// Returns the total size of the templates after expansion for all tasks. The size depends on `nodes`, the
+    /// swarm's node count, because a global service has a task on each node.
     public long templateBytesOn(int nodes) {
         return templateBytes + templateBytesPerNode * nodes;
     }
 
-    /// Returns the component-wise sum or difference of two footprints.
+    /// Adds or subtracts another heap usage estimate, field by field, and returns the result.
     ///
     /// @param sign the factor for `other`: 1 to add, -1 to subtract
     Footprint add(Footprint other, int sign) {

@@ -30,33 +30,40 @@ import java.util.Set;
 /// Each object is measured when changed, so that admission control only reads totals. The objects of a deployer (a
 /// non-admin user) are also charged for the copies on a node, because that node may be the manager.
 public final class Footprints {
+    /// The heap estimates of an empty cluster state.
     static final Footprints NONE =
             new Footprints(PersistentStringMap.empty(), PersistentStringMap.empty(), Footprint.NONE);
 
-    /// The kinds of objects that are measured, in dependency order: each size depends only on earlier kinds. Tasks
-    /// are charged to the service.
+    /// The kinds of cluster objects whose heap usage is estimated. Ordered so that each estimate depends only on
+    /// earlier kinds. Tasks count toward their service.
     private static final List<Kind<?>> MEASURED_KINDS =
             List.of(Kind.SECRET, Kind.CONFIG, Kind.NETWORK, Kind.VOLUME, Kind.SERVICE, Kind.REVISION);
 
     /// The estimated fixed heap cost of an object: the record, and the entries in the indexes and in this class.
     private static final int OBJECT_BYTES = 768;
-    /// The estimated heap cost of a replica slot: the current and historic tasks, and the orders for the tasks.
+    /// The estimated heap cost of a replica slot: the current and historic tasks, and the tasks' desired state as
+    /// sent to nodes.
     private static final int SLOT_BYTES = 4096;
-    /// The estimated heap cost of a replica slot for each network (addresses) and each volume (claims).
+    /// The estimated heap memory that one service replica needs for each attached network and each mounted volume.
     private static final int SLOT_LINK_BYTES = 256;
-    /// The estimated heap cost of a pinned volume's state and orders.
+    /// The estimated heap cost of a volume's stored record, and of the volume's desired state as sent to nodes.
     private static final int VOLUME_BYTES = 2048;
-    /// The number of copies of any data sent to a node: in the leader, in the message and in the node.
+    /// The factor for the heap estimate of data that is sent to a node. Such data exists three times: in the
+    /// leader, in the message and in the node.
     private static final int COPIES_IN_TRANSIT = 3;
-    /// The assumed maximum of a service's tasks on a single node. Caps the charge for the spec, of which each
-    /// container has a copy.
+    /// The most tasks of one service that the heap estimate assumes on a single node. The estimate counts a copy
+    /// of the service's spec for each such task.
     private static final int TASKS_OF_NODE_MAX = 100;
 
-    /// The minimum charge for a spec's image reference together with the copy in a label.
+    /// The minimum size charged for the image name when a service's heap usage is estimated. Covers the name in
+    /// the spec and the copy in the stack's image label.
     private static final int IMAGE_NAMES_BYTES = 400;
 
+    /// The heap estimate of each stored object, keyed by kind and id.
     private final PersistentStringMap<Entry> byObject;
+    /// The total heap estimate of each stack, by stack name.
     private final PersistentStringMap<Footprint> byStack;
+    /// The estimated heap usage of all measured objects in the swarm.
     private final Footprint total;
 
     /// The cached heap measurement of an object.
@@ -69,12 +76,13 @@ public final class Footprints {
         Footprint footprint();
     }
 
-    /// A measurement with no details beyond the footprint, for a service, network, volume or history entry.
+    /// The estimated heap usage of a service, network, volume or history entry. These objects need no further
+    /// cached details.
     private record PlainEntry(String stack, Footprint footprint) implements Entry {}
 
-    /// The heap measurement of a secret or config.
+    /// The estimated heap usage of a secret or config.
     ///
-    /// @param readers the number of non-admin users' revisions whose tasks get the file
+    /// @param readers the number of non-admin users' service revisions that use the secret or config
     private record FileEntry(
             String stack, HeapSize metadata, int dataBytes, Optional<TemplateOutline> outline, int readers)
             implements Entry {
@@ -85,10 +93,10 @@ public final class Footprints {
         }
     }
 
-    /// The heap measurement of a service revision.
+    /// The estimated heap usage of one version of a service's spec.
     ///
-    /// @param isOnNodes whether the copies on nodes are charged, because the revision belongs to a non-admin
-    ///     user's service with desired tasks
+    /// @param isOnNodes whether the copies sent to nodes count too, as they do for a non-admin user's service with
+    ///     desired tasks
     private record RevisionEntry(String stack, long specBytes, TaskFileSizes files, boolean isOnNodes)
             implements Entry {
         @Override
@@ -103,7 +111,7 @@ public final class Footprints {
         this.total = total;
     }
 
-    /// Measures all objects of a cluster state from scratch, after a snapshot was loaded.
+    /// Estimates the heap usage of all objects of a cluster state from scratch, after a snapshot was loaded.
     static Footprints measure(View view) {
         List<Change> all = new ArrayList<>();
         MEASURED_KINDS.forEach(kind -> view.table(kind).all().forEach(object -> all.add(new Change.Put(object))));
@@ -130,17 +138,19 @@ public final class Footprints {
         return findRevision(revision).map(RevisionEntry::files).orElse(TaskFileSizes.NONE);
     }
 
-    /// Returns the heap that a revision takes in a node's orders, without secrets and configs; 0 for an unknown
-    /// revision.
+    /// Returns the heap that a service revision takes in the desired state sent to a node, without secrets and
+    /// configs; 0 for an unknown revision.
     public long specBytesOf(Id<Revision> revision) {
         return findRevision(revision).map(RevisionEntry::specBytes).orElse(0L);
     }
 
+    /// Returns the cached heap estimate of a service revision, if any.
     private Optional<RevisionEntry> findRevision(Id<Revision> id) {
         return castEntry(RevisionEntry.class, byObject.find(keyOf(Kind.REVISION, id.value())));
     }
 
-    /// Returns the cached placeholder summary of a secret or config; empty unless the file is a template.
+    /// Returns a cached summary of the Go template placeholders in a secret or config; empty if the content is not
+    /// a template.
     public Optional<TemplateOutline> findOutline(Stored<?> file) {
         return castEntry(FileEntry.class, byObject.find(keyOf(file))).flatMap(FileEntry::outline);
     }
@@ -160,27 +170,30 @@ public final class Footprints {
         return tasks * files.templateBytes() + (hasSlots ? tasks : 1) * mountBytes;
     }
 
-    /// Returns the maximum expanded length of a mount's template; 0 for plain text.
+    /// Estimates the size of a mount's source or label after template expansion; 0 for text without placeholders.
     ///
-    /// Uses the limit rather than a sample, because a template with conditions may grow for a single slot only.
+    /// Assumes the maximum allowed length, because a conditional template may be long for only one replica.
     private static int measureGrowth(String text) {
         return text.contains("{{") ? text.length() + VolumeUse.GROWTH_MAX : 0;
     }
 
+    /// Returns the key of an object's heap estimate: the kind's name and the id.
     static String keyOf(Stored<?> object) {
         return keyOf(Kind.of(object), object.id().value());
     }
 
+    /// Returns the map key under which an object's estimated heap usage is stored: the object's kind and id.
     private static String keyOf(Kind<?> kind, String id) {
         return kind.name() + " " + id;
     }
 
+    /// Returns the entry as `type`; empty if the entry is absent or has another type.
     private static <T extends Entry> Optional<T> castEntry(Class<T> type, Optional<Entry> entry) {
         return entry.filter(type::isInstance).map(type::cast);
     }
 
-    /// Measures a spec with a flat charge for image references of normal length, so that a stack at the quota can
-    /// still change a tag or digest.
+    /// Estimates a spec's heap usage, counting a fixed size for any image reference of normal length. A stack at
+    /// the memory quota can then still change a tag or digest.
     private static HeapSize measureWithAnyImage(ServiceSpec spec) {
         HeapSize size = spec.measure();
         int names = spec.taskTemplate().image().length()
@@ -188,11 +201,13 @@ public final class Footprints {
         return new HeapSize(size.bytes() + Math.max(0, IMAGE_NAMES_BYTES - names), size.values());
     }
 
+    /// Returns the stack name from an object's labels; empty outside a stack.
     private static String stackOf(Map<String, String> labels) {
         return labels.getOrDefault(Deployment.STACK, "");
     }
 
-    /// Returns the footprints of `next`, which differs from `previous` by these changes.
+    /// Returns the estimated heap usage of the cluster state's objects after a batch of changes. Measures only the
+    /// objects that differ between `previous` and `next`.
     Footprints after(List<Change> changes, View previous, View next) {
         var editor = new Editor(previous, next);
         for (Change change : changes) {
@@ -205,13 +220,20 @@ public final class Footprints {
         return editor.changed.isEmpty() ? this : editor.measureChanges();
     }
 
-    /// Measures the objects that a batch changes, and builds the updated totals.
+    /// Updates the heap usage estimates for the objects that a Raft batch changes, and recomputes the totals.
     private final class Editor {
+        /// The cluster state before the changes whose heap usage is being estimated.
         private final View previous;
+        /// The cluster state after the changes being measured.
         private final View view;
+        /// The ids of the objects whose heap usage must be measured again, by kind name.
         private final Map<String, Set<String>> changed = new LinkedHashMap<>();
+        /// The new heap estimates, by object key; an empty value marks a deleted object.
         private final Map<String, Optional<Entry>> entries = new LinkedHashMap<>();
+        /// The updated heap usage estimate of each stack that this editor has changed, by stack name.
         private final Map<String, Footprint> stacks = new LinkedHashMap<>();
+        /// The estimated heap usage of the whole cluster state, including the changes that this editor has
+        /// processed so far.
         private Footprint newTotal = total;
 
         Editor(View previous, View view) {
@@ -219,10 +241,13 @@ public final class Footprints {
             this.view = view;
         }
 
+        /// Returns the mutable set of IDs of the changed objects of one kind, whose heap usage must be
+        /// estimated again.
         Set<String> changedIds(String kind) {
             return changed.computeIfAbsent(kind, _ -> new LinkedHashSet<>());
         }
 
+        /// Measures all changed objects in dependency order, and returns the updated heap estimates.
         Footprints measureChanges() {
             for (Kind<?> kind : MEASURED_KINDS) {
                 for (String id : changed.getOrDefault(kind.name(), Set.of())) {
@@ -235,10 +260,13 @@ public final class Footprints {
                     newTotal);
         }
 
+        /// Returns the estimated heap usage of the stored object with this key, including this editor's
+        /// pending changes.
         private Optional<Entry> find(String key) {
             return Objects.requireNonNullElseGet(entries.get(key), () -> byObject.find(key));
         }
 
+        /// Sets an object's heap estimate, or removes the estimate if `next` is empty, and adjusts the totals.
         private void replace(String key, Optional<Entry> next) {
             Optional<Entry> known = find(key);
             if (!known.equals(next)) {
@@ -248,8 +276,9 @@ public final class Footprints {
             }
         }
 
-        /// Adds (`sign` 1) or subtracts (-1) an entry in the totals of the stack and the swarm, and updates
-        /// the reader counts of a revision's files.
+        /// Adds an object's estimated heap usage to the totals of the stack and the swarm (`sign` 1), or
+        /// subtracts the usage (`sign` -1). For a service revision, also updates the reference counts of the
+        /// revision's secrets and configs.
         private void adjustTotals(Entry entry, int sign) {
             Footprint footprint = entry.footprint();
             newTotal = newTotal.add(footprint, sign);
@@ -272,6 +301,7 @@ public final class Footprints {
             }
         }
 
+        /// Estimates the heap usage of a secret, config, network, volume, service or revision.
         private Entry measure(Stored<?> object) {
             return switch (object) {
                 case Secret secret -> measureFile(StoredFile.of(secret), secret.spec());
@@ -301,6 +331,7 @@ public final class Footprints {
             };
         }
 
+        /// Estimates the heap usage of a secret or config, and caches the placeholders of a template.
         private Entry measureFile(StoredFile file, Record spec) {
             Optional<FileEntry> known = castEntry(FileEntry.class, find(keyOf(file.object())));
             Optional<TemplateOutline> outline = known.flatMap(FileEntry::outline)
@@ -315,6 +346,7 @@ public final class Footprints {
                     known.map(FileEntry::readers).orElse(0));
         }
 
+        /// Measures the secrets and configs that a task mounts, with templates expanded.
         private TaskFileSizes measureFiles(TaskSpec spec, Map<String, String> labels) {
             return TaskFileSizes.measure(
                     spec,
@@ -323,8 +355,8 @@ public final class Footprints {
                     file -> castEntry(FileEntry.class, find(keyOf(file))).flatMap(FileEntry::outline));
         }
 
-        /// Returns whether a service's previous measurement is still valid. Most changes of a service affect
-        /// only the status.
+        /// Returns whether a changed service's previous heap usage estimate can be reused. Reuse is common,
+        /// because most changes affect only the service's status.
         private boolean hasSameFootprint(Service service) {
             return previous.services()
                     .find(service.id())
@@ -336,6 +368,9 @@ public final class Footprints {
                     .isPresent();
         }
 
+        /// Estimates a service's heap usage, including the extra memory that an automatic rollback would need.
+        /// Also marks the service's revisions (task templates) for a new estimate, if the change to the
+        /// service affects the revisions' sizes.
         private Entry measureService(Service service) {
             boolean changesRevisions = previous.services()
                     .find(service.id())
@@ -359,6 +394,10 @@ public final class Footprints {
                     stackOf(service.spec().labels()), present.add(Footprint.ofRetained(fallbackBytes + keptBytes), 1));
         }
 
+        /// Estimates the heap usage of a service spec, and the size of the spec's templates after expansion.
+        ///
+        /// @param isConfined whether a non-admin user has written the service; the estimate then includes the
+        ///     tasks
         private Footprint measureSpec(ServiceSpec spec, boolean isConfined) {
             HeapSize size = measureWithAnyImage(spec);
             TaskFileSizes files = measureFiles(spec.taskTemplate(), spec.labels());
@@ -378,6 +417,7 @@ public final class Footprints {
                     templates - fixedTemplates);
         }
 
+        /// Estimates the heap usage of a service revision, and the sizes of the mounted secrets and configs.
         private Entry measureRevision(Revision revision) {
             Optional<Service> service = view.services().find(revision.serviceId());
             Map<String, String> labels = service.map(owner -> owner.spec().labels())
@@ -396,8 +436,8 @@ public final class Footprints {
                     service.filter(Editor::isOnNodes).isPresent());
         }
 
-        /// Returns whether a service is charged for copies on nodes, which applies to a non-admin user's
-        /// service with desired tasks.
+        /// Returns whether a service's estimated memory usage must include the service's data that is sent to
+        /// the nodes. True for a non-admin user's service that may have tasks.
         private static boolean isOnNodes(Service service) {
             return service.isConfined() && service.spec().peakTasks(1) > 0;
         }

@@ -32,27 +32,39 @@ import java.util.stream.Stream;
 
 /// Defines the secondary indexes of the cluster state, for each kind of object.
 final class Indexes {
+    /// The index of tasks and revisions by service id.
     static final String BY_SERVICE = "service";
+    /// The index of tasks, volumes and standalone containers by node id.
     static final String BY_NODE = "node";
+    /// The index of services, networks, secrets, configs, volumes and users by name.
     static final String BY_NAME = "name";
+    /// The index of services, tasks, nodes and standalone containers by attached network.
     static final String BY_NETWORK = "network";
+    /// The index of services by protocol and published port.
     static final String BY_PORT = "port";
+    /// The index of services by the ids of the mounted secrets and configs.
     static final String BY_FILE = "file";
+    /// The index of users by the client key's fingerprint.
     static final String BY_KEY = "key";
+    /// The index for looking up objects by stack name. A user is indexed under each stack to which that user may
+    /// deploy.
     static final String BY_STACK = "stack";
+    /// The index of volumes by the id of the running move or restore.
     static final String BY_TRANSFER = "transfer";
 
     /// The index of services by the host names of the routes. Every service that requests a route is also listed
     /// under [#ANY_HOST].
     static final String BY_HOST = "host";
 
+    /// The key in the host name index that lists every service requesting an HTTPS route.
     static final String ANY_HOST = "*";
-    /// The index of services by the names of each [RouteLink] kind.
+    /// The index of services by the names that routing labels define or reference, such as middlewares and auth
+    /// services; see [RouteLink].
     static final String BY_LINK = "link";
-    /// The index of services by the names of the dependencies whose updates restart the service.
+    /// The index from a service's name to the dependent services that restart after that service's update.
     static final String BY_RESTART_TRIGGER = "followed";
-    /// The index of services and volumes by the secret names that a label may refer to, including after a
-    /// rollback.
+    /// Names the index that finds the services and volumes whose labels refer to a secret by name. Also covers the
+    /// labels that a rollback would restore.
     static final String BY_SECRET_NAME = "secret name";
 
     /// The index, by revision, of the tasks that have failed on a node.
@@ -60,23 +72,34 @@ final class Indexes {
     /// The index, by revision, of the tasks for which no address could be allocated.
     static final String BY_UNADDRESSED = "unaddressed";
 
-    /// The index, by revision, of the tasks for which the scheduler has found no suitable node.
+    /// The name of the index of tasks for which the scheduler has found no suitable node. The key is the revision
+    /// of the task's spec.
     static final String BY_UNPLACED = "unplaced";
-    /// A sparse index with a key for each notable property, which lists only the few objects with that property,
-    /// such as tasks without a node.
+    /// The name of the index that finds the few objects in a special state, such as tasks without a node. Each
+    /// such state is an index key.
     static final String BY_PROPERTY = "standing";
 
     /// The index key of the tasks that await allocation or scheduling.
     static final String WAITING = "waiting";
+    /// The index key of global services and global jobs.
     static final String GLOBAL_MODE = "everywhere";
+    /// The index key of the autoscaled services that currently have replicas.
     static final String SCALING = "scaling";
+    /// The index key of fenced services and tasks, which must stop when the node loses contact with the leader.
     static final String FENCED = "fenced";
+    /// The index key of the ingress network, and of the services published through that network.
     static final String INGRESS = "ingress";
+    /// The index key of the nodes whose desired role is manager.
     static final String MANAGER = "manager";
+    /// The index key of the nodes that have or should get a Raft log.
     static final String WITH_LOG = "with log";
+    /// The index key of the nodes with a critical fault, which the scheduler avoids.
     static final String IMPAIRED = "impaired";
+    /// The index key of the secrets that configure a destination for alerts.
     static final String ALERT_RECEIVER = "receiver";
+    /// The index key of the stack deployments whose outcome may still change.
     static final String MONITORED_RELEASE = "open";
+    /// The index key of the nodes that have a Raft address.
     static final String WITH_MANAGER_ADDRESS = "enlisted";
 
     /// Orders a service's tasks by slot, so that the tasks of a slot are adjacent in the index.
@@ -200,6 +223,7 @@ final class Indexes {
                 .toList();
     }
 
+    /// Returns the stack name in the labels as an index key; no key outside a stack.
     private static List<String> stackKeys(Map<String, String> labels) {
         String stack = labels.get(Deployment.STACK);
         return stack == null ? List.of() : List.of(stack);
@@ -210,6 +234,7 @@ final class Indexes {
         return task.isGlobal() ? task.nodeId().map(Id::value).orElse("") : "";
     }
 
+    /// Orders tasks by replica slot, then by node for a global service, then by id.
     private static int compareBySlot(Task one, Task other) {
         int bySlot = Integer.compare(one.origin().slot(), other.origin().slot());
         int byNode = bySlot == 0 && one.isGlobal() ? globalNodeId(one).compareTo(globalNodeId(other)) : bySlot;
@@ -224,22 +249,27 @@ final class Indexes {
                 slot, slot, task -> task.isGlobal() ? globalNodeId(task).compareTo(node) : 0);
     }
 
+    /// Returns whether a task should run, but has not been assigned to a node yet.
     private static boolean isWaiting(Task task) {
         return task.isDesired() && task.status().state().compareTo(TaskState.ASSIGNED) < 0;
     }
 
+    /// Returns whether a desired task is stuck because IP address allocation has failed.
     private static boolean isUnaddressed(Task task) {
         return task.status().state() == TaskState.NEW
                 && task.isDesired()
                 && !task.status().err().isEmpty();
     }
 
+    /// Returns whether a desired task is pending because the scheduler has found no suitable node.
     private static boolean isUnplaced(Task task) {
         return task.status().state() == TaskState.PENDING
                 && task.isDesired()
                 && task.status().hasReason(TaskStatus.Reason.NO_SUITABLE_NODE);
     }
 
+    /// Returns a task's keys in the [#BY_PROPERTY] index. The index finds the tasks that await scheduling, and the
+    /// live tasks with split-brain protection. Other tasks have no keys.
     private static List<String> propertyKeys(Task task) {
         if (task.fence().isPresent() && !task.isEnded()) {
             String service = task.fence().get().service();
@@ -248,18 +278,24 @@ final class Indexes {
         return isWaiting(task) && !isUnaddressed(task) && !isUnplaced(task) ? List.of(WAITING) : List.of();
     }
 
+    /// Returns the index key for the named service's fenced tasks, which must stop when the node loses the leader.
     static String fencedServiceKey(String service) {
         return FENCED + " " + service;
     }
 
+    /// Returns the index key for the fenced tasks in the same replica slot as `task`. Fenced tasks must stop when
+    /// the node loses the leader.
     static String fencedSlotKey(String service, Task task) {
         return fencedServiceKey(service) + " " + task.origin().slot() + " " + globalNodeId(task);
     }
 
+    /// Returns a task's keys for an index that groups selected tasks by service revision: the revision ID if
+    /// `isListed`, and otherwise none.
     private static List<String> revisionKeyIf(boolean isListed, Task task) {
         return isListed ? List.of(task.origin().revision().value()) : List.of();
     }
 
+    /// Returns, as index keys, the ids of the networks in which a task still holds addresses.
     private static List<String> networkKeys(Task task) {
         return task.networksAttachments().isEmpty() || task.isReleased()
                 ? List.of()
@@ -268,8 +304,8 @@ final class Indexes {
                         .toList();
     }
 
-    /// Returns the task's revision id as the index key if the task has failed or was rejected on a node; no key
-    /// otherwise.
+    /// Returns a task's keys in the index of failed tasks. The key is the task's revision id if the task has
+    /// failed or was rejected on a node. Other tasks have no key.
     private static List<String> failureKeys(Task task) {
         boolean hasFailed =
                 task.status().state() == TaskState.FAILED || task.status().state() == TaskState.REJECTED;
@@ -291,6 +327,8 @@ final class Indexes {
                 .toList();
     }
 
+    /// Returns the keys under which a service with HTTPS routes is indexed by host name: each host name, and
+    /// [#ANY_HOST]. Includes the host names that an automatic rollback would restore.
     private static List<String> hostKeys(Service service) {
         return Stream.concat(Stream.of(service.spec()), service.automaticRollbackSpec().stream())
                 .map(ServiceSpec::routeClaim)
@@ -300,6 +338,8 @@ final class Indexes {
                 .toList();
     }
 
+    /// Returns the index keys for the names that a service defines or references, such as middlewares and auth
+    /// services.
     private static List<String> linkKeys(Service service) {
         // A rollback needs the services of the previous spec again.
         Stream<String> previous = service.previousSpec().stream()
@@ -313,10 +353,13 @@ final class Indexes {
                 .toList();
     }
 
+    /// Builds the key for looking up services in the [#BY_LINK] index by a name that HTTPS routes refer to, such
+    /// as a middleware's name. The key combines the name and the kind of reference.
     static String linkKey(RouteLink link, String name) {
         return name + " " + link;
     }
 
+    /// Returns the index keys of a service's requested and allocated published ports.
     private static List<String> portKeys(Service service) {
         return Stream.concat(service.spec().ports().stream(), service.endpoint().ports().stream())
                 .filter(port -> port.publishedPort() != 0)
@@ -325,10 +368,12 @@ final class Indexes {
                 .toList();
     }
 
+    /// Returns the index key of a published port, such as `tcp80`.
     static String portKey(Protocol protocol, int number) {
         return protocol.word() + number;
     }
 
+    /// Returns the ids of the secrets and configs that the service's current spec mounts.
     private static List<String> secretAndConfigIds(Service service) {
         return service.spec().taskTemplate().containerSpec().stream()
                 .flatMap(container -> Stream.concat(
@@ -338,6 +383,7 @@ final class Indexes {
                 .toList();
     }
 
+    /// Returns the secret names that service and volume labels may refer to, in the current and the previous spec.
     private static List<String> secretNames(Service service) {
         return Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
                 .flatMap(spec -> Stream.concat(
@@ -347,6 +393,8 @@ final class Indexes {
                 .toList();
     }
 
+    /// Returns the secret name in a label, both with and without the stack prefix; nothing if the label is
+    /// missing.
     private static Stream<String> secretNames(Setting<String> label, Map<String, String> labels) {
         String name = labels.get(label.key());
         return name == null
@@ -354,6 +402,7 @@ final class Indexes {
                 : Stream.of(name.strip(), labels.getOrDefault(Deployment.STACK, "") + "_" + name.strip());
     }
 
+    /// Returns the names of the dependencies (`depends_on` with `restart`) whose updates restart this service.
     private static List<String> restartTriggerNames(Service service) {
         return service.spec().extensions().dependsOn().entrySet().stream()
                 .filter(entry -> entry.getValue().restart())
@@ -361,6 +410,7 @@ final class Indexes {
                 .toList();
     }
 
+    /// Returns the index keys that mark a service as global, autoscaled or fenced (must stop without the leader).
     private static List<String> propertyKeys(Service service) {
         List<String> ofMode = modePropertyKeys(service);
         return service.spec().isFenced()
@@ -368,6 +418,8 @@ final class Indexes {
                 : ofMode;
     }
 
+    /// Returns the keys for indexing a service by mode, so that global and autoscaled services can be looked up.
+    /// An autoscaled service gets a key only with at least one replica. Other services get no key.
     private static List<String> modePropertyKeys(Service service) {
         return switch (service.spec().mode()) {
             case Mode.Global _, Mode.GlobalJob _ -> List.of(GLOBAL_MODE);
@@ -377,6 +429,8 @@ final class Indexes {
         };
     }
 
+    /// Returns a revision's keys in the index that finds the stack deployments that are still monitored. Only a
+    /// revision that records a deployment without a final outcome has a key.
     private static List<String> propertyKeys(Revision revision) {
         return revision.release()
                         .filter(release -> release.judgement().isOpen())
@@ -385,6 +439,7 @@ final class Indexes {
                 : List.of();
     }
 
+    /// Returns the index keys that mark a node as a manager, as faulty, or as having a Raft log or address.
     private static List<String> propertyKeys(Node node) {
         boolean hasLog = node.actsAsManager()
                 || node.membership().report().flatMap(Membership.Report::log).isPresent();

@@ -19,20 +19,28 @@ import java.util.List;
 
 /// A kind of object in the cluster state, with the name used in stored data and the Java class.
 public record Kind<T extends Stored<T>>(String name, Class<T> type) {
+    /// The kind of the single stored object with the swarm-wide settings and CA.
     public static final Kind<Cluster> CLUSTER = new Kind<>("cluster", Cluster.class);
     public static final Kind<Node> NODE = new Kind<>("node", Node.class);
     public static final Kind<Network> NETWORK = new Kind<>("network", Network.class);
     public static final Kind<Service> SERVICE = new Kind<>("service", Service.class);
+    /// The kind of the stored versions of a service's task settings, and of stack history entries.
     public static final Kind<Revision> REVISION = new Kind<>("revision", Revision.class);
     public static final Kind<Task> TASK = new Kind<>("task", Task.class);
     public static final Kind<Secret> SECRET = new Kind<>("secret", Secret.class);
     public static final Kind<Config> CONFIG = new Kind<>("config", Config.class);
+    /// The kind of the stored attachments of standalone containers to swarm networks.
     public static final Kind<Guest> GUEST = new Kind<>("guest", Guest.class);
+    /// The kind of the stored records of local volumes that are tied to an owner node.
     public static final Kind<Volume> VOLUME = new Kind<>("volume", Volume.class);
 
+    /// The kind of the stored TLS certificates for HTTPS routes.
     public static final Kind<Certificate> CERTIFICATE = new Kind<>("certificate", Certificate.class);
+    /// The kind of the stored object with the private CA and ACME account for HTTPS routes.
     public static final Kind<Issuer> ISSUER = new Kind<>("issuer", Issuer.class);
+    /// The kind of the stored API user accounts.
     public static final Kind<User> USER = new Kind<>("user", User.class);
+    /// The kind of the stored CA for the certificates that managers present to API users.
     public static final Kind<UserAuthority> USER_CA = new Kind<>("user authority", UserAuthority.class);
 
     /// All kinds of objects, in the order of appearance in snapshots.

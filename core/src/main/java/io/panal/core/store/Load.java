@@ -18,10 +18,12 @@ public record Load(
         long memoryBytes,
         PMap<String, Long> generic,
         PMap<String, Long> ports) {
+    /// Returns the load of a node without tasks or reserved resources.
     static Load none(Id<Node> node) {
         return new Load(node, 0, 0, 0, HashTreePMap.empty(), HashTreePMap.empty());
     }
 
+    /// Returns whether the node has no desired tasks and no reserved resources.
     boolean isNone() {
         return tasks == 0 && nanoCpus == 0 && memoryBytes == 0 && generic.isEmpty() && ports.isEmpty();
     }
@@ -48,6 +50,7 @@ public record Load(
                 newPorts);
     }
 
+    /// Returns the map with `delta` added to a key's count; a count of zero removes the key.
     private static PMap<String, Long> addToCount(PMap<String, Long> counts, String key, long delta) {
         long next = counts.getOrDefault(key, 0L) + delta;
         return next == 0 ? counts.minus(key) : counts.plus(key, next);

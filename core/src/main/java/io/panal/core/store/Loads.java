@@ -19,23 +19,29 @@ public final class Loads implements DerivedIndex<Loads> {
     /// @param tasks the number of tasks that should run and have not ended
     public record Share(Id<Node> node, int tasks) {}
 
-    /// The reference count of a revision, with the resources that each task of the revision reserves.
+    /// Tracks how many tasks use a revision of a service's spec, and which resources each of these tasks reserves.
     ///
     /// @param tasks the number of tasks of the revision, including ended tasks
-    /// @param isStored whether the state contains the revision, which a batch may delete before the last task
+    /// @param isStored whether the cluster state still contains the revision. A Raft batch may delete the revision
+    ///     before deleting the last task
     private record RevisionUsage(Reservation reserved, int tasks, boolean isStored) {
+        /// The empty resource usage, for a service spec revision that is not stored and has no tasks.
         static final RevisionUsage NONE = new RevisionUsage(Reservation.NOTHING, 0, false);
 
+        /// Returns a copy with the revision's task count changed by `delta`.
         RevisionUsage addTasks(int delta) {
             return new RevisionUsage(reserved, tasks + delta, isStored);
         }
 
-        /// Returns the usage after the revision was added to the state. While the revision has tasks, the
-        /// reservation stays the same, so that tasks release exactly the reserved amounts.
+        /// Returns a copy that marks the task template (revision) as stored, with the template's resource
+        /// reservation. While the revision has tasks, the previous reservation is kept, so that tasks release
+        /// exactly the reserved amounts.
         RevisionUsage withRevisionStored(Revision revision) {
             return new RevisionUsage(tasks == 0 ? Reservation.of(revision) : reserved, tasks, true);
         }
 
+        /// Returns a copy that marks the revision as deleted, but keeps the resource reservation for the
+        /// remaining tasks.
         RevisionUsage withRevisionDeleted() {
             return new RevisionUsage(reserved, tasks, false);
         }
@@ -43,30 +49,38 @@ public final class Loads implements DerivedIndex<Loads> {
 
     /// A task's contribution to the load of a node, from assignment until the task ends.
     private record Contribution(Id<Node> node, boolean isDesired) {
+        /// Returns how a task counts toward its node's task count and resource reservations; empty if the task
+        /// is unassigned or has ended.
         static Optional<Contribution> of(Task task) {
             return task.isAssigned() && !task.isEnded()
                     ? task.nodeId().map(node -> new Contribution(node, task.isDesired()))
                     : Optional.empty();
         }
 
+        /// Returns 1 if the task should run, and otherwise 0.
         int desiredTaskCount() {
             return isDesired ? 1 : 0;
         }
     }
 
+    /// The number of leading characters of a node id that are packed into a numeric sort key.
     private static final int SORT_KEY_CHARACTERS = 9;
+    /// Orders node loads by ascending task count, then by node id.
     private static final PersistentSortedSet.Order<Load> BY_TASKS = new PersistentSortedSet.Order<>(
             load -> (long) load.tasks() << Integer.SIZE
                     | PersistentSortedSet.sortKey(load.node().value(), 4),
             (one, other) -> one.tasks() != other.tasks()
                     ? Integer.compare(one.tasks(), other.tasks())
                     : one.node().compareTo(other.node()));
+    /// Orders a service's per-node task counts by node id.
     private static final PersistentSortedSet.Order<Share> SHARES = new PersistentSortedSet.Order<>(
             share -> PersistentSortedSet.sortKey(share.node().value(), SORT_KEY_CHARACTERS),
             (one, other) -> one.node().compareTo(other.node()));
 
+    /// The empty per-node task counts of a service without assigned tasks.
     private static final PersistentSortedSet<Share> NO_SHARES = PersistentSortedSet.empty(SHARES);
 
+    /// The per-node task counts and resource reservations of a cluster without nodes or tasks.
     static final Loads NONE = new Loads(
             PersistentStringMap.empty(),
             PersistentStringMap.empty(),
@@ -77,7 +91,8 @@ public final class Loads implements DerivedIndex<Loads> {
     private final PersistentStringMap<RevisionUsage> usageByRevision;
     /// The load of each node that has tasks, by node id.
     private final PersistentStringMap<Load> loadByNode;
-    /// The loads of exactly the nodes in the cluster state, sorted by task count.
+    /// Ranks the nodes by task count, for the scheduler. Has one entry for each node in the cluster state, and no
+    /// other entries.
     private final PersistentSortedSet<Load> ranking;
     /// The per-node task counts of each service, by service id.
     private final PersistentStringMap<PersistentSortedSet<Share>> sharesByService;
@@ -113,10 +128,12 @@ public final class Loads implements DerivedIndex<Loads> {
         return tasksOn(node, sharesOf(service));
     }
 
+    /// Looks up a node in a service's per-node task counts; 0 if the node is absent.
     private static int tasksOn(Id<Node> node, PersistentSortedSet<Share> shares) {
         return shares.find(SHARES.rangeOf(new Share(node, 0))).map(Share::tasks).orElse(0);
     }
 
+    /// Returns a service's task count on each node that has any.
     private PersistentSortedSet<Share> sharesOf(Id<Service> service) {
         return sharesByService.find(service.value()).orElse(NO_SHARES);
     }
@@ -126,6 +143,7 @@ public final class Loads implements DerivedIndex<Loads> {
         return useOf(revision).tasks() > 0;
     }
 
+    /// Returns a service revision's task count and per-task resource reservation; zero for an unknown revision.
     private RevisionUsage useOf(Id<Revision> revision) {
         return usageByRevision.find(revision.value()).orElse(RevisionUsage.NONE);
     }
@@ -156,10 +174,14 @@ public final class Loads implements DerivedIndex<Loads> {
         return next.build();
     }
 
-    /// Accumulates the load changes of a batch, so that each node and service is updated once for all tasks.
+    /// Accumulates a Raft batch's changes to task counts and reserved resources, so that the totals of each node
+    /// and service are updated only once.
     private final class Changes {
+        /// The new task counts and reservations of the affected revisions, by revision id.
         private final Map<String, RevisionUsage> changedUsages = new LinkedHashMap<>();
+        /// The updated task counts and resource reservations of the affected nodes, by node ID.
         private final Map<String, Load> changedLoads = new LinkedHashMap<>();
+        /// Collects the updates to the list of nodes sorted by task count.
         private final PersistentSortedSet.Editor<Load> rankingEditor = ranking.edit();
         /// The change in each node's task count, by service id.
         private final Map<String, TaskDeltas> deltasByService = new LinkedHashMap<>();
@@ -167,6 +189,7 @@ public final class Loads implements DerivedIndex<Loads> {
         /// The change in the number of a service's tasks on each node.
         private record TaskDeltas(Id<Service> service, Map<Id<Node>, Integer> tasks) {}
 
+        /// Updates the revision's task count and the node's load for a created, changed or deleted task.
         void onTaskChanged(Task task, Optional<Task> previous, Optional<Task> next) {
             Optional<Contribution> before = previous.flatMap(Contribution::of);
             Optional<Contribution> after = next.flatMap(Contribution::of);
@@ -199,6 +222,7 @@ public final class Loads implements DerivedIndex<Loads> {
             }
         }
 
+        /// Returns the node loads with all accumulated changes applied.
         Loads build() {
             for (Load next : changedLoads.values()) {
                 ranking.find(BY_TASKS.rangeOf(of(next.node()))).ifPresent(previous -> {
@@ -215,6 +239,7 @@ public final class Loads implements DerivedIndex<Loads> {
                     sharesByService.with(deltasByService, this::applyDeltas));
         }
 
+        /// Returns a service's per-node task counts after the changes in `growth`; empty if no task is left.
         private Optional<PersistentSortedSet<Share>> applyDeltas(TaskDeltas growth) {
             PersistentSortedSet<Share> known = sharesOf(growth.service());
             PersistentSortedSet.Editor<Share> editor = known.edit();

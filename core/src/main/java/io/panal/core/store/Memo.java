@@ -6,16 +6,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Caches the results of expensive queries for an immutable [View]. Thread-safe.
+/// Caches the results of expensive queries on an immutable snapshot of the cluster state ([View]). Thread-safe.
 ///
-/// For example, much code looks up the group of each volume. Without the cache, the cost would be quadratic in the
-/// group's size.
+/// For example, many callers look up which volumes must share a node with a given volume. Without the cache, the
+/// cost would be quadratic in the number of these volumes.
 public final class Memo {
     /// A cache key that identifies a query with the arguments. Implementations are records.
     ///
     /// @param <V> the type of the immutable result
     public interface Key<V> {}
 
+    /// The cached results of queries on the cluster state, by query.
     private final Map<Key<?>, Object> results = Collections.synchronizedMap(new LinkedHashMap<>());
 
     Memo() {}

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// Volume names can be templates, so without this index, finding a volume's slot would require expanding the names
 /// of all slots.
 public final class Mounts implements DerivedIndex<Mounts> {
+    /// The empty index, in which no service mounts a volume.
     static final Mounts NONE = new Mounts(PersistentStringMap.empty(), PersistentStringMap.empty());
 
     /// A service that mounts a volume, with the mounting slots.
@@ -38,7 +39,9 @@ public final class Mounts implements DerivedIndex<Mounts> {
     /// @param firstNames the volume names of the first slot
     private record Uses(List<List<VolumeUse>> bySlot, boolean hasTemplates, Set<String> firstNames) {}
 
+    /// The named local volumes that each service mounts, by service id.
     private final PersistentStringMap<Uses> byService;
+    /// The services that mount each volume, by volume name.
     private final PersistentStringMap<List<User>> byVolume;
 
     private Mounts(PersistentStringMap<Uses> byService, PersistentStringMap<List<User>> byVolume) {
@@ -52,8 +55,8 @@ public final class Mounts implements DerivedIndex<Mounts> {
         return byService.find(service.value()).map(Uses::bySlot).orElse(List.of());
     }
 
-    /// Returns whether the service mounts named local volumes without templates, so that the single list from
-    /// [#bySlot] applies to every task.
+    /// Returns whether all replicas of a service mount the same named local volumes, because no mount uses a
+    /// template. The single list from [#bySlot] then applies to every task.
     public boolean isSameForAllSlots(Id<Service> service) {
         return byService
                 .find(service.value())
@@ -80,6 +83,7 @@ public final class Mounts implements DerivedIndex<Mounts> {
         return byVolume.find(volume).orElse(List.of());
     }
 
+    /// Returns the names of all local volumes that services mount.
     Stream<String> names() {
         return byVolume.keys();
     }
@@ -100,16 +104,21 @@ public final class Mounts implements DerivedIndex<Mounts> {
         return next;
     }
 
+    /// Casts the object, if present, to a service and returns the spec.
     private static Optional<ServiceSpec> specOf(Optional<?> service) {
         return service.map(Service.class::cast).map(Service::spec);
     }
 
+    /// Returns whether any mount's source or volume label contains a Go template placeholder.
     private static boolean hasTemplates(ServiceSpec spec) {
         return spec.mounts().stream()
                 .flatMap(mount -> Stream.concat(Stream.of(mount.source()), mount.volumeLabels().values().stream()))
                 .anyMatch(text -> text.contains("{{"));
     }
 
+    /// Returns the index with a service's volume mounts replaced.
+    ///
+    /// @param uses the mounts of each replica slot; empty to remove the service
     private Mounts withServiceMounts(Id<Service> service, List<List<VolumeUse>> uses, boolean hasTemplates) {
         Optional<Uses> entry = unlessEmpty(uses)
                 .map(bySlot -> new Uses(
@@ -147,8 +156,8 @@ public final class Mounts implements DerivedIndex<Mounts> {
                 byVolume.with(users, Mounts::unlessEmpty));
     }
 
-    /// Returns a volume's mounting services with the entry for the service of `next` replaced, or removed if
-    /// `next` has no slots.
+    /// Returns the list of services that mount a volume, with one service's entry replaced by `next`. Removes the
+    /// entry if no replica slot of that service mounts the volume any more.
     private static List<User> replaceUser(List<User> known, User next) {
         List<User> all = new ArrayList<>(known);
         all.removeIf(user -> user.service().equals(next.service()));
@@ -159,6 +168,7 @@ public final class Mounts implements DerivedIndex<Mounts> {
         return List.copyOf(all);
     }
 
+    /// Wraps a non-empty list in an `Optional`; returns empty for an empty list.
     private static <T> Optional<List<T>> unlessEmpty(List<T> list) {
         return list.isEmpty() ? Optional.empty() : Optional.of(list);
     }

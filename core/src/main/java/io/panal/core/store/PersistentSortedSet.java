@@ -21,6 +21,7 @@ final class PersistentSortedSet<E> {
     ///
     /// @param number the function for the numeric key, which must never decrease from an element to the next
     record Order<E>(ToLongFunction<? super E> number, Comparator<? super E> comparator) {
+        /// Returns the search range that matches only elements comparing equal to `element`.
         KeyRange<E> rangeOf(E element) {
             long position = number.applyAsLong(element);
             return new KeyRange<>(position, position, other -> comparator.compare(other, element));
@@ -46,9 +47,12 @@ final class PersistentSortedSet<E> {
         return number;
     }
 
+    /// The bits that each ASCII character takes when a string is packed into a numeric sort key.
     private static final int BITS_PER_CHARACTER = 7;
 
+    /// The sort order of the elements, which also defines equality.
     private final Order<E> order;
+    /// The root node of the B-tree with the elements.
     private final Branch root;
 
     private PersistentSortedSet(Order<E> order, Branch root) {
@@ -68,6 +72,7 @@ final class PersistentSortedSet<E> {
         return root.width() == 0;
     }
 
+    /// Returns any element within the search range; empty if there is none.
     Optional<E> find(KeyRange<E> place) {
         Branch branch = root;
         while (!branch.isLeaf()) {
@@ -77,10 +82,12 @@ final class PersistentSortedSet<E> {
         return at < 0 ? Optional.empty() : Optional.of(element(branch, at));
     }
 
+    /// Returns a read-only view of all elements, in sorted order.
     Collection<E> all() {
         return new Range(0, root.size());
     }
 
+    /// Returns the greatest element; empty for an empty set.
     Optional<E> last() {
         return isEmpty() ? Optional.empty() : Optional.of(new RangeIterator(size() - 1, size()).next());
     }
@@ -98,7 +105,9 @@ final class PersistentSortedSet<E> {
     /// Collects insertions and removals to apply to a set in a single pass. Among changes of equal elements, the
     /// last change wins.
     static final class Editor<E> {
+        /// The original set, to which the edits will be applied.
         private final PersistentSortedSet<E> base;
+        /// The insertions and removals collected for [#build].
         private final List<Edit<E>> edits = new ArrayList<>();
 
         private Editor(PersistentSortedSet<E> base) {
@@ -165,6 +174,8 @@ final class PersistentSortedSet<E> {
         return branch.withChildren(next);
     }
 
+    /// Returns a copy of a B-tree leaf with the sorted edits from index `from` to `to` (exclusive) applied. The
+    /// result may be too wide, or empty.
     private Branch applyEditsToLeaf(Branch leaf, List<Edit<E>> edits, int from, int to) {
         int[] found = new int[to - from];
         int width = leaf.width();
@@ -198,6 +209,7 @@ final class PersistentSortedSet<E> {
         return next;
     }
 
+    /// Returns the element at index `at` of a B-tree node, cast to the element type.
     @SuppressWarnings("unchecked") // only elements are stored
     private E element(Branch branch, int at) {
         return (E) branch.elements()[at];
@@ -256,7 +268,9 @@ final class PersistentSortedSet<E> {
 
     /// A read-only view of the set's elements from position `from` (inclusive) to `to` (exclusive).
     private final class Range extends AbstractCollection<E> {
+        /// The position of the range's first element in the sorted set.
         private final int from;
+        /// The position just after the range's last element in the sorted set.
         private final int to;
 
         Range(int from, int to) {
@@ -277,9 +291,13 @@ final class PersistentSortedSet<E> {
 
     /// Iterates over the elements between two positions, leaf by leaf.
     private final class RangeIterator implements Iterator<E> {
+        /// The position, in the whole set, of the next element to return.
         private int next;
+        /// The position at which the iteration stops, exclusive.
         private final int end;
+        /// The B-tree leaf being iterated.
         private Branch currentLeaf = Branch.EMPTY;
+        /// The index of the next element within the current B-tree leaf.
         private int indexInLeaf;
 
         RangeIterator(int next, int end) {
@@ -304,6 +322,7 @@ final class PersistentSortedSet<E> {
             return element(currentLeaf, indexInLeaf++);
         }
 
+        /// Walks down from the B-tree's root to the leaf with the next element.
         private void descendToNextLeaf() {
             currentLeaf = root;
             indexInLeaf = next;

@@ -11,6 +11,7 @@ final class PersistentStringMap<V> {
     /// A key and value of the map, ordered by the key's hash.
     private record Entry<V>(String key, V value) {}
 
+    /// The key-value pairs, sorted by the key's hash code.
     private final PersistentSortedSet<Entry<V>> entries;
 
     private PersistentStringMap(PersistentSortedSet<Entry<V>> entries) {
@@ -23,10 +24,12 @@ final class PersistentStringMap<V> {
                 entry -> entry.key().hashCode(), (one, other) -> compare(one.key(), other.key()))));
     }
 
+    /// Compares keys lexicographically, with a fast path for equal strings.
     private static int compare(String one, String other) {
         return one.equals(other) ? 0 : one.compareTo(other);
     }
 
+    /// Returns the value for a key; empty if the key is absent.
     Optional<V> find(String key) {
         return entries.find(new PersistentSortedSet.KeyRange<>(
                         key.hashCode(), key.hashCode(), entry -> compare(entry.key(), key)))

@@ -35,13 +35,15 @@ public record PrunedFile(Stored<?> object, String name, Map<String, String> labe
         };
     }
 
-    /// Returns the pruned secrets, or configs, of all stacks.
+    /// Returns the secrets or the configs that deployments have removed, and that the stacks' histories keep for
+    /// rollbacks.
     public static <T> Stream<T> all(Class<T> type, View view) {
         return prunedObjectsWithPrefix(StackHistory.PRUNED, view)
                 .filter(type::isInstance)
                 .map(type::cast);
     }
 
+    /// Returns the pruned objects kept for rollbacks, from the history entries whose id starts with `prefix`.
     private static Stream<Stored<?>> prunedObjectsWithPrefix(String prefix, View view) {
         return view.revisions().findByIdPrefix(prefix).stream()
                 .flatMap(carrier -> carrier.history().stream())
@@ -53,8 +55,8 @@ public record PrunedFile(Stored<?> object, String name, Map<String, String> labe
         return labels.getOrDefault(Deployment.STACK, "");
     }
 
-    /// Returns the ids of the stack's history entries from which a rollback could restore a file with this name or
-    /// this version.
+    /// Returns the ids of the stack history entries that keep a copy of this secret or config for rollbacks. A
+    /// copy has the same name, or is the same version.
     public Stream<Id<Revision>> copies(View view) {
         var history = new StackHistory(stack(), view);
         return prunedObjectsWithPrefix(history.idOfPruned("").value(), view)
@@ -64,12 +66,14 @@ public record PrunedFile(Stored<?> object, String name, Map<String, String> labe
                 .map(kept -> history.idOfPruned(kept.object.id().value()));
     }
 
-    /// Returns whether both files have the same content and the same name within the stack. The object names may
-    /// differ, because a rollback renames a file whose name a later version has taken.
+    /// Returns whether both secrets or configs have the same content and the same logical name in the stack.
+    ///
+    /// The object names may differ: a rollback renames a file if the original name is taken.
     private boolean isSameVersion(PrunedFile other) {
         return nameInStack().equals(other.nameInStack()) && data.equals(other.data);
     }
 
+    /// Returns the logical name that all versions of this secret or config share.
     private String nameInStack() {
         return labels.getOrDefault(Label.VERSION_OF.key(), name);
     }

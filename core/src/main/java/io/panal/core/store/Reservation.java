@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 /// @param ports the fixed host ports, such as `tcp80`. A port bound to a single address has two entries,
 ///     `tcp80@127.0.0.1` and `tcp80@`
 public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> generic, List<String> ports) {
+    /// A reservation of no CPU, memory, generic resources or ports.
     public static final Reservation NOTHING = new Reservation(0, 0, Map.of(), List.of());
 
     public Reservation {
@@ -41,6 +42,8 @@ public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> gen
                         .toList());
     }
 
+    /// Returns the keys for detecting conflicts of a host port: `tcp80`, or `tcp80@ADDRESS` and `tcp80@` if bound
+    /// to an address.
     private static Stream<String> keys(PortConfig port) {
         String key = port.protocol().word() + port.publishedPort();
         return port.address().isEmpty() ? Stream.of(key) : Stream.of(key + "@" + port.address(), key + "@");

@@ -19,8 +19,10 @@ public final class Slots implements DerivedIndex<Slots> {
     /// @param running the number of running tasks, including tasks that should stop
     /// @param live the number of tasks that are running or will run
     public record Count(UsedNumbers taken, int running, int live) {
+        /// The counts of a service without tasks.
         static final Count NONE = new Count(UsedNumbers.NONE, 0, 0);
 
+        /// Returns the service's counts after a task was created, changed or deleted.
         private Count withTaskChange(Optional<Task> previous, Optional<Task> next) {
             int inSlot = countDelta(previous, next, Slots::isInSlot);
             return new Count(
@@ -36,20 +38,25 @@ public final class Slots implements DerivedIndex<Slots> {
                     live + countDelta(previous, next, Task::isLive));
         }
 
+        /// Returns 1 if the change makes the task match `counts`, -1 if the task no longer matches, and
+        /// otherwise 0.
         private static int countDelta(Optional<Task> previous, Optional<Task> next, Predicate<Task> counts) {
             return (next.filter(counts).isPresent() ? 1 : 0)
                     - (previous.filter(counts).isPresent() ? 1 : 0);
         }
     }
 
+    /// The index of a cluster state without tasks.
     static final Slots NONE = new Slots(PersistentStringMap.empty());
 
+    /// The occupied replica slots and task counts of each service, by service id.
     private final PersistentStringMap<Count> services;
 
     private Slots(PersistentStringMap<Count> services) {
         this.services = services;
     }
 
+    /// Returns a service's occupied replica slots and task counts; zero for an unknown service.
     Count of(Id<Service> service) {
         return services.find(service.value()).orElse(Count.NONE);
     }
@@ -70,6 +77,7 @@ public final class Slots implements DerivedIndex<Slots> {
                 services.with(counts, count -> count.equals(Count.NONE) ? Optional.empty() : Optional.of(count)));
     }
 
+    /// Updates the service's entry in `counts` for a created, changed or deleted task.
     private void recordTaskChange(
             Id<Service> service, Optional<Task> previous, Optional<Task> next, Map<String, Count> counts) {
         if (previous.isPresent() && next.isPresent() && countsTheSame(previous.get(), next.get())) {
@@ -79,12 +87,13 @@ public final class Slots implements DerivedIndex<Slots> {
         counts.put(service.value(), (known == null ? of(service) : known).withTaskChange(previous, next));
     }
 
-    /// Returns whether two versions of a task contribute equally to all counts. Service and slot never change, and
-    /// so need no comparison.
+    /// Returns whether a task's update leaves the service's task counts unchanged. The task's service and slot are
+    /// not compared, because neither ever changes.
     private static boolean countsTheSame(Task one, Task other) {
         return isInSlot(one) == isInSlot(other) && isRunning(one) == isRunning(other) && one.isLive() == other.isLive();
     }
 
+    /// Returns whether a task occupies a replica slot: neither global nor marked for removal.
     private static boolean isInSlot(Task task) {
         return !task.isGlobal() && task.desiredState().compareTo(TaskState.REMOVE) < 0;
     }

@@ -68,6 +68,7 @@ public final class Snapshot {
         to.writePOJO(contents(view));
     }
 
+    /// Collects all objects and metadata of the cluster state for serialization.
     private static Contents contents(View view) {
         List<Entry> objects = new ArrayList<>();
         for (Kind<?> kind : Kind.ALL) {
@@ -122,6 +123,7 @@ public final class Snapshot {
                         DecisionHistory.EMPTY.withEntries(contents.decisions()));
     }
 
+    /// Reads a snapshot's array of stored objects into a new cluster state, in batches.
     private static View readObjects(JsonParser from) {
         View view = View.EMPTY;
         List<Stored<?>> run = new ArrayList<>();
@@ -138,6 +140,7 @@ public final class Snapshot {
         return view.withSnapshotObjects(kind, run);
     }
 
+    /// Parses a snapshot's metadata, and throws if the format is unknown or this Panal release is too old.
     private static Contents parseAndValidateHeader(ObjectNode fields) {
         Contents contents = Codec.BINARY.bind(fields, Contents.class);
         if (contents.format() != 1) {

@@ -39,7 +39,9 @@ public record StackHistory(String stack, View view) {
         return new Id<>("release/" + stack + "/" + release);
     }
 
-    /// Returns the id of the history entry that keeps the pruned object with the id `object`.
+    /// Returns the id under which the stack's history keeps an object that was pruned from the stack.
+    ///
+    /// @param object the pruned object's own id
     public Id<Revision> idOfPruned(String object) {
         return new Id<>(PRUNED + stack + "/" + object);
     }
@@ -61,8 +63,9 @@ public record StackHistory(String stack, View view) {
                 .toList();
     }
 
-    /// Returns the target of a rollback that names no release: the last successful release before the newest.
-    /// Releases identical to a successful newest release are skipped.
+    /// Returns the recorded deployment to which a stack rolls back by default: the last successful deployment
+    /// before the newest. If the newest deployment has succeeded, earlier deployments with the same specs are
+    /// skipped.
     public Optional<StackRelease> defaultRollbackTarget() {
         List<StackRelease> all = releases();
         return all.stream()
@@ -73,6 +76,7 @@ public record StackHistory(String stack, View view) {
                 .findFirst();
     }
 
+    /// Returns the service specs of a recorded deployment, sorted by service name.
     private List<ServiceSpec> specs(StackRelease release) {
         return members(release).stream().map(Member::spec).toList();
     }

@@ -15,12 +15,14 @@ import java.util.TreeMap;
 ///
 /// @param data the content in Base64
 public record StoredFile(Stored<?> object, String name, Map<String, String> labels, String data, boolean isTemplate) {
+    /// Wraps a secret in the form that secrets and configs share.
     static StoredFile of(Secret secret) {
         var spec = secret.spec();
         return new StoredFile(
                 secret, spec.name(), spec.labels(), spec.data(), FileTemplate.isTemplate(spec.templating()));
     }
 
+    /// Wraps a config in the form that secrets and configs share.
     static StoredFile of(Config config) {
         var spec = config.spec();
         return new StoredFile(

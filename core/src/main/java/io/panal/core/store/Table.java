@@ -27,18 +27,24 @@ public final class Table<T extends Stored<T>> {
         }
     }
 
+    /// The number of leading characters of an id that are packed into a numeric sort key.
     private static final int SORT_KEY_CHARACTERS = 9;
-    /// The most index keys of an object that are searched linearly; more keys are put into a hash set.
+    /// The threshold for switching from a linear search to a hash set, when an object's secondary index keys are
+    /// compared.
     private static final int SEARCHED_KEYS_MAX = 8;
 
+    /// Returns the sort order of stored objects by id.
     private static <T extends Stored<T>> PersistentSortedSet.Order<T> byId() {
         return new PersistentSortedSet.Order<>(
                 object -> PersistentSortedSet.sortKey(object.id().value(), SORT_KEY_CHARACTERS),
                 (one, other) -> one.id().compareTo(other.id()));
     }
 
+    /// The definitions of the table's secondary indexes.
     private final List<Index<T>> indexes;
+    /// All objects in the table, sorted by id.
     private final PersistentSortedSet<T> rows;
+    /// The objects by key for each secondary index, in the order of `indexes`.
     private final List<PersistentStringMap<PersistentSortedSet<T>>> indexContents;
 
     private Table(
@@ -50,6 +56,7 @@ public final class Table<T extends Stored<T>> {
         this.indexContents = entries;
     }
 
+    /// Creates a table with these secondary indexes and no objects.
     static <T extends Stored<T>> Table<T> empty(List<Index<T>> indexes) {
         List<PersistentStringMap<PersistentSortedSet<T>>> entries = new ArrayList<>();
         indexes.forEach(_ -> entries.add(PersistentStringMap.empty()));
@@ -116,10 +123,12 @@ public final class Table<T extends Stored<T>> {
         return indexContents.get(position(index)).keys();
     }
 
+    /// Returns the objects listed under `key` in the named secondary index.
     private PersistentSortedSet<T> rowsWithKey(String index, String key) {
         return rowsWithKey(position(index), key);
     }
 
+    /// Returns the position of the named secondary index in `indexes`; throws for an unknown name.
     private int position(String index) {
         for (int i = 0; i < indexes.size(); i++) {
             if (indexes.get(i).name().equals(index)) {
@@ -129,6 +138,7 @@ public final class Table<T extends Stored<T>> {
         throw new IllegalStateException("no index is called " + index);
     }
 
+    /// Returns the objects listed under `key` in the secondary index at position `index`.
     private PersistentSortedSet<T> rowsWithKey(int index, String key) {
         return indexContents
                 .get(index)
@@ -154,6 +164,7 @@ public final class Table<T extends Stored<T>> {
         return new Table<>(indexes, moved.build(), reindexed);
     }
 
+    /// Returns the contents of the secondary index at position `index` after the object changes.
     private PersistentStringMap<PersistentSortedSet<T>> updateIndex(int index, List<ObjectChange<T>> moves) {
         Function<T, Collection<String>> keysOf = indexes.get(index).keys();
         Map<String, PersistentSortedSet.Editor<T>> editors = new LinkedHashMap<>();

@@ -19,6 +19,7 @@ import java.util.function.Function;
 ///     because the leader must read the whole template for each task
 /// @param placeholders the number of distinct placeholders in these templates
 public record TaskFileSizes(Map<String, Integer> files, long copiedBytes, long templateBytes, long placeholders) {
+    /// The sizes for a task without secrets or configs.
     static final TaskFileSizes NONE = new TaskFileSizes(Map.of(), 0, 0, 0);
 
     /// Measures the secrets and configs of a task spec, without scanning the contents.
@@ -28,6 +29,9 @@ public record TaskFileSizes(Map<String, Integer> files, long copiedBytes, long t
         return measure(spec, labels, view, view.footprints()::findOutline);
     }
 
+    /// Measures the secrets and configs of a task spec, with templates at the worst-case expanded size.
+    ///
+    /// @param outlines a lookup of each template's cached placeholders
     static TaskFileSizes measure(
             TaskSpec spec,
             Map<String, String> labels,

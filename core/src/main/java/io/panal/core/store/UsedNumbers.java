@@ -10,11 +10,14 @@ import org.pcollections.TreePMap;
 /// references are counted separately, because within a batch a number's next user may be added before the previous
 /// user is removed.
 public final class UsedNumbers {
+    /// The empty set, with no number in use.
     static final UsedNumbers NONE = new UsedNumbers(TreePMap.empty(), TreePMap.empty(), 0);
 
     /// The non-zero words of the bitmap, keyed by the first number of each word.
     private final PSortedMap<Long, Long> words;
+    /// The reference count minus 1 of each number that is in use more than once.
     private final PSortedMap<Long, Integer> extraReferences;
+    /// The count of distinct numbers in use.
     private final int count;
 
     private UsedNumbers(PSortedMap<Long, Long> words, PSortedMap<Long, Integer> extraReferences, int count) {
@@ -28,6 +31,7 @@ public final class UsedNumbers {
         return number & -Long.SIZE;
     }
 
+    /// Returns the 64-bit bitmap word that contains the bit for `number`.
     private long word(long number) {
         Long word = words.get(wordStart(number));
         return word == null ? 0 : word;
@@ -50,6 +54,7 @@ public final class UsedNumbers {
         return sign > 0 ? with(number) : without(number);
     }
 
+    /// Returns a copy with a reference to `number` added, which marks the number as used.
     UsedNumbers with(long number) {
         return has(number)
                 ? new UsedNumbers(
@@ -58,6 +63,7 @@ public final class UsedNumbers {
                         words.plus(wordStart(number), word(number) | 1L << number), extraReferences, count + 1);
     }
 
+    /// Returns a copy with a reference to `number` removed. Removing the last reference frees the number.
     UsedNumbers without(long number) {
         Integer others = extraReferences.get(number);
         if (others != null) {
@@ -95,6 +101,7 @@ public final class UsedNumbers {
                 .sum();
     }
 
+    /// Returns the highest used number between `from` and `to`, inclusive; empty if there is none.
     OptionalLong highest(long from, long to) {
         for (var entry = words.floorEntry(to); entry != null && entry.getKey() >= wordStart(from); ) {
             long word = entry.getValue() & rangeMask(entry.getKey(), from, to);

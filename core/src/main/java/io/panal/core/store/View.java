@@ -42,6 +42,7 @@ import java.util.stream.Stream;
 /// The complete cluster state at a single version, with indexed queries. Immutable; the next version shares the
 /// unchanged parts.
 public final class View {
+    /// The cluster state at version 0, without any objects.
     public static final View EMPTY = new View(
             0,
             Indexes.emptyTables(),
@@ -50,12 +51,19 @@ public final class View {
             DecisionHistory.EMPTY,
             Optional.empty());
 
+    /// The number of changes applied to the cluster state since the cluster was created.
     private final long version;
+    /// The stored objects, with a table for each kind in the order of [Kind#ALL].
     private final List<Table<?>> tables;
+    /// The totals derived from the objects: used addresses, replica slots, node loads, mounts and heap estimates.
     private final Aggregates tallies;
+    /// The tombstones of recently removed objects, for detecting late or retried create requests.
     private final RecentlyRemovedIds removed;
+    /// The history of the leader's latest orchestration decisions.
     private final DecisionHistory decisions;
+    /// The leader's timestamp of the last applied Raft entry; empty if unknown.
     private final Optional<Instant> committedAt;
+    /// The cache for expensive queries on this version of the cluster state.
     private final Memo memo = new Memo();
 
     private View(
@@ -73,11 +81,16 @@ public final class View {
         this.decisions = decisions;
     }
 
-    /// The aggregates that are maintained incrementally beside the tables' indexes; see [DerivedIndex].
+    /// The summaries that spare queries a scan of the cluster state: used addresses, task slots, node loads,
+    /// volume mounts and heap estimates. Each summary is updated incrementally; see [DerivedIndex].
     private record Aggregates(AddressLeases leases, Slots slots, Loads loads, Mounts mounts, Footprints footprints) {
+        /// The derived data of an empty cluster state: no used addresses, task slots, node loads, mounts or
+        /// heap usage.
         static final Aggregates NONE =
                 new Aggregates(AddressLeases.NONE, Slots.NONE, Loads.NONE, Mounts.NONE, Footprints.NONE);
 
+        /// Returns the derived data, such as used addresses, node loads and volume mounts, updated for the
+        /// changed objects. The heap estimates are updated separately.
         <T extends Stored<T>> Aggregates after(List<ObjectChange<T>> moves) {
             return new Aggregates(
                     leases.after(moves), slots.after(moves), loads.after(moves), mounts.after(moves), footprints);
@@ -102,6 +115,7 @@ public final class View {
         return findInTable(Kind.of(kind), id);
     }
 
+    /// Returns the stored object with this kind and id, if any.
     private <T extends Stored<T>> Optional<T> findInTable(Kind<T> kind, String id) {
         return table(kind).find(new Id<>(id));
     }
@@ -182,8 +196,8 @@ public final class View {
         return services().lookUp(Indexes.BY_STACK, stack);
     }
 
-    /// Returns a stack's services, networks, secrets, configs or volumes, depending on `kind`; for users, returns
-    /// the stack's deployers.
+    /// Returns a stack's services, networks, secrets, configs or volumes, depending on `kind`. For the user kind,
+    /// returns the users with the right to deploy the stack.
     public <T extends Stored<T>> Collection<T> inStack(Kind<T> kind, String stack) {
         return table(kind).lookUp(Indexes.BY_STACK, stack);
     }
@@ -237,18 +251,20 @@ public final class View {
         return services().lookUp(Indexes.BY_HOST, host);
     }
 
-    /// Returns the services indexed under `name` for a kind of route reference, such as the services that define a
+    /// Returns the services whose HTTP route labels define or use `name`, such as the services that define a
     /// middleware of this name.
+    ///
+    /// @param link the kind of reference to search for
     public Collection<Service> servicesLinked(RouteLink link, String name) {
         return services().lookUp(Indexes.BY_LINK, Indexes.linkKey(link, name));
     }
 
-    /// Returns the pinned volume with this name; empty if there is none.
+    /// Returns the pinned volume (a local volume tied to an owner node) with this name; empty if there is none.
     public Optional<Volume> volumeNamed(String name) {
         return volumes().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
-    /// Returns the volumes that a node owns, has owned, is receiving or keeps a standby of; see [Volume#nodes].
+    /// Returns the volumes that a node owns, has owned, is receiving or keeps a replica of; see [Volume#nodes].
     public Collection<Volume> volumesOn(Id<Node> node) {
         return volumes().lookUp(Indexes.BY_NODE, node.value());
     }
@@ -290,7 +306,7 @@ public final class View {
         return tallies.footprints();
     }
 
-    /// Returns the index between the services' slots and the named local volumes mounted there.
+    /// Returns the index of which service replicas mount which named local volumes.
     public Mounts mounts() {
         return tallies.mounts();
     }
@@ -327,6 +343,7 @@ public final class View {
         return decisions;
     }
 
+    /// Returns the tombstones of recently removed services, networks, secrets and configs.
     RecentlyRemovedIds recentlyRemovedIds() {
         return removed;
     }
@@ -356,7 +373,7 @@ public final class View {
         return nodes().lookUp(Indexes.BY_NETWORK, network.value());
     }
 
-    /// Returns the ids of the overlay networks in which any node has a node address.
+    /// Returns the ids of the overlay networks in which some node, as opposed to a task, has an IP address.
     public Stream<Id<Network>> networksOfNodes() {
         return nodes().keys(Indexes.BY_NETWORK).map(Id::new);
     }
@@ -426,7 +443,8 @@ public final class View {
         return tasks().keys(Indexes.BY_UNPLACED).map(Id::new);
     }
 
-    /// Returns the task with the highest id among a revision's tasks for which no address could be allocated.
+    /// Returns one task of a spec revision that is waiting because no IP address could be allocated: the task with
+    /// the highest id.
     public Optional<Task> lastUnaddressed(Id<Revision> revision) {
         return tasks().last(Indexes.BY_UNADDRESSED, revision.value());
     }
@@ -454,22 +472,26 @@ public final class View {
         return services().lookUp(Indexes.BY_PROPERTY, Indexes.GLOBAL_MODE);
     }
 
-    /// Returns the fenced services, whose tasks may run only with a lease from the leader.
+    /// Returns the fenced services. To prevent split brain, a node stops such a service's tasks when the lease
+    /// from the leader expires.
     public Collection<Service> servicesFenced() {
         return services().lookUp(Indexes.BY_PROPERTY, Indexes.FENCED);
     }
 
-    /// Returns the tasks that may run only with a lease and have not ended.
+    /// Returns the fenced tasks that have not ended. A fenced task must stop when the node's lease from the leader
+    /// expires.
     public Collection<Task> tasksFenced() {
         return tasks().lookUp(Indexes.BY_PROPERTY, Indexes.FENCED);
     }
 
-    /// Returns the tasks that run under a lease, have not ended, and whose service has or had this name.
+    /// Returns the unfinished fenced tasks of the service that has or had this name. A fenced task must stop when
+    /// the node's lease from the leader expires.
     public Collection<Task> fencedTasksOfService(String service) {
         return tasks().lookUp(Indexes.BY_PROPERTY, Indexes.fencedServiceKey(service));
     }
 
-    /// Returns the named service's tasks that run under a lease, have not ended, and share the slot of `task`.
+    /// Returns the named service's unfinished fenced tasks in the same replica slot as `task`. A fenced task must
+    /// stop when the node's lease from the leader expires.
     public Collection<Task> fencedTasksInSlot(String service, Task task) {
         return tasks().lookUp(Indexes.BY_PROPERTY, Indexes.fencedSlotKey(service, task));
     }
@@ -512,7 +534,8 @@ public final class View {
         return revisions().lookUp(Indexes.BY_SERVICE, service.value());
     }
 
-    /// Returns the history entries of the stack releases whose outcome may still change.
+    /// Returns the history entries of the stack deployments (releases) that are still monitored, because the
+    /// outcome is not final yet.
     public Collection<Revision> openReleases() {
         return revisions().lookUp(Indexes.BY_PROPERTY, Indexes.MONITORED_RELEASE);
     }
@@ -583,15 +606,18 @@ public final class View {
         return new View(next.version, next.tables, next.tallies, next.removed, history, Optional.of(batch.at()));
     }
 
-    /// Returns the time of the last batch, even an empty batch; empty after loading a snapshot of release 0.3.0.
+    /// Returns the time of the last committed Raft batch, including batches without changes; empty after loading a
+    /// snapshot written by Panal 0.3.0.
     public Optional<Instant> committedAt() {
         return committedAt;
     }
 
+    /// Returns a copy with the timestamp of the last Raft entry set, as read from a snapshot.
     View withCommittedAt(Optional<Instant> at) {
         return new View(version, tables, tallies, removed, decisions, at);
     }
 
+    /// Returns the cluster state with the changes applied in order, and stamped with the time `at`.
     View after(List<Change> changes, Instant at) {
         View next = this;
         for (int from = 0; from < changes.size(); from = (int) (next.version - version)) {
@@ -600,11 +626,13 @@ public final class View {
         return next.withFootprints(footprints().after(changes, this, next));
     }
 
+    /// Returns a copy with new estimates of the objects' heap usage.
     private View withFootprints(Footprints next) {
         var aggregates = new Aggregates(tallies.leases(), tallies.slots(), tallies.loads(), tallies.mounts(), next);
         return new View(version, tables, aggregates, removed, decisions, committedAt);
     }
 
+    /// Returns the kind of the object that a change writes or deletes.
     private static Kind<?> kindOf(Change change) {
         return switch (change) {
             case Change.Put(Stored<?> object) -> Kind.of(object);
@@ -612,7 +640,8 @@ public final class View {
         };
     }
 
-    /// Applies, in a single step, the longest prefix of `changes` that affects distinct objects of the same kind.
+    /// Applies as many of the first changes as fit into one bulk update of a table. Stops before a change to
+    /// another kind of object, or a second change to the same object.
     private <T extends Stored<T>> View applyLeadingChanges(Kind<T> kind, List<Change> changes, Instant at) {
         Table<T> table = table(kind);
         Set<String> ids = new LinkedHashSet<>();
@@ -640,12 +669,14 @@ public final class View {
                 version + ids.size(), tablesAfter(kind, moves), tallies.after(moves), gone, decisions, committedAt);
     }
 
+    /// Returns all tables, with the changes applied to the table for `kind`.
     private <T extends Stored<T>> List<Table<?>> tablesAfter(Kind<T> kind, List<ObjectChange<T>> moves) {
         List<Table<?>> changed = new ArrayList<>(tables);
         changed.set(kind.position(), table(kind).after(moves));
         return changed;
     }
 
+    /// Pairs an object's previous and new values, and deduplicates a task's ids to save memory.
     @SuppressWarnings("unchecked") // the shared object has the same kind
     private <T extends Stored<T>> ObjectChange<T> toObjectChange(Optional<T> previous, T object) {
         return new ObjectChange<>(
@@ -664,6 +695,7 @@ public final class View {
                 isSameNode ? previous.get().nodeId() : task.nodeId().map(this::internNodeId));
     }
 
+    /// Returns an equal task origin that shares the stored revision's id instances, to save memory.
     private Task.Origin internOrigin(Task.Origin origin) {
         return revisions()
                 .find(origin.revision())
@@ -673,12 +705,13 @@ public final class View {
                 .orElse(origin);
     }
 
+    /// Returns the stored node's instance of this id, if there is such a node, to save memory.
     private Id<Node> internNodeId(Id<Node> node) {
         return nodes().find(node).map(Node::id).orElse(node);
     }
 
-    /// Adds a snapshot's version and metadata, and measures the footprints, after [#withSnapshotObjects] has added
-    /// all objects.
+    /// Finishes restoring the cluster state from a snapshot, after [#withSnapshotObjects] has added all objects.
+    /// Sets the version and metadata, and estimates the objects' heap usage.
     ///
     /// @param latest the last allocated address of each network
     View completeSnapshotLoad(

@@ -9,9 +9,13 @@ import java.util.Set;
 
 /// Parses the tokens of a Go template action (the content of `{{ }}`) into a pipeline.
 final class ActionParser {
+    /// The tokens of the Go template action being parsed.
     private final List<String> tokens;
+    /// The names of the template functions allowed in addition to Go's built-ins.
     private final Set<String> customFunctions;
+    /// The index of the next token to parse.
     private int position;
+    /// The current nesting depth of parentheses.
     private int depth;
 
     /// Creates a parser for the tokens of a single action.
@@ -22,12 +26,14 @@ final class ActionParser {
         this.tokens = tokens;
     }
 
+    /// Throws a syntax error if any tokens remain unparsed.
     void expectEnd() {
         if (position < tokens.size()) {
             throw TemplateFailure.syntaxError("unexpected \"" + tokens.get(position) + "\" in command");
         }
     }
 
+    /// Parses a Go template pipeline, with an optional leading assignment such as `$x :=`.
     Pipeline parsePipeline() {
         var variables = new ArrayList<String>();
         int start = position;
@@ -56,6 +62,7 @@ final class ActionParser {
         return new Pipeline(List.copyOf(variables), declares, parseCalls());
     }
 
+    /// Parses the pipe-separated commands of a Go template pipeline.
     private List<Call> parseCalls() {
         var calls = new ArrayList<Call>();
         while (true) {
@@ -76,6 +83,7 @@ final class ActionParser {
         }
     }
 
+    /// Parses the next literal, field, variable, function name or parenthesized pipeline.
     private Operand parseOperand() {
         String word = take();
         char first = word.charAt(0);
@@ -102,6 +110,7 @@ final class ActionParser {
         return parseLiteralOrFunction(word, first);
     }
 
+    /// Parses a token as a constant or a defined function's name; `first` is the token's first character.
     private Operand parseLiteralOrFunction(String word, char first) {
         if (first == '"' || first == '`' || first == '\'') {
             return first == '\''
@@ -124,6 +133,7 @@ final class ActionParser {
         };
     }
 
+    /// Parses a numeric literal as a `Double` if there is a decimal point, and otherwise as a `Long`.
     private static Object parseNumber(String word) {
         try {
             if (word.indexOf('.') >= 0) {
@@ -135,6 +145,7 @@ final class ActionParser {
         }
     }
 
+    /// Consumes field accesses such as `.Spec.Name`, and returns the field names.
     private List<String> parseFieldChain() {
         var names = new ArrayList<String>();
         while (peek().startsWith(".") && peek().length() > 1) {
@@ -143,14 +154,17 @@ final class ActionParser {
         return List.copyOf(names);
     }
 
+    /// Returns the next token without advancing; an empty string at the end.
     private String peek() {
         return position < tokens.size() ? tokens.get(position) : "";
     }
 
+    /// Consumes and returns the next token.
     private String take() {
         return tokens.get(position++);
     }
 
+    /// Consumes the next token if that token is whitespace.
     private void skipBlank() {
         if (peek().equals(" ")) {
             position++;

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class ComparisonFunctions {
     private ComparisonFunctions() {}
 
+    /// Applies the Go template comparison `name`, such as `eq` or `lt`, to the arguments.
     static boolean evaluate(String name, List<@Nullable Object> arguments) {
         if (arguments.size() < 2) {
             throw TemplateFailure.executionError("error calling " + name + ": missing argument for comparison");
@@ -24,6 +25,7 @@ final class ComparisonFunctions {
         };
     }
 
+    /// Returns whether `first` equals any of `others`, like the Go template function `eq`.
     private static boolean anyEqual(@Nullable Object first, List<@Nullable Object> others) {
         for (Object other : others) {
             if (isEqual(first, other)) {
@@ -33,6 +35,7 @@ final class ComparisonFunctions {
         return false;
     }
 
+    /// Compares two template values like Go's `eq`; throws for incompatible types.
     private static boolean isEqual(@Nullable Object left, @Nullable Object right) {
         if (left instanceof Number one && right instanceof Number other) {
             return Double.compare(one.doubleValue(), other.doubleValue()) == 0;
@@ -46,6 +49,7 @@ final class ComparisonFunctions {
         return Objects.equals(left, right);
     }
 
+    /// Orders two numbers or two strings; throws for other types, with the function `name` in the message.
     private static int compare(String name, @Nullable Object left, @Nullable Object right) {
         if (left instanceof Number one && right instanceof Number other) {
             return Double.compare(one.doubleValue(), other.doubleValue());

@@ -7,15 +7,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements Go's built-in template functions, and provides argument validation for custom functions.
 public final class Functions {
+    /// The names of the supported built-in functions of Go templates.
     private static final List<String> BUILT_IN_NAMES = List.of(
             "and or not eq ne lt le gt ge len index slice print printf println html js urlquery".split(" ", -1));
 
     private Functions() {}
 
+    /// Returns whether `name` is a supported built-in function of Go templates.
     static boolean isBuiltIn(String name) {
         return BUILT_IN_NAMES.contains(name);
     }
 
+    /// Executes the named built-in Go template function, and returns the result.
     static @Nullable Object call(String name, List<@Nullable Object> arguments) {
         return switch (name) {
             case "and", "or" -> evaluateAndOr(name.equals("and"), arguments);
@@ -35,6 +38,7 @@ public final class Functions {
         };
     }
 
+    /// Percent-encodes a string like the Go template function `urlquery`.
     private static String urlQueryEscape(String text) {
         var out = new StringBuilder();
         for (byte octet : text.getBytes(StandardCharsets.UTF_8)) {
@@ -47,6 +51,8 @@ public final class Functions {
         return out.toString();
     }
 
+    /// Implements the template functions `and` and `or`: returns the first argument that decides the result, or
+    /// else the last argument.
     private static @Nullable Object evaluateAndOr(boolean isAnd, List<@Nullable Object> arguments) {
         for (Object argument : arguments) {
             if (GoText.isTrue(argument) != isAnd) {
@@ -92,6 +98,7 @@ public final class Functions {
         throw TemplateFailure.executionError("expected integer argument " + (at + 1));
     }
 
+    /// Implements the Go template function `len`; strings are measured in UTF-8 bytes.
     private static long length(@Nullable Object value) {
         return switch (value) {
             case String text -> text.getBytes(StandardCharsets.UTF_8).length;
@@ -102,6 +109,8 @@ public final class Functions {
         };
     }
 
+    /// Implements the Go template function `index`, which looks up the following arguments as keys in the first
+    /// argument.
     private static @Nullable Object index(List<@Nullable Object> arguments) {
         Object value = arguments.isEmpty() ? null : arguments.getFirst();
         for (Object key : arguments.subList(Math.min(1, arguments.size()), arguments.size())) {
@@ -126,6 +135,7 @@ public final class Functions {
         return value;
     }
 
+    /// Implements the Go template function `slice`, which returns a range of a list or string.
     private static Object slice(List<@Nullable Object> arguments) {
         int from = arguments.size() > 1 ? intArgument(arguments, 1) : 0;
         Object value = arguments.getFirst();
@@ -141,6 +151,7 @@ public final class Functions {
                 : stringArgument(arguments, 0).substring(from, to);
     }
 
+    /// Concatenates values like Go's `fmt.Sprint`.
     private static String print(List<@Nullable Object> arguments) {
         var out = new StringBuilder();
         boolean wasText = true;
@@ -156,6 +167,7 @@ public final class Functions {
         return out.toString();
     }
 
+    /// Joins values with spaces and appends a newline, like Go's `fmt.Sprintln`.
     private static String println(List<@Nullable Object> arguments) {
         var out = new StringBuilder();
         for (Object argument : arguments) {

@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The data consists of maps, lists, strings, numbers, booleans, nulls, [Row] and [TemplateFunction].
 public final class GoTemplate {
+    /// The template's source, for line and column numbers in errors.
     private final String text;
+    /// The top-level nodes of the template's syntax tree.
     private final List<TemplatePart> parts;
+    /// The sub-templates declared with `define` or `block`, by name.
     private final Map<String, List<TemplatePart>> definitions;
+    /// The caller's template functions by name, which override Go's built-ins.
     private final Map<String, TemplateFunction> customFunctions;
 
     private GoTemplate(String text, Map<String, TemplateFunction> customFunctions) {
@@ -58,6 +62,7 @@ public final class GoTemplate {
         return execute(headers, TemplateExecution.Mode.HEADER, new WorkBudget(Long.MAX_VALUE));
     }
 
+    /// Renders the template with `data` as the root value, and adds the source position to execution errors.
     private String execute(@Nullable Object data, TemplateExecution.Mode mode, WorkBudget budget) {
         try {
             return new TemplateExecution(definitions, customFunctions, data, mode, budget).render(parts);

@@ -38,6 +38,7 @@ public final class GoText {
         return value instanceof List<?> list ? formatList(list) : value.toString();
     }
 
+    /// Formats a map as Go does, such as `map[a:1 b:2]`.
     private static String formatMap(Map<?, ?> map) {
         var out = new StringBuilder("map[");
         for (Map.Entry<String, @Nullable Object> entry : sortByKey(map).entrySet()) {
@@ -47,6 +48,7 @@ public final class GoText {
         return out.append(']').toString();
     }
 
+    /// Formats a list as Go does, such as `[a b]`.
     private static String formatList(List<?> list) {
         var out = new StringBuilder("[");
         for (Object element : list) {
@@ -78,6 +80,7 @@ public final class GoText {
                 : text;
     }
 
+    /// Returns a value's truthiness in Go templates: false for nil, zero, false, and empty or missing values.
     static boolean isTrue(@Nullable Object value) {
         if (value instanceof Boolean truth) {
             return truth;

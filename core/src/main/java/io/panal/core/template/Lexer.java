@@ -10,6 +10,7 @@ final class Lexer {
 
     private Lexer() {}
 
+    /// Splits a Go template into literal text and `{{ }}` actions. Applies trim markers, and drops comments.
     static List<Piece> splitPieces(String template) {
         var pieces = new ArrayList<Piece>();
         int at = 0;
@@ -42,12 +43,14 @@ final class Lexer {
         }
     }
 
+    /// Appends a segment of literal template text, unless empty.
     private static void addText(List<Piece> pieces, String text) {
         if (!text.isEmpty()) {
             pieces.add(new Piece(false, text));
         }
     }
 
+    /// Returns the index of the `}}` that closes a template action, skipping quoted strings.
     private static int findActionEnd(String template, int start) {
         char quote = 0;
         for (int i = start; i < template.length(); i++) {
@@ -85,6 +88,7 @@ final class Lexer {
         return words;
     }
 
+    /// Returns the index just after the token that begins at `start`.
     private static int tokenEnd(String action, int start) {
         char c = action.charAt(start);
         int i = start + 1;
@@ -117,6 +121,7 @@ final class Lexer {
         throw TemplateFailure.syntaxError("unexpected bad character U+%04X '%c'".formatted((int) c, c));
     }
 
+    /// Returns whether a character may appear in a template identifier.
     private static boolean isNameLetter(char c) {
         return Character.isLetterOrDigit(c) || c == '_';
     }

@@ -11,13 +11,20 @@ import java.util.Set;
 
 /// Builds the syntax tree of a Go template from the lexer's pieces.
 final class Parser {
+    /// Limits the nesting in a template, to prevent a stack overflow.
     private static final int NESTING_DEPTH_MAX = 100;
+    /// The pipeline `.` (the current value), used as the default argument of a `template` action.
     private static final Pipeline DOT = new Pipeline(List.of(), false, List.of(new Call(List.of(new Operand.Dot()))));
 
+    /// The template's literal text and `{{ }}` actions, in source order.
     private final List<Lexer.Piece> pieces;
+    /// The sub-templates declared so far with `define` or `block`, by name.
     private final Map<String, List<TemplatePart>> definitions = new LinkedHashMap<>();
+    /// The names of the template functions allowed in addition to Go's built-ins.
     private final Set<String> customFunctions;
+    /// The index of the next text segment or action to parse.
     private int position;
+    /// The current nesting depth of template blocks.
     private int depth;
     /// The action, `end` or `else ...`, that ended the last parsed block; empty at the end of the text.
     private String closedBy = "";
@@ -35,6 +42,7 @@ final class Parser {
         return definitions;
     }
 
+    /// Parses the whole Go template into a syntax tree, and rejects an unmatched `end` or `else`.
     List<TemplatePart> parse() {
         List<TemplatePart> parts = parseBlock();
         if (!closedBy.isEmpty()) {
@@ -72,6 +80,7 @@ final class Parser {
         }
     }
 
+    /// Returns the leading letters of a template action, which may be a keyword such as `if`.
     private static String firstWord(String action) {
         int end = 0;
         while (end < action.length() && Character.isLetter(action.charAt(end))) {
@@ -80,6 +89,8 @@ final class Parser {
         return action.substring(0, end);
     }
 
+    /// Parses the template action `text`, whose first word is `word`, and appends any resulting syntax node to
+    /// `parts`.
     private void parseAction(String word, String text, List<TemplatePart> parts) {
         String rest = text.substring(word.length());
         switch (word) {
@@ -97,6 +108,7 @@ final class Parser {
         }
     }
 
+    /// Parses the quoted name and optional argument after the keyword `template` or `block`.
     private TemplatePart.Invoke parseInvocation(String rest) {
         List<String> words = new ArrayList<>(Lexer.tokenize(rest.strip()));
         String name = ActionParser.unquote(words.removeFirst());
@@ -104,6 +116,7 @@ final class Parser {
         return new TemplatePart.Invoke(name, data.isEmpty() ? DOT : parsePipeline(data));
     }
 
+    /// Parses a template block that must close with `{{end}}`; `keyword` names the block in errors.
     private List<TemplatePart> parseBlockUntilEnd(String keyword) {
         List<TemplatePart> parts = parseBlock();
         if (!closedBy.equals("end")) {
@@ -114,6 +127,10 @@ final class Parser {
         return parts;
     }
 
+    /// Parses an `if`, `with` or `range` block, including any `else` branch.
+    ///
+    /// @param word the keyword
+    /// @param rest the action's text after the keyword
     private TemplatePart parseControlStructure(String word, String rest) {
         if (rest.isBlank()) {
             throw TemplateFailure.syntaxError("missing value for " + word);
@@ -143,6 +160,7 @@ final class Parser {
         };
     }
 
+    /// Parses a whole string as a Go template pipeline, and rejects trailing tokens.
     private Pipeline parsePipeline(String text) {
         var words = new ActionParser(Lexer.tokenize(text.strip()), customFunctions);
         Pipeline pipeline = words.parsePipeline();

@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// Implements Go's `fmt.Sprintf` for the useful verbs: `%v %s %q %d %t %f %g %e %x %X %o %b %c %T %%` with flags,
 /// width and precision.
 final class Printf {
+    /// The Go format string, with verbs such as `%s`.
     private final String format;
+    /// The values that the format's verbs consume, in order.
     private final List<@Nullable Object> arguments;
+    /// The formatted output so far.
     private final StringBuilder out = new StringBuilder();
+    /// The index of the argument for the next format verb.
     private int nextArgument;
 
     private Printf(String format, List<@Nullable Object> arguments) {
@@ -21,6 +25,7 @@ final class Printf {
         this.arguments = arguments;
     }
 
+    /// Formats the arguments like Go's `fmt.Sprintf`.
     static String format(String format, List<@Nullable Object> arguments) {
         return new Printf(format, arguments).run();
     }
@@ -39,6 +44,7 @@ final class Printf {
         return total;
     }
 
+    /// Returns a string in double quotes with escapes, like Go's `%q`.
     private static String quote(String text) {
         var quoted = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {
@@ -53,6 +59,7 @@ final class Printf {
         return quoted.append('"').toString();
     }
 
+    /// Expands the whole format string, and reports unused arguments in the output as Go does.
     private String run() {
         int i = 0;
         while (i < format.length()) {
@@ -87,6 +94,7 @@ final class Printf {
         return out.toString();
     }
 
+    /// Formats the next argument for a verb such as `%5d`, and appends the result to the output.
     private void appendVerb(String flags, char verb) {
         if (verb == '%') {
             out.append('%');
@@ -103,10 +111,12 @@ final class Printf {
         pad(text, dot < 0 ? flags : flags.substring(0, dot), value instanceof Number);
     }
 
+    /// Parses a verb's width or precision; an empty string means 0.
     private static int parseIntOrZero(String digits) {
         return digits.isEmpty() ? 0 : Integer.parseInt(digits);
     }
 
+    /// Formats a value for a Go format verb, without padding. A precision of -1 means none.
     private static String formatValue(@Nullable Object value, char verb, int precision, String flags) {
         String text = switch (verb) {
             case 'v', 's' -> truncate(GoText.format(value), verb == 's' ? precision : -1);
@@ -126,10 +136,12 @@ final class Printf {
         return positive && flags.indexOf('+') >= 0 ? "+" + text : text;
     }
 
+    /// Cuts a string to `precision` characters; a negative precision means no limit.
     private static String truncate(String text, int precision) {
         return precision < 0 || text.length() <= precision ? text : text.substring(0, precision);
     }
 
+    /// Formats an integer or a string's bytes for Go's `%x` or `%X`.
     private static String formatHex(@Nullable Object value, char verb) {
         String text = switch (value) {
             case Long number -> Long.toString(number, 16);
@@ -139,6 +151,7 @@ final class Printf {
         return verb == 'X' ? text.toUpperCase(Locale.ROOT) : text;
     }
 
+    /// Formats a number for Go's `%f`, `%e` or `%g`. A precision of -1 means the default.
     private static String formatFloat(@Nullable Object value, char verb, int precision) {
         if (!(value instanceof Double number)) {
             return formatBadVerb(value, verb);
@@ -155,10 +168,12 @@ final class Printf {
         return String.format(Locale.ROOT, "%." + (precision < 0 ? 6 : precision) + shape, number);
     }
 
+    /// Returns Go's error marker for a verb that does not suit the value, such as `%!d(string=a)`.
     private static String formatBadVerb(@Nullable Object value, char verb) {
         return "%!" + verb + "(" + GoText.typeOf(value) + "=" + GoText.format(value) + ")";
     }
 
+    /// Appends `text` to the output, padded to the width in `flags`. Only a number may be padded with zeros.
     private void pad(String text, String flags, boolean number) {
         int start = 0;
         while (start < flags.length() && "-+ #0".indexOf(flags.charAt(start)) >= 0) {

@@ -16,24 +16,33 @@ import org.jspecify.annotations.Nullable;
 /// command.
 final class TemplateExecution {
 
-    /// The work, in characters, that each evaluation step takes from the budget.
+    /// The cost of a template evaluation step, counted as characters against the limit on a template's total work.
     private static final long STEP_COST = 32;
 
+    /// The template's rendered output so far.
     private final StringBuilder out = new StringBuilder();
+    /// The sub-templates declared with `define` or `block`, by name.
     private final Map<String, List<TemplatePart>> definitions;
+    /// The caller's template functions by name, which override Go's built-ins.
     private final Map<String, TemplateFunction> customFunctions;
+    /// Selects normal rendering, table headers, or strict handling of an untrusted template.
     private final Mode mode;
+    /// The values of the template variables, by name including the `$`.
     private Map<String, @Nullable Object> variables = new TreeMap<>();
+    /// Limits the characters that the template may still read and write.
     private final WorkBudget budget;
+    /// The current nesting of blocks and template calls, limited to prevent a stack overflow.
     private int depth;
 
-    /// The mode in which a template is executed.
+    /// Selects how a Go template is rendered: normally, as column headers, or with strict checks for an untrusted
+    /// template.
     enum Mode {
+        /// Renders a trusted template normally; a missing map key prints `<no value>`.
         PLAIN,
         /// Renders column headers: custom functions return the input text unchanged.
         HEADER,
-        /// Renders untrusted templates: each function call is charged to the budget in advance, and a missing
-        /// key is an error.
+        /// Renders untrusted templates: each function call counts against the work limit before running, and a
+        /// missing key is an error.
         STRICT
     }
 
@@ -50,10 +59,13 @@ final class TemplateExecution {
         variables.put("$", data);
     }
 
+    /// Counts `work` characters against the template's work limit, and throws if the limit is exceeded.
     private void spend(long work) {
         budget.spend(work);
     }
 
+    /// Calls a custom or built-in template function. For table headers, custom functions just return the last
+    /// argument.
     @Nullable
     Object callFunction(String name, List<@Nullable Object> arguments) {
         if (mode == Mode.STRICT) {
@@ -84,16 +96,19 @@ final class TemplateExecution {
         }
     }
 
+    /// Executes a parsed template on the root data, and returns the output.
     String render(List<TemplatePart> parts) {
         executeBlock(parts, variables.get("$"));
         return out.toString();
     }
 
+    /// Appends text to the template's output, and counts the length against the work limit.
     void write(String text) {
         spend(text.length());
         out.append(text);
     }
 
+    /// Executes template parts in order with `dot` as the current value, and stops early at `break` or `continue`.
     ControlFlow executeBlock(List<TemplatePart> parts, @Nullable Object dot) {
         for (TemplatePart part : parts) {
             spend(STEP_COST);
@@ -107,6 +122,7 @@ final class TemplateExecution {
         return ControlFlow.REACHED;
     }
 
+    /// Executes the named sub-template on `data`, with a fresh variable scope.
     void invoke(String name, @Nullable Object data) {
         List<TemplatePart> parts = definitions.get(name);
         if (parts == null) {
@@ -119,6 +135,7 @@ final class TemplateExecution {
         variables = outer;
     }
 
+    /// Executes a `{{range}}` loop, or the `else` branch if there are no elements.
     ControlFlow executeRange(TemplatePart.Range range, @Nullable Object dot) {
         Object over = evaluate(range.over(), dot);
         long steps = over instanceof Long count ? count : over instanceof Map<?, ?> map ? map.size() : 0;
@@ -134,6 +151,7 @@ final class TemplateExecution {
         return any ? ControlFlow.REACHED : executeBlock(range.otherwise(), dot);
     }
 
+    /// Assigns the current element, or the key and the element, to the variables of a `{{range}}` loop.
     private void bindLoopVariables(List<String> names, Map.Entry<Object, @Nullable Object> entry) {
         if (names.size() == 1) {
             variables.put(names.getFirst(), entry.getValue());
@@ -163,6 +181,8 @@ final class TemplateExecution {
         return entries;
     }
 
+    /// Evaluates a template pipeline, stores the result in any variables that the pipeline assigns, and returns
+    /// the result.
     @Nullable
     Object evaluateAndAssign(Pipeline pipeline, @Nullable Object dot) {
         Object value = evaluate(pipeline, dot);
@@ -172,6 +192,8 @@ final class TemplateExecution {
         return value;
     }
 
+    /// Evaluates a template pipeline, passing each command's result to the next command. `dot` is the current
+    /// value.
     private @Nullable Object evaluate(Pipeline pipeline, @Nullable Object dot) {
         Object value = null;
         boolean first = true;
@@ -182,12 +204,16 @@ final class TemplateExecution {
         return value;
     }
 
+    /// Returns a list with a single element, which may be null.
     private static List<@Nullable Object> singletonList(@Nullable Object value) {
         var list = new ArrayList<@Nullable Object>(1);
         list.add(value);
         return list;
     }
 
+    /// Evaluates a single command of a template pipeline.
+    ///
+    /// @param piped the previous command's result, if any, which becomes the last argument
     private @Nullable Object call(Call call, @Nullable Object dot, List<@Nullable Object> piped) {
         spend(STEP_COST * call.words().size());
         Operand first = call.words().getFirst();
@@ -204,6 +230,7 @@ final class TemplateExecution {
         return value;
     }
 
+    /// Returns the value of a template variable such as `$x`; throws if the variable is undefined.
     @Nullable
     Object variable(String name) {
         if (!variables.containsKey(name)) {
@@ -212,6 +239,8 @@ final class TemplateExecution {
         return variables.get(name);
     }
 
+    /// Follows a field path such as `.Spec.Name` from `start`. If the last field is a method, calls the method
+    /// with `arguments`.
     @Nullable
     Object evaluateFieldChain(@Nullable Object start, List<String> names, List<@Nullable Object> arguments) {
         Object value = start;
@@ -225,6 +254,8 @@ final class TemplateExecution {
         return value;
     }
 
+    /// Reads the field named last in `chain` from the object `holder`. If the field is a method, calls the method
+    /// with `arguments`.
     private static @Nullable Object evaluateField(
             @Nullable Object holder, List<String> chain, List<@Nullable Object> arguments) {
         String name = chain.getLast();
@@ -238,6 +269,7 @@ final class TemplateExecution {
         return value;
     }
 
+    /// Returns the field named last in `chain` from a struct or map. Earlier names appear only in error messages.
     private static @Nullable Object lookUpField(@Nullable Object holder, List<String> chain) {
         String name = chain.getLast();
         if (holder instanceof Row row && row.fields().containsKey(name)) {
@@ -253,6 +285,7 @@ final class TemplateExecution {
                 expression(chain), "can't evaluate field " + name + " in type " + GoText.typeOf(holder));
     }
 
+    /// Formats field names as a path such as `.Spec.Name`, for error messages.
     private static String expression(List<String> chain) {
         return "." + String.join(".", chain);
     }

@@ -4,7 +4,9 @@ package io.panal.core.template;
 public final class TemplateFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /// Indicates that the template is invalid regardless of the data.
     private final boolean isSyntaxError;
+    /// The failing expression as written in the template; empty if unknown.
     private final String expression;
 
     private TemplateFailure(String message, boolean isSyntaxError, String expression) {
@@ -13,6 +15,7 @@ public final class TemplateFailure extends RuntimeException {
         this.expression = expression;
     }
 
+    /// Creates the failure for a template that cannot be parsed, with Go's message prefix.
     static TemplateFailure syntaxError(String message) {
         return new TemplateFailure("template: :1: " + message, true, "");
     }

@@ -12,8 +12,11 @@ sealed interface TemplatePart {
 
     /// The way in which a template block has ended: normally, by `break` or by `continue`.
     enum ControlFlow {
+        /// The template block ran to the end normally.
         REACHED,
+        /// The template block was left by `{{break}}`.
         BREAK,
+        /// The template block was left by `{{continue}}`.
         CONTINUE
     }
 

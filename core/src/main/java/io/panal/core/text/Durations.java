@@ -9,7 +9,9 @@ import java.util.regex.Pattern;
 
 /// Parses and formats durations in Go's format: `1m30s`, `.5s`, `0`.
 public final class Durations {
+    /// The nanoseconds in a second.
     private static final long SECOND = 1_000_000_000L;
+    /// The nanoseconds in an hour.
     private static final long HOUR = 3600 * SECOND;
     /// Matches a number and a unit within a duration. The digits are limited, because further digits add no
     /// information and only cost time.
@@ -46,6 +48,9 @@ public final class Durations {
                 : Optional.empty();
     }
 
+    /// Parses a Go duration such as `1m30s` into the value or an error.
+    ///
+    /// @param hasDays whether the units `d` and `w` are accepted
     private static Result read(String text, boolean hasDays) {
         boolean isNegative = text.startsWith("-");
         String rest = isNegative || text.startsWith("+") ? text.substring(1) : text;
@@ -108,6 +113,7 @@ public final class Durations {
                 + decimal(size % (60 * SECOND), 9) + "s";
     }
 
+    /// Formats `value` divided by 10 to the power of `scale`, without trailing zeros.
     private static String decimal(long value, int scale) {
         return BigDecimal.valueOf(value, scale).stripTrailingZeros().toPlainString();
     }

@@ -14,9 +14,12 @@ import java.util.stream.Stream;
 
 /// Parses a container's exposed ports, as written in images and by clients: `80`, `80/TCP`, `8000-8010/udp`.
 public final class ExposedPorts {
+    /// The transport protocols that an exposed port may have.
     public static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
 
+    /// Matches a port or a port range, such as `8000-8010`.
     private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?");
+    /// The highest valid port number.
     private static final int LAST_PORT = 65_535;
 
     private ExposedPorts() {}

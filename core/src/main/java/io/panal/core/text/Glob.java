@@ -13,6 +13,7 @@ public final class Glob {
     /// Limits the length of a pattern, because compiling allocates objects for each character.
     private static final int PATTERN_CHARACTERS_MAX = 1 << 16;
 
+    /// The compiled pattern's elements, which are the states of the matching automaton.
     private final List<Part> parts;
 
     /// An element of a compiled glob pattern, and a state of the matching automaton.
@@ -43,14 +44,17 @@ public final class Glob {
         this.parts = List.copyOf(parts);
     }
 
+    /// Accepts every code point; the predicate for wildcards that also match slashes.
     private static boolean matchesAnyCharacter(int letter) {
         return true;
     }
 
+    /// Accepts any code point except `/`; the predicate for wildcards within a path segment.
     private static boolean isNotSlash(int letter) {
         return letter != '/';
     }
 
+    /// Splits a pattern into code points, and rejects a pattern that is too long.
     private static int[] toCodePoints(String pattern) throws Malformed {
         if (pattern.length() > PATTERN_CHARACTERS_MAX) {
             throw new Malformed("a pattern is too long: more than %d characters".formatted(PATTERN_CHARACTERS_MAX));
@@ -58,6 +62,7 @@ public final class Glob {
         return pattern.codePoints().toArray();
     }
 
+    /// Returns a pattern element that matches exactly the code point `expected`.
     private static Part literal(int expected) {
         return new Part.One(letter -> letter == expected);
     }
@@ -125,8 +130,11 @@ public final class Glob {
 
     /// Parses a character class in brackets, such as `[a-z_]` or `[^0-9]`.
     private static final class CharacterClassParser {
+        /// The whole glob pattern, for error messages.
         private final String pattern;
+        /// The code points of the glob pattern.
         private final int[] letters;
+        /// The index of the next code point to parse.
         private int at;
 
         CharacterClassParser(String pattern, int[] letters, int at) {
@@ -152,6 +160,7 @@ public final class Glob {
             return letter -> ranges.stream().anyMatch(range -> range.test(letter)) != isNegated;
         }
 
+        /// Returns the next code point without advancing; throws if the pattern ends inside the brackets.
         private int peek() throws Malformed {
             if (at >= letters.length) {
                 throw new Malformed("syntax error in pattern: " + pattern);
@@ -159,6 +168,7 @@ public final class Glob {
             return letters[at];
         }
 
+        /// Consumes a possibly escaped character inside the brackets, and returns the code point.
         private int readCharacter() throws Malformed {
             if (peek() == '-' || peek() == ']') {
                 throw new Malformed("syntax error in pattern: " + pattern);
@@ -236,6 +246,7 @@ public final class Glob {
                 .anyMatch(end -> end > 0 && (end == letters.length || letters[end] == '/'));
     }
 
+    /// Returns the code points in reverse order, for matching from the end of a string.
     private static int[] reverse(int[] letters) {
         int[] back = new int[letters.length];
         for (int i = 0; i < letters.length; i++) {

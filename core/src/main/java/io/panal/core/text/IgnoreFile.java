@@ -9,6 +9,7 @@ import java.util.List;
 ///
 /// Source: moby/patternmatcher, `ignorefile`.
 public final class IgnoreFile {
+    /// The Unicode BOM, which is skipped at the start of a `.dockerignore` file.
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
     private IgnoreFile() {}

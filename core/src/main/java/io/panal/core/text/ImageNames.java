@@ -8,6 +8,7 @@ public final class ImageNames {
     /// The registry for names without a host.
     public static final String DEFAULT_DOMAIN = "docker.io";
 
+    /// The repository prefix of Docker Hub's official images.
     private static final String OFFICIAL = "library/";
 
     private ImageNames() {}
@@ -26,6 +27,7 @@ public final class ImageNames {
         return domain(name).equals(DEFAULT_DOMAIN) && !rest.contains("/") ? OFFICIAL + rest : rest;
     }
 
+    /// Returns the registry host written in an image reference; empty if there is none.
     private static String explicitHost(String name) {
         String first = name.substring(0, Math.max(0, name.indexOf('/')));
         boolean isHost = first.contains(".")
@@ -76,11 +78,13 @@ public final class ImageNames {
         return name.contains("@");
     }
 
+    /// Returns whether an image reference has a `:tag`, as opposed to only a registry port or a digest.
     private static boolean hasTag(String name) {
         String tagged = beforeDigest(name);
         return tagged.lastIndexOf(':') > tagged.lastIndexOf('/');
     }
 
+    /// Returns an image reference with any `@digest` suffix removed.
     private static String beforeDigest(String name) {
         return hasDigest(name) ? name.substring(0, name.indexOf('@')) : name;
     }

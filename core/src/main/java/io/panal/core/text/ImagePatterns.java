@@ -25,6 +25,7 @@ public record ImagePatterns(List<String> patterns) {
                 .toList();
     }
 
+    /// Returns whether any pattern matches the image name, with or without the tag; true if there are no patterns.
     private boolean matches(String name) {
         return patterns.isEmpty()
                 || patterns.stream()
@@ -33,10 +34,12 @@ public record ImagePatterns(List<String> patterns) {
                                 name.matches(pattern) || repository(name).matches(pattern));
     }
 
+    /// Converts a glob pattern to a regular expression in which wildcards do not match slashes.
     private static String toRegex(String pattern) {
         return "\\Q" + pattern.replace("\\E", "").replace("*", "\\E[^/]*\\Q").replace("?", "\\E[^/]\\Q") + "\\E";
     }
 
+    /// Returns an image name without the trailing tag or digest.
     private static String repository(String name) {
         return name.replaceFirst("@.*|:[^:/]*$", "");
     }

@@ -4,7 +4,9 @@ import java.util.regex.Pattern;
 
 /// Sanitizes untrusted strings for display, by removing the control characters that terminals would interpret.
 public final class Printable {
+    /// Matches a control character other than line feed and tab.
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+    /// Matches a run of control characters, including line breaks and tabs.
     private static final Pattern CONTROLS_AND_BREAKS = Pattern.compile("\\p{Cc}+");
     /// Matches the `user:password@` part of a URL. The second alternative matches a password with an unescaped
     /// slash.
@@ -40,6 +42,7 @@ public final class Printable {
         return line(truncate(text, charactersMax));
     }
 
+    /// Cuts a longer string to `charactersMax`, and appends three dots.
     private static String truncate(String text, int charactersMax) {
         return text.length() <= charactersMax ? text : text.substring(0, charactersMax) + "...";
     }

@@ -10,9 +10,12 @@ import java.util.regex.Pattern;
 
 /// Parses and formats byte sizes as Docker's library go-units does.
 public final class Sizes {
+    /// Matches a lower-case size such as `1.5 gib`, and captures the number and the unit's first letter.
     private static final Pattern SIZE =
             Pattern.compile("(\\+?(?:[0-9]++\\.?[0-9]*+|\\.[0-9]++)(?:e[-+]?[0-9]++)?) ?(?:([kmgtp])(?:i?b)?|b)?");
+    /// The unit names for powers of 1024.
     private static final List<String> BINARY = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+    /// The unit names for powers of 1000.
     private static final List<String> DECIMAL = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
 
     private Sizes() {}
@@ -45,6 +48,7 @@ public final class Sizes {
         return formatWithUnit(bytes, 1000, DECIMAL, digits);
     }
 
+    /// Formats a size in the largest fitting unit, with `digits` significant digits. `base` is 1000 or 1024.
     private static String formatWithUnit(long bytes, int base, List<String> units, int digits) {
         double value = bytes;
         int unit = 0;

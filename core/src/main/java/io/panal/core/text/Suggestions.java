@@ -40,6 +40,7 @@ public final class Suggestions {
         return nearest;
     }
 
+    /// Counts the insertions, deletions, substitutions and adjacent swaps that turn a word into another word.
     private static int editDistance(String one, String other) {
         int[][] distances = new int[one.length() + 1][other.length() + 1];
         for (int i = 0; i <= one.length(); i++) {
@@ -50,6 +51,7 @@ public final class Suggestions {
         return distances[one.length()][other.length()];
     }
 
+    /// Computes the edit distance of the prefixes of length `i` and `j`, from the table of shorter prefixes.
     private static int computeDistanceCell(String one, String other, int[][] distances, int i, int j) {
         boolean isSame = one.charAt(i - 1) == other.charAt(j - 1);
         int least = Math.min(

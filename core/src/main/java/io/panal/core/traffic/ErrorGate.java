@@ -24,24 +24,36 @@ import java.util.function.Predicate;
 /// Fails a rolling update whose new tasks respond with far more 5xx than the old tasks; see
 /// [Label#UPDATE_MAX_5XX].
 public final class ErrorGate {
+    /// The minimum time for which a rolling update monitors new tasks, if the update is set to fail on too many
+    /// HTTP 5xx responses.
     private static final Duration MONITOR_MIN = Duration.ofSeconds(30);
+    /// The shortest delay between the steps of a rolling update that has a limit on 5xx responses.
     private static final Duration DELAY_MIN = Duration.ofSeconds(20);
     /// The time for which errors must persist before an update fails. Longer than the interval between a node's
     /// reports, so that a single burst decides nothing.
     private static final Duration ERROR_DURATION_MIN = Duration.ofSeconds(8);
 
+    /// The half-life of the exponentially decaying request counts from which a service's baseline error rate is
+    /// computed.
     private static final double HALF_LIFE_MILLIS = 20_000;
+    /// The minimum number of 5xx responses for failing a rolling update. Also the minimum number of requests that
+    /// other nodes must have seen to overrule a single node's error report.
     private static final int SAMPLE_SIZE_MIN = 5;
 
-    /// The error rate of each service before an update. Kept for every service with routes, because the update may
-    /// add the label, and the old task may stop first.
+    /// The 5xx rate of each service before an update, for comparison with the new tasks.
+    ///
+    /// Kept for every service with routes: the update itself may add the 5xx limit, and the old task may stop
+    /// first.
     private final Map<Id<Service>, Baseline> baselines = new TreeMap<>();
 
+    /// The request and error counts of the new tasks, for each service in a rolling update.
     private final Map<Id<Service>, Trial> trials = new TreeMap<>();
 
     /// The request and error counts of a service's old tasks, with exponential decay so that recent requests weigh
     /// more.
     private record Baseline(double requests, double errors, Instant at) {
+        /// Updates a service's baseline request and error counts with the sample `next`. The earlier counts
+        /// decay exponentially with the time that has passed.
         Baseline decayAndAdd(Baseline next) {
             double weight =
                     StrictMath.pow(0.5, Duration.between(at, next.at).abs().toMillis() / HALF_LIFE_MILLIS);
@@ -49,17 +61,25 @@ public final class ErrorGate {
         }
     }
 
-    /// The request outcomes of the new tasks during an update, by the node whose proxy has reported the requests.
+    /// The HTTP request and error counts of the new tasks, which decide whether a rolling update fails for too
+    /// many 5xx responses. The counts are kept separately for each node's proxy.
     private static final class Trial {
+        /// The start time of the rolling update, which distinguishes the update from later updates.
         final Instant startedAt;
+        /// Counts the HTTP requests and 5xx responses of a rolling update's new tasks, by the node whose proxy
+        /// reported the counts.
         final Map<Id<Node>, RequestCounts> countsByNode = new TreeMap<>();
+        /// The time at which the new tasks first exceeded the 5xx limit, if ever.
         Optional<Instant> firstExcessAt = Optional.empty();
+        /// The error message once too many HTTP 5xx responses have failed the rolling update; empty until
+        /// then.
         Optional<String> failure = Optional.empty();
 
         Trial(Instant startedAt) {
             this.startedAt = startedAt;
         }
 
+        /// Adds up the request counts reported by the selected nodes.
         RequestCounts totalForNodes(Predicate<Id<Node>> isIncluded) {
             return countsByNode.entrySet().stream()
                     .filter(entry -> isIncluded.test(entry.getKey()))
@@ -79,6 +99,7 @@ public final class ErrorGate {
         return config.withTimes(atLeast(DELAY_MIN, config.delay()), atLeast(MONITOR_MIN, config.monitor()));
     }
 
+    /// Returns the configured duration, or `minimum` if the duration is shorter or unset.
     private static Duration atLeast(Duration minimum, Optional<Duration> configured) {
         return configured.filter(time -> time.compareTo(minimum) > 0).orElse(minimum);
     }
@@ -89,18 +110,21 @@ public final class ErrorGate {
         return trialOf(service).flatMap(trial -> trial.failure);
     }
 
+    /// Returns the request statistics of the service's running update; ignores statistics of earlier updates.
     private Optional<Trial> trialOf(Service service) {
         return Optional.ofNullable(trials.get(service.id()))
                 .filter(trial -> updatingSince(service).equals(Optional.of(trial.startedAt)));
     }
 
+    /// Returns when the service's rolling update started; empty if no update is running.
     private static Optional<Instant> updatingSince(Service service) {
         return service.updateStatus()
                 .filter(status -> status.state() == Service.UpdateState.UPDATING)
                 .flatMap(Service.UpdateStatus::startedAt);
     }
 
-    /// Adds a node's request counts to the baselines and to the running updates.
+    /// Records a node's HTTP request and error counts, to detect rolling updates that cause too many 5xx
+    /// responses. The counts feed each service's baseline error rate, and the error rate of an update's new tasks.
     ///
     /// @return the services whose update has failed as a result of this report
     public List<Id<Service>> recordTraffic(Id<Node> node, TrafficReport report, View view, Instant now) {
@@ -140,12 +164,15 @@ public final class ErrorGate {
         return failed;
     }
 
+    /// Returns whether the service's rolling update is paused.
     private static boolean isPaused(Service service) {
         return service.updateStatus()
                 .filter(status -> status.state() == Service.UpdateState.PAUSED)
                 .isPresent();
     }
 
+    /// Marks a rolling update as failed if the 5xx rate has been too high for long enough, unless other nodes'
+    /// reports disagree.
     private void failIfErrorsPersist(Trial trial, Service service, View view, Instant now) {
         Instant firstBad = trial.firstExcessAt.orElse(now);
         trial.firstExcessAt = Optional.of(firstBad);
@@ -159,10 +186,11 @@ public final class ErrorGate {
         }
     }
 
-    /// Returns whether the other nodes' counts overrule the node that reports the most errors.
+    /// Returns whether one node's 5xx reports should not fail the update, because the other nodes report an
+    /// acceptable rate. Examines the node that reports the most errors.
     ///
-    /// A single worker's proxy may get all requests, so a single report can suffice. Only a worker that does not
-    /// run the service can be overruled.
+    /// Only a worker that does not run the service can be overruled. Without contrary reports, one node's report
+    /// suffices, because a single proxy may get all requests.
     private boolean isContradicted(Trial trial, Service service, View view) {
         Id<Node> topReporter = Collections.max(
                         trial.countsByNode.entrySet(),
@@ -176,8 +204,9 @@ public final class ErrorGate {
                         .noneMatch(task -> task.isLive() && task.nodeId().equals(Optional.of(topReporter)));
     }
 
-    /// Returns whether the 5xx rate exceeds the baseline by more than both the label's limit and a noise margin.
-    /// The more the old tasks failed, the more two samples differ by chance.
+    /// Returns whether a rolling update's new tasks send too many 5xx responses compared with the old tasks. The
+    /// increase must exceed both the configured limit and a margin for random noise. That margin depends on the
+    /// old error rate, because frequent errors cause more random variation.
     private boolean exceedsErrorLimit(RequestCounts counts, Service service) {
         double old = baselineErrorRate(service);
         double increase = counts.share(counts.errors()) - old;
@@ -189,13 +218,14 @@ public final class ErrorGate {
                         .isPresent();
     }
 
+    /// Returns the fraction of 5xx responses of the service before the update; 0 if unknown.
     private double baselineErrorRate(Service service) {
         return Optional.ofNullable(baselines.get(service.id()))
                 .map(old -> old.errors() / old.requests())
                 .orElse(0.0);
     }
 
-    /// Discards the statistics of removed services and finished updates.
+    /// Discards the HTTP 5xx statistics of removed services and finished rolling updates.
     public void evictStale(View view) {
         baselines.keySet().removeIf(id -> view.services().find(id).isEmpty());
         trials.keySet()

@@ -15,36 +15,50 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/// The request statistics and failure state of a route, as reported to this leader. Times use the same clock as
-/// the cluster state's timestamps.
+/// The request statistics and failure state of an HTTP route, as reported to this leader. Times use the same clock
+/// as the cluster state's timestamps.
 ///
-/// @param hour the 15-second steps that had requests, oldest first
-/// @param recent the last ticks that had requests, so that a quiet route is evaluated over a longer time
+/// @param hour the last hour's 15-second intervals that had requests, oldest first
+/// @param recent the latest samples that had requests; skipping empty samples evaluates a quiet route over a
+///     longer time
 public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> recent, Optional<Failure> failure) {
+    /// The history of a route that has had no requests.
     static final RouteHistory NONE = new RouteHistory(RequestCounts.NONE, List.of(), List.of(), Optional.empty());
 
+    /// The width of a time bucket in a route's request history.
     private static final int STEP_SECONDS = 15;
+    /// The number of 15-second buckets in a route's request history, which covers an hour.
     private static final int STEPS_KEPT = 240;
 
+    /// The number of recent 5-second samples kept for detecting a failing route.
     private static final int TICKS_KEPT = 12;
+    /// The minimum number of recent samples that must show a high error rate before a route counts as failing.
     private static final int BAD_TICKS_MIN = 5;
+    /// The number of latest samples whose combined error rate decides whether a failing route has recovered.
     private static final int TICKS_OF_RECOVERY = 5;
+    /// The time for which errors must persist before a route counts as failing.
     private static final Duration FAILURE_DURATION_MIN = Duration.ofSeconds(25);
+    /// The time window of the recent requests used for failure detection and recent totals.
     private static final Duration RETENTION = Duration.ofMinutes(5);
-    /// The time from the end of a request to the tick that counts the request.
+    /// The assumed delay from the end of a request until the leader's statistics include the request.
     private static final Duration REPORT_DELAY = Duration.ofSeconds(10);
-    /// The time without new errors after which a route's failure ends. Long enough that a monitor which polls once
-    /// a minute keeps the failure open.
+    /// The time without new errors after which a failing HTTPS route counts as recovered. Exceeds a minute, so
+    /// that errors from a monitor that polls once a minute count as one continuous failure.
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(75);
 
+    /// The fewest failed requests that mark a route as failing, unless the error rate is critical.
     private static final int FAILED_REQUESTS_MIN = 10;
+    /// The error rate threshold for an HTTP route, as a fraction of all requests. A rate at or above this value
+    /// counts as too high.
     private static final double BAD_SHARE = 0.1;
+    /// The error rate at or above which a failing route is reported as critical.
     private static final double CRITICAL_SHARE = 0.5;
-    /// The share of abandoned requests below which client timeouts are not failures, because some clients always
-    /// disconnect.
+    /// The fraction of a route's requests that clients may abandon before the timeouts count as failures. Some
+    /// tolerance is needed, because some clients always disconnect.
     private static final double TOLERATED_TIMEOUT_SHARE = 0.25;
 
-    /// The tolerated share of abandoned requests on a route with long polls, from which many clients disconnect.
+    /// The fraction of requests that clients may abandon before a long-polling route counts as failing. The limit
+    /// is high because such clients often disconnect.
     private static final double TOLERATED_LONG_POLL_TIMEOUT_SHARE = 0.9;
 
     /// The request counts of a route for the interval that ends at `at`.
@@ -61,9 +75,10 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         recent = List.copyOf(recent);
     }
 
-    /// Returns the history with another tick's requests added and the failure state updated.
+    /// Returns the history with the latest sampling interval's requests added, and the route's failure state
+    /// updated.
     ///
-    /// @param counts the requests since the last tick
+    /// @param counts the requests since the last sample
     RouteHistory withTick(RequestCounts counts, Instant now) {
         if (failure.filter(known -> known.last().plus(FAILURE_TIMEOUT).isBefore(now))
                 .isPresent()) {
@@ -80,8 +95,8 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         return new RouteHistory(total.plus(counts), steps, ticks, failure).evaluateFailure(now);
     }
 
-    /// Returns the history without the failures that predate all running tasks. Such failures say nothing about
-    /// the new tasks, and must not outlast an outage.
+    /// Returns the route's request history without the failures from before the running tasks started. Otherwise
+    /// an outage would still be reported after new tasks have ended the outage.
     public RouteHistory sinceCurrentTasksStarted(Service service, View view) {
         if (failure.isEmpty() && failedShare(totalOf(recent), 0) == 0) {
             return this;
@@ -99,11 +114,12 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
                 failure.filter(known -> !known.last().isBefore(start)));
     }
 
+    /// Returns the history with the route marked healthy, and the samples for failure detection cleared.
     RouteHistory withoutFailure() {
         return new RouteHistory(total, hour, List.of(), Optional.empty());
     }
 
-    /// Returns the history with a failure opened, updated or closed according to the recent error rate.
+    /// Decides from the recent error rate whether the HTTPS route is failing, and returns the updated history.
     ///
     /// To prevent flapping, a failure ends or becomes less severe only at half the starting threshold.
     private RouteHistory evaluateFailure(Instant now) {
@@ -135,6 +151,8 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
                 : this;
     }
 
+    /// Returns the fraction of a route's requests that failed. Client timeouts count as failures only if the
+    /// fraction of timeouts is at least `toleratedTimeouts`.
     private static double failedShare(RequestCounts counts, double toleratedTimeouts) {
         double timeouts = counts.share(counts.timeouts());
         return counts.share(counts.errors()) + (timeouts >= toleratedTimeouts ? timeouts : 0);
@@ -145,8 +163,8 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         return totalOf(samplesSince(now.minus(RETENTION), hour));
     }
 
-    /// Returns the request counts of each completed 15-second step since the first request of the last hour,
-    /// oldest first.
+    /// Returns the route's request counts for the last hour, as a time series of completed 15-second intervals,
+    /// oldest first. The series starts at the first request in that hour.
     public List<RequestCounts> steps(Instant now) {
         NavigableMap<Long, RequestCounts> known = new TreeMap<>();
         hour.forEach(sample -> known.put(stepIndex(sample.at()), sample.counts()));
@@ -156,20 +174,24 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
                 .toList();
     }
 
+    /// Returns the number of the 15-second bucket that contains the time, counted from the Unix epoch.
     private static long stepIndex(Instant at) {
         return at.getEpochSecond() / STEP_SECONDS;
     }
 
+    /// Returns a modifiable list of the samples at or after `start`.
     private static List<Sample> samplesSince(Instant start, List<Sample> samples) {
         return samples.stream()
                 .filter(sample -> !sample.at().isBefore(start))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
+    /// Returns the newest samples, at most `count`.
     private static List<Sample> last(int count, List<Sample> samples) {
         return samples.subList(Math.max(0, samples.size() - count), samples.size());
     }
 
+    /// Adds up the request counts of the samples.
     private static RequestCounts totalOf(List<Sample> samples) {
         return samples.stream().map(Sample::counts).reduce(RequestCounts.NONE, RequestCounts::plus);
     }

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 /// Aggregates the nodes' request counts into a history for each route. Without requests and failures, the leader
 /// is never woken for this work.
 public final class RouteTraffic {
+    /// The interval at which buffered request counts are added to the routes' histories.
     private static final Duration TICK = Duration.ofSeconds(5);
     /// Limits the routes that have a history. An hour of history takes about 25 kB per route.
     private static final int ROUTES_MAX = 2000;
@@ -31,13 +32,17 @@ public final class RouteTraffic {
     /// Identifies a route by service and by name (host and path).
     public record Key(Id<Service> service, String name) {}
 
+    /// The request counts that nodes have reported for each route since the histories were last updated.
     private final Map<Key, RequestCounts> countsSinceTick = new LinkedHashMap<>();
     /// The history of each route, with the least recently requested route first, for eviction.
     private final SequencedMap<Key, RouteHistory> histories = new LinkedHashMap<>();
 
+    /// The time of the next update of the HTTPS routes' traffic statistics; empty while there are no requests or
+    /// failures.
     private Optional<Instant> tickAt = Optional.empty();
 
-    /// Buffers a node's request counts for the next tick, and ignores unknown routes.
+    /// Buffers a node's request counts until the next periodic update of the routes' traffic history. Ignores
+    /// unknown routes.
     public void recordTraffic(TrafficReport report, View view, Instant now) {
         Predicate<Key> exists = routeExistsIn(view);
         for (TrafficReport.OfRoute route : report.routes()) {
@@ -57,6 +62,7 @@ public final class RouteTraffic {
                 names.computeIfAbsent(key.service(), id -> routeNames(id, view)).contains(key.name());
     }
 
+    /// Returns the host-and-path names of a service's HTTPS routes; empty for an unknown service.
     private static Set<String> routeNames(Id<Service> id, View view) {
         return view.services().find(id).stream()
                 .flatMap(service -> Routes.of(service.spec(), view).stream())
@@ -64,15 +70,16 @@ public final class RouteTraffic {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// Returns when [#tick] is due next; empty while there are no requests and no failures.
+    /// Returns when [#tick] must next update the routes' traffic history; empty while the routes have neither
+    /// requests nor failures.
     public Optional<Instant> wakeAt() {
         return tickAt;
     }
 
-    /// Adds the buffered counts to the histories, updates the failures, and drops removed routes, at most every
-    /// five seconds.
+    /// Updates the request statistics and failure status of all HTTPS routes, at most every five seconds. Adds the
+    /// request counts received since the last update, and forgets removed routes.
     ///
-    /// @return all histories; empty if no tick was due
+    /// @return the statistics of all routes; empty if no update was due
     public Optional<Map<Key, RouteHistory>> tick(View view, Instant now) {
         if (tickAt.isEmpty() || tickAt.get().isAfter(now)) {
             return Optional.empty();

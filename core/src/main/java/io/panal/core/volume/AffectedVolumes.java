@@ -11,25 +11,25 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The volumes that an action on a single volume also changes or copies, and the services that the action
-/// disturbs.
+/// The full scope of an action on one volume, such as a move: all volumes that are changed or copied, and the
+/// services that are disturbed.
 ///
-/// Both the action and the authorization check take the volumes from here. The cost of each query is proportional
-/// to the size of the result.
+/// The action and the authorization check both use this scope. The cost of each query is proportional to the size
+/// of the result.
 ///
-/// @param names the names of the volumes, including volumes that no task has pinned yet
+/// @param names the names of the volumes, including volumes that are not yet pinned to a node
 public record AffectedVolumes(List<String> names) {
     public AffectedVolumes {
         names = names.stream().distinct().toList();
     }
 
-    /// Returns the volumes that moving a group to another node affects.
+    /// Returns the volumes affected by a move to another node: all volumes of `group`, which must stay together.
     public static AffectedVolumes ofMove(VolumeClaims.Group group) {
         return new AffectedVolumes(List.copyOf(group.names()));
     }
 
-    /// Returns the volumes that a service's labels and placement affect if the service mounts these volumes: all
-    /// volumes in the same groups.
+    /// Returns the `mounted` volumes, plus all volumes that must share a node with these. A mounting service's
+    /// labels and placement affect this whole set.
     public static AffectedVolumes ofMounts(Collection<String> mounted, View view) {
         Set<String> names = new TreeSet<>();
         for (String name : mounted) {
@@ -40,8 +40,8 @@ public record AffectedVolumes(List<String> names) {
         return new AffectedVolumes(List.copyOf(names));
     }
 
-    /// Returns the volumes that fail over together with `volume`. Volumes keep a common standby after the services
-    /// were removed.
+    /// Returns the volumes that fail over together with `volume`. Volumes replicated together stay grouped even
+    /// after the services were removed.
     public static AffectedVolumes ofFailover(Volume volume, View view) {
         return of(StandbyGroup.of(volume, view).map(StandbyGroup::volumes).orElse(List.of(volume)).stream());
     }
@@ -60,8 +60,8 @@ public record AffectedVolumes(List<String> names) {
                         other.backups().lastGood().map(Volume.Outcome::id).equals(backup)));
     }
 
-    /// Returns the volumes that cancelling the running transfer or backup affects, even if the volumes no longer
-    /// share a task.
+    /// Returns all volumes that take part in a volume's running transfer or backup, and so are affected by a
+    /// cancellation. Includes volumes that no longer share a task with the given volume.
     public static AffectedVolumes ofCancel(Volume volume, View view) {
         if (volume.transfer().isPresent()) {
             Volume.Transfer transfer = volume.transfer().get();
@@ -82,11 +82,13 @@ public record AffectedVolumes(List<String> names) {
                 .filter(other -> other.backups().current().map(Volume.Run::id).equals(Optional.of(id))));
     }
 
+    /// Collects the names of these volumes, without duplicates.
     private static AffectedVolumes of(Stream<Volume> volumes) {
         return new AffectedVolumes(volumes.map(Volume::name).toList());
     }
 
-    /// Returns the affected volumes that exist in the cluster state as pinned volumes.
+    /// Looks up the affected volumes in the cluster state. Skips volumes that are not recorded there as pinned to
+    /// a node.
     public List<Volume> volumes(View view) {
         return names.stream().flatMap(name -> view.volumeNamed(name).stream()).toList();
     }

@@ -22,22 +22,28 @@ import java.util.stream.Stream;
 ///
 /// Users with the viewer role see these messages, so the messages quote nothing from the repository's secret.
 public enum BackupDependency {
+    /// The backup repository is a directory on the volume's own node.
     DIRECTORY("lies in a directory of the same node, and is lost with it unless other nodes share that"),
+    /// The backup repository is in a swarm service whose data is only on the volume's own node.
     SERVICE("lies in a service whose data is on the same node, and is lost with it"),
+    /// The backup repository is in a server outside the swarm's services, at the address of the volume's own node.
     SERVER("lies on a server at the address of the same node, and is lost with it"),
     /// The repository survives in a service on another node, but the secret has the lost node's address.
     ADDRESS("is reached through the address of the same node, so a restore needs a secret with another address");
 
+    /// Captures the host and port of a restic repository URL for S3, SFTP or REST.
     private static final Pattern REMOTE = Pattern.compile(
             "(?:s3|sftp|rest):(?:https?:)?(?://)?(?:[^/]*@)?(?<host>\\[[^\\]]+]|[^:/]+)(?::(?<port>[0-9]{1,5})(?=/|$))?");
 
+    /// The explanation for users of why the backup depends on the volume's node.
     private final String description;
 
     BackupDependency(String description) {
         this.description = description;
     }
 
-    /// Returns the explanation for users, as a phrase that continues "its backup ...".
+    /// Explains to users how a backup repository depends on the volume's own node, as a phrase that continues "its
+    /// backup ...".
     public String description() {
         return description;
     }
@@ -71,6 +77,7 @@ public enum BackupDependency {
                 : of(volume, view).map(dependency -> "its backup " + dependency.description);
     }
 
+    /// Returns the default port of a backup repository's URL: 22 for SFTP, 80 for HTTP, and otherwise 443.
     private static int defaultPort(String location) {
         if (location.startsWith("sftp:")) {
             return 22;
@@ -78,6 +85,8 @@ public enum BackupDependency {
         return location.contains(":http://") ? 80 : 443;
     }
 
+    /// Determines whether and why losing the volume's node would also make the backup server at this host and port
+    /// unavailable; empty if no such dependency is known.
     private static Optional<BackupDependency> ofServer(String host, int port, Volume volume, View view) {
         Id<Node> owner = volume.owner().orElseThrow();
         boolean namesOwner = !isLoopback(host)

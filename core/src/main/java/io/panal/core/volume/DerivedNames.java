@@ -5,14 +5,16 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Recognizes the volume names that Panal generates, for set-aside copies or from templates. No spec shows
-/// directly whose data such a volume has.
+/// Recognizes the volume names that Panal generates: from templates, or for the old copy left by a move, restore
+/// or failover. Such a name appears in no spec, so the owner of the data must be inferred.
 ///
-/// Standbys, transfers, restores and backup checks keep copies in directories that no volume name can refer to.
+/// Standby replicas, running transfers, restores and backup checks need no such name, because those copies lie in
+/// directories that no volume name can refer to.
 public final class DerivedNames {
     /// Matches the name suffix of a volume copy that was set aside. The groups capture the reason and the time.
     public static final Pattern COPY_SUFFIX = Pattern.compile("\\.(moved|replaced)-(\\d{8}-\\d{6})x*$");
 
+    /// Matches a `{{ }}` placeholder or a run of literal text in a volume name's template.
     private static final Pattern TEMPLATE_PART = Pattern.compile("\\{\\{-?(.*?)-?}}|[^{]+");
 
     private DerivedNames() {}

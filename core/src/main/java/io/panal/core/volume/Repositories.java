@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
 /// Each repository is a path below `RESTIC_REPOSITORY`. The password is the hexadecimal HMAC-SHA256 of that path,
 /// with `RESTIC_PASSWORD` as the key.
 public final class Repositories {
+    /// The name of restic's environment variable for the repository's path or URL.
     public static final String LOCATION = "RESTIC_REPOSITORY";
+    /// The name of restic's environment variable for the repository's password.
     public static final String PASSWORD = "RESTIC_PASSWORD";
 
     /// The allowlist of variables in a repository's settings file. Other variables, such as
@@ -41,7 +43,8 @@ public final class Repositories {
         return "volumes/" + volume;
     }
 
-    /// Returns the settings file for the repository at `path`, with the derived location and password.
+    /// Converts the user's shared backup settings to the settings of one restic repository, with a location and
+    /// password derived from `path`.
     ///
     /// Line numbers and syntax errors are preserved for error messages, but the content of comments and unknown
     /// lines is dropped.
@@ -49,7 +52,8 @@ public final class Repositories {
         return file.lines().map(line -> deriveLine(line, path) + "\n").collect(Collectors.joining());
     }
 
-    /// Returns the settings file for a volume's own repository, derived from the user's secret, in Base64.
+    /// Returns the settings file of one volume's restic backup repository, in Base64. The settings are derived
+    /// from the user's secret.
     public static String ofVolume(Secret secret, String volume) {
         String file = new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8);
         return Base64.getEncoder()
@@ -65,6 +69,8 @@ public final class Repositories {
                 .reduce((_, last) -> last);
     }
 
+    /// Rewrites a `KEY=value` line of restic's settings for the sub-repository at `path`. Derives the location and
+    /// password, and redacts comments and invalid lines.
     private static String deriveLine(String line, String path) {
         String[] parts = line.split("=", 2);
         if (line.isBlank() || line.startsWith("#")) {
@@ -85,15 +91,16 @@ public final class Repositories {
                 };
     }
 
-    /// Returns the name with which a swarm marks snapshots, by default the cluster id. A restored swarm appends a
-    /// dot and a number to the backup's author, because the original swarm may still run.
+    /// Returns the name with which this swarm tags backup snapshots, by default the cluster id.
+    ///
+    /// A swarm restored from a backup uses the original name plus `.N`, because the original swarm may still run.
     public static String author(Cluster cluster) {
         String author = cluster.backups().author();
         return author.isEmpty() ? cluster.id().value() : author;
     }
 
-    /// Returns whether a snapshot's author is the swarm `descendant`, or a swarm from which that swarm was
-    /// restored. An empty author also matches, because `restic copy` adds no author.
+    /// Returns whether a backup snapshot was written by the swarm `descendant`, or by a swarm from which
+    /// `descendant` was restored. A snapshot without an author also matches, because `restic copy` records none.
     public static boolean isAncestor(String author, String descendant) {
         return author.isEmpty() || (descendant + ".").startsWith(author + ".");
     }

@@ -12,9 +12,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks what a rollback of a service or a stack would do to pinned volumes.
+/// Checks whether rolling back a service or stack is safe for the data in node-pinned volumes, for example that no
+/// service would start with an empty volume.
 public final class RollbackChecks {
-    /// Limits the warnings, because each slot may have its own volume.
+    /// The maximum number of volume warnings for one rollback. Each replica may have its own volume, and so cause
+    /// a warning.
     private static final int WARNINGS_MAX = 10;
 
     private RollbackChecks() {}
@@ -36,8 +38,8 @@ public final class RollbackChecks {
                                         .formatted(name, target.spec().name())));
     }
 
-    /// Returns an error message if the service would start to mount a volume that is being removed. The tasks
-    /// would stop, wait, and then find the volume empty.
+    /// Returns an error message if a rollback would make the service mount a volume that is being removed. After
+    /// such a rollback, the tasks would stop, wait, and then find the volume empty.
     public static Optional<String> refusalDuringRemoval(Service target, View view) {
         return VolumeUse.all(target)
                 .flatMap(use -> view.volumeNamed(use.name()).stream())
@@ -60,8 +62,8 @@ public final class RollbackChecks {
         return !isMounted && !hasOwner && !existsUnpinned;
     }
 
-    /// Returns up to ten warnings about the standbys, automatic failovers and backups that a rollback of these
-    /// services disables.
+    /// Returns up to ten warnings if a rollback of these services disables volume replication, automatic failover
+    /// or backups.
     public static List<String> warnings(Collection<Service> services, View before, View after) {
         return services.stream()
                 .flatMap(service ->
@@ -71,6 +73,7 @@ public final class RollbackChecks {
                 .toList();
     }
 
+    /// Returns warnings if a rollback disables a volume's replication, automatic failover or backups.
     private static List<String> warningsFor(Service service, String volume, View before, View after) {
         VolumeSettings previous = VolumeSettings.of(VolumeClaims.labels(volume, before));
         VolumeSettings next = VolumeSettings.of(VolumeClaims.labels(volume, after));
@@ -102,6 +105,8 @@ public final class RollbackChecks {
         return warnings;
     }
 
+    /// Returns whether the service exists in `view`, and none of the service's mounts requests replication to
+    /// another node.
     private static boolean runsWithoutStandby(Service service, View view) {
         return view.serviceNamed(service.spec().name())
                 .filter(next -> VolumeUse.of(next, next.spec().taskTemplate(), 1).stream()
@@ -111,6 +116,8 @@ public final class RollbackChecks {
                 .isPresent();
     }
 
+    /// Formats the warning that a rollback disables a volume's `protection`, such as backups, and names the label
+    /// that prevents this.
     private static String describeEnd(String protection, String volume, Setting<?> label) {
         return "the rollback ends %s of volume %s: to keep that, deploy with the label %s"
                 .formatted(protection, volume, label);

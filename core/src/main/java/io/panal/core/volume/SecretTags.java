@@ -18,14 +18,17 @@ import java.util.stream.Stream;
 /// Each tag has an HMAC of a secret's content. The key is derived from the repository's password and stays on the
 /// managers, so not even a node that reads the snapshot can test a guess.
 public record SecretTags(Secret repository, String volume) {
+    /// Matches a backup snapshot's tag `secret=NAME:HMAC`, and captures the name and the HMAC.
     private static final Pattern TAG = Pattern.compile("secret=([\\w.-]{1,255}):([0-9a-f]{32})");
+    /// Limits the secrets whose HMACs are recorded as tags of a backup snapshot.
     private static final int SECRETS_MAX = 64;
 
-    /// Limits the size of the secrets that get a tag. Passwords and keys are smaller, and the leader must not
-    /// spend time on hashing large files.
+    /// The size of the largest secret that is hashed to detect changes since a backup. Passwords and keys are
+    /// smaller, and the leader must not spend time on hashing large files.
     private static final int CHARACTERS_MAX = 1 << 14;
 
-    /// Returns a tag `secret=NAME:HMAC` for each of up to 64 secrets that the volume's services use.
+    /// Returns the snapshot tags that fingerprint the secrets of the volume's services, so that changes after a
+    /// backup can be detected. Each tag is `secret=NAME:HMAC`, for at most 64 secrets.
     public List<String> currentTags(View view) {
         return mountedSecrets(view)
                 .limit(SECRETS_MAX)
@@ -33,8 +36,10 @@ public record SecretTags(Secret repository, String volume) {
                 .toList();
     }
 
-    /// Returns the names, as recorded in a snapshot's tags, of the secrets whose content the volume's services no
-    /// longer have. If no service mounts the volume yet, compares the secrets with the same names.
+    /// Returns the names of the secrets whose content has changed since the backup with these tags.
+    ///
+    /// Compares with the secrets of the volume's services. If no service mounts the volume yet, compares with the
+    /// secrets of the same names.
     public List<String> changedSince(List<String> tags, View view) {
         List<String> present = mountedSecrets(view).map(this::contentHmac).toList();
         return tags.stream()
@@ -50,6 +55,7 @@ public record SecretTags(Secret repository, String volume) {
                 .toList();
     }
 
+    /// Returns the secrets of the services that mount the volume, except secrets too large to hash.
     private Stream<Secret> mountedSecrets(View view) {
         return view.servicesMounting(volume).stream()
                 .flatMap(service -> service.spec().taskTemplate().containerSpec().stream())
@@ -60,6 +66,8 @@ public record SecretTags(Secret repository, String volume) {
                 .filter(secret -> secret.spec().data().length() <= CHARACTERS_MAX);
     }
 
+    /// Returns a truncated HMAC of a secret's content, with a key derived from the backup repository's password;
+    /// empty without a password.
     private String contentHmac(Secret secret) {
         String file = new String(Base64.getDecoder().decode(repository.spec().data()), StandardCharsets.UTF_8);
         // Without a password no backup succeeds, and the node gets nothing that depends on the secret.

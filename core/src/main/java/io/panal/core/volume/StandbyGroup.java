@@ -28,9 +28,12 @@ import java.util.stream.Stream;
 ///
 /// @param volumes the volumes of the group that have the same owner node, sorted by name; not empty
 public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Duration interval) {
+    /// The minimum for the default period of writes that an automatic volume failover may lose. The default is
+    /// five replication intervals, but at least this long.
     private static final Duration LEAST_DEFAULT_LOSS = Duration.ofMinutes(5);
 
-    /// Returns the replication group of a volume; empty if no label requests a standby, or the volume has no data.
+    /// Returns the volumes that are replicated to another node together with `volume`; empty if no label requests
+    /// replication, or the volume has no data.
     public static Optional<StandbyGroup> of(Volume volume, View view) {
         boolean mayHaveOne = volume.standby().isPresent() || volume.labels().containsKey(Label.VOLUME_STANDBY.key());
         if (!mayHaveOne || volume.owner().isEmpty() || volume.condition().state() == Volume.State.REMOVING) {
@@ -52,6 +55,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
     /// The cache key for the replication group of a volume on an owner node.
     private record GroupOf(String volume, Id<Node> owner) implements Memo.Key<StandbyGroup> {}
 
+    /// Finds the volumes replicated together with `volume`, bypassing the cache; empty if none requests
+    /// replication.
     private static Optional<StandbyGroup> computeGroup(Volume volume, View view) {
         VolumeClaims.Group group = isUnmountedWithStandby(volume, view)
                 ? groupByStandbyId(volume, view)
@@ -65,13 +70,14 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .map(interval -> new StandbyGroup(group, volumes, interval));
     }
 
+    /// Returns whether a volume still has a replica on another node, although no service mounts the volume.
     private static boolean isUnmountedWithStandby(Volume volume, View view) {
         return volume.standby().isPresent()
                 && view.mounts().usersOf(volume.name()).isEmpty();
     }
 
-    /// Groups the unmounted volumes that share the volume's standby id. Volumes stay together after the services
-    /// were removed, because the stack may be deployed again.
+    /// Returns the volumes that are still replicated together with `volume`, although no service mounts the
+    /// volumes. The volumes stay together because the removed stack may be deployed again.
     private static VolumeClaims.Group groupByStandbyId(Volume volume, View view) {
         Optional<String> id = volume.standby().map(Standby::id);
         return new VolumeClaims.Group(
@@ -83,7 +89,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 List.of());
     }
 
-    /// Returns the group's first volume that has the standby label.
+    /// Returns the volume that causes this set of volumes to be replicated: the first volume whose label requests
+    /// a standby replica.
     public Volume origin() {
         return volumes.stream()
                 .filter(volume -> VolumeSettings.of(volume).standbyInterval().isPresent())
@@ -96,8 +103,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return volumes.getFirst().owner().orElseThrow();
     }
 
-    /// Returns the group's standby replica, if any. A volume that has just joined the group may still have a
-    /// different standby.
+    /// Returns the common standby replica of these volumes, which are replicated together; empty if there is none.
+    /// A volume that was just added to this set may still have a different standby replica.
     public Optional<Standby> standby() {
         return volumes.stream()
                 .flatMap(volume ->
@@ -105,8 +112,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .findFirst();
     }
 
-    /// Returns the oldest of the volumes' copies on the standby; empty unless the standby has a copy of every
-    /// volume.
+    /// Returns the oldest of the volumes' replicated copies on the standby node; empty unless every volume has a
+    /// copy there.
     public Optional<Standby.Copy> copy() {
         Optional<String> id = standby().map(Standby::id);
         List<Standby.Copy> copies = volumes.stream()
@@ -128,9 +135,10 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return group.services().isEmpty();
     }
 
-    /// Returns whether the services were removed and no further replication round is needed.
+    /// Returns whether replication of the volumes can stop, because the services were removed.
     ///
-    /// A standby that has a copy still gets the tasks' last writes; a standby without a copy gets none.
+    /// If the standby node has a complete replica, replication continues until the replica contains the tasks'
+    /// last writes. An incomplete replica does not wait for these writes.
     public boolean isDormant() {
         return isUnused()
                 && copy().map(copy -> lastWriteAt()
@@ -139,15 +147,17 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                         .orElseGet(() -> !replacesCopy());
     }
 
-    /// Returns whether a previous standby has a copy, which is kept until the current standby has a copy too.
+    /// Returns whether the volumes' standby replica is being moved to another node, and the old replica still
+    /// exists. The old replica is kept until the new replica is complete.
     private boolean replacesCopy() {
         return volumes.stream()
                 .flatMap(volume -> volume.standbys().previous().stream())
                 .anyMatch(previous -> previous.copy().isPresent());
     }
 
-    /// Returns whether the leader may fail the group over without a user's request. A non-admin user's label
-    /// cannot accept the data loss on behalf of another stack.
+    /// Returns whether the leader may fail these volumes over to the standby node without a user's request. A
+    /// failover can lose data, so a non-admin user's label cannot enable automatic failover for another stack's
+    /// volumes.
     public boolean isAutomatic() {
         Set<String> consenting = volumes.stream()
                 .filter(volume -> VolumeSettings.of(volume).hasAutomaticFailover())
@@ -168,12 +178,14 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return allConsent || !consenting.stream().allMatch(this::hasDeployersService);
     }
 
+    /// Returns whether the group's volumes are mounted by a non-admin user's service in `stack`.
     private boolean hasDeployersService(String stack) {
         return group.services().stream()
                 .anyMatch(service -> service.isConfined()
                         && stack.equals(service.spec().labels().get(Deployment.STACK)));
     }
 
+    /// Returns the stack name from a volume's labels; empty outside a stack.
     private static String stackOf(Volume volume) {
         return volume.labels().getOrDefault(Deployment.STACK, "");
     }
@@ -186,7 +198,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .orElse(Collections.max(List.of(interval.multipliedBy(5), LEAST_DEFAULT_LOSS)));
     }
 
-    /// Returns the total size of the group's volumes, as last measured.
+    /// Returns the total size of the volumes that are replicated together, as last measured.
     public long sizeBytes() {
         return volumes.stream()
                 .mapToLong(volume -> volume.condition().sizeBytes())
@@ -204,7 +216,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return findFault(view).isPresent();
     }
 
-    /// Returns why the owner node cannot serve the data; empty if the data is available, even on an impaired node.
+    /// Returns why the volumes' data is unavailable on the owner node: the node is down, the disk is faulty, or
+    /// files are missing. Empty if the data is available, even if the node has other problems.
     public Optional<Standby.Fault> findFault(View view) {
         if (isOwnerAway(view)) {
             return Optional.of(Standby.Fault.DOWN);
@@ -228,7 +241,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return VolumeClaims.pinnedToAny(names, view).filter(Task::isDesired);
     }
 
-    /// Returns the tasks on the owner that may write to the volumes, including those of removed services.
+    /// Returns the tasks that may write to these replicated volumes on the node with the primary copy. Includes
+    /// the tasks of removed services.
     public List<Task> writers(View view) {
         return view
                 .memo()
@@ -247,6 +261,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .toList();
     }
 
+    /// Returns whether a task may write to any volume of this replication group.
     private boolean writes(Task task, View view) {
         if (view.services().find(task.serviceId()).isPresent()) {
             return VolumeClaims.mountsAny(task, group.names(), view)
@@ -268,7 +283,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return times.size() < volumes.size() ? Optional.empty() : Optional.of(Collections.max(times));
     }
 
-    /// Returns the period whose writes the standby may lack: from the time of the copy to the last possible write.
+    /// Returns the data loss window of a failover: the time from the standby replica's copy to the last possible
+    /// write.
     ///
     /// @return whole seconds, rounded up; zero if no write is missing
     /// @throws java.util.NoSuchElementException if the standby has no complete copy
@@ -276,13 +292,13 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return lossSince(copy().orElseThrow().at(), now);
     }
 
-    /// Returns the period of writes that a copy from `copiedAt` may lack, in whole seconds; see [#loss].
+    /// Returns the data loss window of a failover to a replica made at `copiedAt`, in whole seconds; see [#loss].
     public Duration lossSince(Instant copiedAt, Instant now) {
         long millis = Duration.between(copiedAt, lastWriteAt().orElse(now)).toMillis();
         return Duration.ofSeconds(Math.max(0, Math.ceilDiv(millis, 1000)));
     }
 
-    /// Returns whether a drain of the owner moves the volumes.
+    /// Returns whether these volumes move to another node when their current node is drained.
     public boolean movesAtDrain() {
         return volumes.stream().noneMatch(volume -> VolumeSettings.of(volume).staysAtDrain());
     }

@@ -14,17 +14,18 @@ import java.util.stream.Stream;
 
 /// Decides when the swarm's state is backed up.
 public final class StateBackupSchedule {
+    /// The time from the start of a failed backup of the swarm's state to the next attempt.
     private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
-    /// The most that the last backup's time may lie in the future. A later time comes from a wrong clock, and must
-    /// not block the schedule.
+    /// Limits how far in the future the last backup's timestamp may be. A later timestamp comes from a wrong
+    /// clock, and must not block the schedule.
     private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(3);
 
     private StateBackupSchedule() {}
 
-    /// Returns the time since which a backup of the swarm's state has been due; empty if none is due.
+    /// Returns the time at which a backup of the cluster state became due; empty if none is due.
     ///
-    /// A restore uses the snapshots that the state records, so a state backup is also due after each volume
-    /// backup.
+    /// Besides the schedule, each volume backup makes a state backup due, because a restore uses the volume
+    /// snapshots that the saved state lists.
     public static Optional<Instant> dueSince(View view, Instant now) {
         Optional<Cron> schedule = new VolumeSettings(view.settings()).schedule();
         if (schedule.isEmpty()) {

@@ -23,10 +23,11 @@ public final class UncarriedVolumes {
         return Settings.of(labels, LabelPlace.VOLUME).value(Label.VOLUME_IGNORE_DOCKER);
     }
 
-    /// Returns an error message if the data for a mount is still in Docker on a relevant server; empty otherwise.
+    /// Prevents a service from mounting a volume whose data has not been migrated from Docker yet. Returns the
+    /// error message, or empty if the mount is allowed.
     ///
-    /// Once Panal has the files of a pinned volume, Docker's copies on other servers are stale. An unpinned volume
-    /// has separate data on each server.
+    /// For a volume that is bound to one node, Docker's copies on other servers are stale once Panal has the
+    /// files. Any other volume has separate data on each server.
     ///
     /// @param isAllowed whether the service may run on a node
     public static Optional<String> refusal(
@@ -61,6 +62,8 @@ public final class UncarriedVolumes {
         return formatRefusal(name, "this server", name);
     }
 
+    /// Formats the error that a volume's data is still in Docker, with the `panal volume carry` command that
+    /// migrates the data.
     private static String formatRefusal(String name, String servers, String arguments) {
         return "volume %s is still in Docker on %s: stop what uses it there, and run `panal volume carry %s`; or, to start with an empty one, give the volume the label %s=true"
                 .formatted(name, servers, arguments, Label.VOLUME_IGNORE_DOCKER);

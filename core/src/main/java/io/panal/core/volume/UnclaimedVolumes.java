@@ -17,10 +17,14 @@ import java.util.TreeSet;
 ///
 /// The leader keeps this data only in memory, and each node reports the local volumes when connecting.
 public final class UnclaimedVolumes {
+    /// The volumes outside the swarm's control on each node, by name, with the kind of content.
     private final Map<Id<Node>, Map<String, Volume.Content>> byNode = new TreeMap<>();
+    /// Maps the name of each volume that the swarm does not manage to the nodes that have such a volume.
     private final Map<String, Set<Id<Node>>> byName = new LinkedHashMap<>();
 
+    /// The free disk space for volumes on each node, as last reported by the node.
     private final Map<Id<Node>, Long> freeBytes = new TreeMap<>();
+    /// The names of the volumes on each node whose files are only in Docker, not yet migrated to Panal.
     private final Map<Id<Node>, Set<String>> inDocker = new TreeMap<>();
 
     /// Records the free disk space, in bytes, that a node has for more volumes.
@@ -48,7 +52,8 @@ public final class UnclaimedVolumes {
         }
     }
 
-    /// Returns the swarm's nodes that have an unmanaged volume with any of these names and this kind of content.
+    /// Returns the nodes that have a local volume with any of these names, outside the swarm's management. Counts
+    /// only volumes whose reported content matches `content`.
     public List<Node> holders(Collection<String> names, Volume.Content content, View view) {
         return names.stream()
                 .flatMap(name -> byName.getOrDefault(name, Set.of()).stream()
@@ -71,11 +76,13 @@ public final class UnclaimedVolumes {
         return byName.containsKey(name);
     }
 
+    /// Returns whether the node has reported an unmanaged volume of this name.
     boolean has(Id<Node> node, String name) {
         return byNode.getOrDefault(node, Map.of()).containsKey(name);
     }
 
-    /// Replaces the names of the volumes for which Docker has files on a node's server while Panal has none.
+    /// Records which volumes on a node have not been migrated yet: Docker has files, and Panal has none. Replaces
+    /// the node's previous list.
     public void recordDockerVolumes(Id<Node> node, List<String> names) {
         if (names.isEmpty()) {
             inDocker.remove(node);

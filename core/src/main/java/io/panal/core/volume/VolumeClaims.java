@@ -37,10 +37,11 @@ import java.util.stream.Stream;
 
 /// Determines which tasks and services are bound to which pinned volumes, and so to the volumes' nodes.
 public final class VolumeClaims {
-    /// The number of volumes from which a query result is cached. Smaller results are cheaper to recompute.
+    /// The minimum number of volumes for which the lookup of a task's or a group's volumes is cached. With fewer
+    /// volumes, repeating the lookup is cheaper.
     static final int MEMOIZED_VOLUMES_MIN = 4;
 
-    /// The cache key for the pinned volumes of the tasks with this revision and slot.
+    /// The cache key for the node-bound volumes of the tasks with this service revision and replica slot.
     private record VolumesOfTask(Id<Revision> revision, int slot) implements Memo.Key<List<Volume>> {}
 
     /// The cache key for the volume mounts of the tasks with this revision and slot.
@@ -49,7 +50,8 @@ public final class VolumeClaims {
     /// The cache key for the volume names of the tasks with this revision and slot.
     private record NamesOfTask(Id<Revision> revision, int slot) implements Memo.Key<Set<String>> {}
 
-    /// The cache key for a volume's placement group, or for the backup group if `isSavedTogether` is set.
+    /// The cache key for the set of volumes that must stay on the same node as `volume`. With `isSavedTogether`,
+    /// the key stands for the volumes that are backed up together instead.
     private record GroupOf(String volume, boolean isSavedTogether) implements Memo.Key<Group> {}
 
     private VolumeClaims() {}
@@ -63,7 +65,8 @@ public final class VolumeClaims {
                         .get(key.apply(task.origin().revision(), task.origin().slot()), query);
     }
 
-    /// Returns the stored pinned volumes that determine a task's node; empty if the task may run anywhere.
+    /// Returns the pinned (node-bound) volumes that determine where a task must run; empty if the task may run
+    /// anywhere.
     public static List<Volume> of(Task task, View view) {
         return view.volumes().size() == 0
                 ? List.of()
@@ -104,6 +107,7 @@ public final class VolumeClaims {
                 : !Collections.disjoint(names, volumes);
     }
 
+    /// Looks up the volumes that tie a task to a node, bypassing the cache.
     private static List<Volume> findVolumes(Task task, View view) {
         Map<String, Volume> found = new LinkedHashMap<>();
         for (VolumeUse use : pinningUses(task, view)) {
@@ -112,7 +116,7 @@ public final class VolumeClaims {
         return List.copyOf(found.values());
     }
 
-    /// Returns the mounts of a task whose volumes are pinned, or will be pinned when the task is scheduled.
+    /// Returns a task's mounts of volumes that are tied to a node, or will be tied when the task is scheduled.
     public static List<VolumeUse> pinningUses(Task task, View view) {
         List<VolumeUse> uses = uses(task, view);
         return uses.isEmpty() || (uses.size() == 1 && uses.getFirst().isPinned())
@@ -120,8 +124,8 @@ public final class VolumeClaims {
                 : uses.stream().filter(use -> bindsToNode(use, view)).toList();
     }
 
-    /// Returns whether a mount forces the task onto the volume's node, either by pinning the volume or by reading
-    /// a volume that is already pinned.
+    /// Returns whether a mount forces the task to run on the node that stores the volume. That is the case if the
+    /// mount pins the volume to a node, or reads an already pinned volume.
     private static boolean bindsToNode(VolumeUse use, View view) {
         return use.isPinned()
                 || (use.mayFollow() && view.volumeNamed(use.name()).isPresent());
@@ -132,6 +136,8 @@ public final class VolumeClaims {
         return cachedQuery(task, view, UsesOfTask::new, () -> findUses(task, view));
     }
 
+    /// Resolves a task's mounts of named local volumes, bypassing the query cache; empty if the service was
+    /// removed.
     private static List<VolumeUse> findUses(Task task, View view) {
         TaskSpec spec = view.revisionOf(task).spec();
         Optional<Service> service =
@@ -160,7 +166,9 @@ public final class VolumeClaims {
                 .toList();
     }
 
-    /// Returns the tasks of a mounting service that must run on the volume's node, including ended tasks.
+    /// Returns a service's tasks that are bound to a volume's node by mounting the volume. Includes ended tasks.
+    ///
+    /// @param user the service that mounts the volume
     public static List<Task> pinnedTo(String volume, Mounts.User user, View view) {
         List<VolumeUse> uses = new ArrayList<>(user.uses());
         uses.removeIf(use -> !bindsToNode(use, view));
@@ -193,7 +201,8 @@ public final class VolumeClaims {
                         .anyMatch(use -> volumes.contains(use.name()) && bindsToNode(use, view)));
     }
 
-    /// Returns a volume's labels, merged from the mounts of all services, without the label that controls pinning.
+    /// Returns a volume's labels, merged from the mounts of all services. Omits the per-service label that
+    /// controls pinning the volume to a node.
     public static Map<String, String> labels(String volume, View view) {
         Map<String, String> labels = new TreeMap<>();
         for (Mounts.User user : view.mounts().usersOf(volume)) {
@@ -204,8 +213,9 @@ public final class VolumeClaims {
         return labels;
     }
 
-    /// Returns whether a service mounts the volume without declaring `command` in the label. The command then
-    /// comes from another service, and must not run in this service.
+    /// Returns whether a command from a volume's label was declared by another service, and so must not run in
+    /// this service's containers. That is the case if none of this service's own mounts of the volume declares
+    /// `command`.
     public static boolean lacksCommand(Service service, String volume, Setting<String> label, String command) {
         List<String> written = VolumeUse.all(service)
                 .filter(use -> use.name().equals(volume))
@@ -218,7 +228,8 @@ public final class VolumeClaims {
     ///
     /// @param services the mounting services, with an entry for each slot that mounts any of the volumes
     public record Group(NavigableSet<String> names, List<Service> services) {
-        /// Returns the group's volumes that exist in the cluster state, sorted by name.
+        /// Looks up the volumes that must stay together on one node, sorted by name. Omits volumes that are
+        /// not in the cluster state.
         public List<Volume> volumes(View view) {
             return names.stream()
                     .flatMap(name -> view.volumeNamed(name).stream())
@@ -247,6 +258,8 @@ public final class VolumeClaims {
                 .toList();
     }
 
+    /// Finds the volumes that must be handled together with the volume in `key`, for example because they must
+    /// stay on one node. Follows the mounts that satisfy `connects` transitively, and caches large results.
     private static Group group(GroupOf key, Predicate<VolumeUse> connects, View view) {
         return view.memo().find(key).orElseGet(() -> {
             Group group = searchGroup(key.volume(), connects, view);
@@ -257,8 +270,8 @@ public final class VolumeClaims {
         });
     }
 
-    /// Collects the volumes that are transitively connected to `volume` through slots whose mounts satisfy
-    /// `connects`.
+    /// Finds the volumes that belong together with `volume`, because a replica mounts them together, directly or
+    /// transitively. Only mounts that satisfy `connects` count.
     private static Group searchGroup(String volume, Predicate<VolumeUse> connects, View view) {
         NavigableSet<String> names = new TreeSet<>(List.of(volume));
         NavigableMap<String, Service> slots = new TreeMap<>();

@@ -62,8 +62,8 @@ public final class VolumeWaits {
         });
     }
 
-    /// Returns the message for tasks that wait for a failover because the owner's disk rejects writes; empty
-    /// without a standby or such a fault.
+    /// Returns the message for tasks that wait for a failover because the volume's disk rejects writes; empty
+    /// without such a fault or a replica on another node.
     public static Optional<String> explainFailedDisk(Volume volume, View view) {
         if (volume.standby().isEmpty() || !findDiskFault(volume, view).equals(Optional.of(Volume.DiskFault.FAILED))) {
             return Optional.empty();
@@ -133,7 +133,7 @@ public final class VolumeWaits {
                         other.home().hostname());
     }
 
-    /// Returns the message for a volume that is not pinned yet and has files on several nodes.
+    /// Returns the message for a volume that has no owner node yet, but has files on several nodes.
     public static String explainAmbiguousCopies(String name, List<Node> holders) {
         return "volume %1$s has files on %2$d nodes: see them with `panal volume copies %1$s`, and choose one with `panal volume adopt %1$s NODE`; or give it the label %3$s=false"
                 .formatted(name, holders.size(), Label.VOLUME_PIN);

@@ -19,26 +19,29 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Enforces that a pinned volume has a single writer, unless a label or a common compose file allows more.
+/// Enforces that only one service writes to a node-bound volume, unless a label allows more writers or the
+/// services share a compose file.
 ///
 /// The stock Docker client sends a file's services separately, in any order. So a new writer from the same stack
-/// is accepted, but the tasks wait until the same deployment has also written the other writer, or that writer is
-/// gone.
+/// is accepted, but its tasks wait until the same deployment has also submitted the other service, or that service
+/// is gone.
 public final class VolumeWriters {
+    /// The key of the label with a service's stack name.
     private static final String STACK = "com.docker.stack.namespace";
 
     private VolumeWriters() {}
 
     /// Another service that writes to the same volume, without permission to share the volume.
     private record ConflictingWriter(String volume, Service service) {
+        /// Returns the error message that the volume already has a writing service, with the possible fixes.
         String conflictMessage() {
             return "volume %1$s has a writer, service %2$s, and two programs on the same files can destroy them: run `docker service rm %2$s`, or mount it read-only, or give the volume the label %3$s=many"
                     .formatted(volume, service.spec().name(), Label.VOLUME_WRITERS);
         }
     }
 
-    /// Returns the service with the request's deployment recorded, including the services with which volumes may
-    /// be shared.
+    /// Returns the service with a record of the stack deployment that creates or updates the service. The record
+    /// lists the other services that may share the service's volumes.
     ///
     /// @param view the cluster state before the request
     public static Service applyDeployment(Service next, Deployment requestedDeployment, View view) {
@@ -57,6 +60,7 @@ public final class VolumeWriters {
         return next.withDeployment(requestedDeployment.withSharers(companions, neighbours));
     }
 
+    /// Returns whether both services mount a common named local volume for writing.
     private static boolean bothWrite(Service one, Service other) {
         Set<String> written = VolumeUse.all(one)
                 .filter(VolumeUse::isWritable)
@@ -65,8 +69,9 @@ public final class VolumeWriters {
         return VolumeUse.all(other).anyMatch(use -> use.isWritable() && written.contains(use.name()));
     }
 
-    /// Returns whether a compose file lets the service share volumes with other services. Another service may then
-    /// have pinned a volume that this service has on each node.
+    /// Returns whether a compose file lets the service share volumes with other services.
+    ///
+    /// The same volume name may then be per-node for this service, and tied to a single node for another service.
     private static boolean hasSharers(Service service, View view) {
         return service.deployment()
                         .flatMap(deployment -> deployment.sharers().findAny())
@@ -77,13 +82,15 @@ public final class VolumeWriters {
                         .anyMatch(service.spec().name()::equals);
     }
 
-    /// Returns whether the stock Docker client may still send other services of the same compose file.
+    /// Returns whether more services of the same compose file may still arrive, because the service was deployed
+    /// with Docker's own CLI.
     private static boolean isDeploymentIncomplete(Service service) {
         return service.deployment()
                 .filter(deployment -> !deployment.id().isEmpty() && !deployment.isListed())
                 .isPresent();
     }
 
+    /// Returns the other services that mount any of this service's named local volumes.
     private static Stream<Service> servicesSharingVolumes(Service service, View view) {
         return VolumeUse.all(service)
                 .flatMap(use -> view.mounts().usersOf(use.name()).stream())
@@ -93,12 +100,15 @@ public final class VolumeWriters {
                 .map(view.services()::require);
     }
 
+    /// Returns whether two services are exempt from the rule that a volume has a single writer. True if either
+    /// service lists the other as a co-writer, or if neither service has deployment metadata.
     private static boolean mayWriteTogether(Service one, Service other) {
         return (one.deployment().isEmpty() && other.deployment().isEmpty())
                 || listsAsCoWriter(one, other)
                 || listsAsCoWriter(other, one);
     }
 
+    /// Returns whether the deployment of the first service allows `other` to write to the same volumes.
     private static boolean listsAsCoWriter(Service one, Service other) {
         return one.deployment()
                 .filter(deployment ->
@@ -144,8 +154,8 @@ public final class VolumeWriters {
                 .findFirst();
     }
 
-    /// Returns whether the rest of the deployment may still show that both services come from the same compose
-    /// file.
+    /// Returns whether both services may come from the same compose file: the stack is the same, and the client
+    /// may still be sending services.
     private static boolean mayBeInSameFile(Service next, Service other) {
         String stack = next.spec().labels().getOrDefault(STACK, "");
         return isDeploymentIncomplete(next)
@@ -153,6 +163,8 @@ public final class VolumeWriters {
                 && stack.equals(other.spec().labels().get(STACK));
     }
 
+    /// Returns an error message if several tasks of the service would write to a single-writer volume that already
+    /// has an owner node.
     private static Optional<String> findMultiTaskConflict(Service next, VolumeUse use, View view) {
         return view.volumeNamed(use.name())
                 .filter(volume -> use.isScattered() && volume.owner().isPresent())
@@ -160,14 +172,17 @@ public final class VolumeWriters {
                         next.spec().name(), use.name(), volume.home().hostname()));
     }
 
-    /// Returns the error message for a service that would have several tasks writing to a pinned volume.
+    /// Returns the error message for a service that would have several tasks writing to a single-writer volume.
     public static String multiTaskMessage(String service, String volume, String hostname) {
         return "volume %s is on %s and has one writer, and service %s would have several tasks. Give the volume a label: %s=many if they can share its files, or %s=false if each node may have its own. Or put {{.Task.Slot}} into its name"
                 .formatted(volume, hostname, service, Label.VOLUME_WRITERS, Label.VOLUME_PIN);
     }
 
-    /// Returns why a new service with several tasks must wait for a pinned volume. The request could not be
-    /// rejected, because the rest of the compose file was unknown.
+    /// Returns a message if a new service must not start yet, because several tasks would write to a single-writer
+    /// volume.
+    ///
+    /// The service was not rejected at creation, because the rest of the compose file, which may permit several
+    /// writers, was still unknown.
     private static Optional<String> findDeferredMultiTaskConflict(Service service, View view) {
         // All slots have the same scattered volumes, and this runs for each waiting task.
         Optional<String> several = Stream.of(service)
@@ -179,10 +194,13 @@ public final class VolumeWriters {
         return several.isPresent() && !hasRun(service, view) && !hasSharers(service, view) ? several : Optional.empty();
     }
 
+    /// Returns whether any stored task of the service was assigned to a node.
     private static boolean hasRun(Service service, View view) {
         return view.tasksOf(service.id()).stream().anyMatch(Task::isAssigned);
     }
 
+    /// Returns the other active services that would violate the single-writer rule of the mount's volume. Services
+    /// that are allowed to share the volume with `service` do not count.
     private static Stream<ConflictingWriter> conflictingWriters(Service service, VolumeUse use, View view) {
         if (VolumeUse.allowsManyWriters(use.labels())) {
             return Stream.empty();
@@ -195,14 +213,17 @@ public final class VolumeWriters {
                 .map(other -> new ConflictingWriter(use.name(), other));
     }
 
-    /// Returns whether `other` is an exclusive writable mount, and either mount pins the volume. Unpinned volumes
-    /// behave as in Docker, and never conflict.
+    /// Returns whether the mount `other` prevents the mount `one` from writing to the same volume. True if `other`
+    /// is writable, allows no further writers, and either mount binds the volume to a node. Volumes that are not
+    /// bound to a node behave as in Docker, and never conflict.
     private static boolean conflicts(VolumeUse one, VolumeUse other) {
         return other.isWritable()
                 && !VolumeUse.allowsManyWriters(other.labels())
                 && (one.isPinned() || other.isPinned());
     }
 
+    /// Returns whether a service runs or may start tasks: neither scaled to zero by a user, nor a finished one-off
+    /// job.
     private static boolean isActive(Service service, View view) {
         return switch (service.spec().mode()) {
             case ServiceSpec.Mode.Replicated mode -> mode.count() > 0 || service.isAsleep();
@@ -229,10 +250,13 @@ public final class VolumeWriters {
                         .or(() -> findDeferredMultiTaskConflict(service, view)));
     }
 
+    /// Returns whether the service has a task on a node that is running or will run.
     private static boolean hasLiveAssignedTask(Service service, View view) {
         return view.tasksOf(service.id()).stream().anyMatch(task -> task.isLive() && task.isAssigned());
     }
 
+    /// Returns whether the first service was created before `other`. An uncommitted service counts as newest, and
+    /// the id breaks ties.
     private static boolean isOlder(Service one, Service other) {
         return Comparator.comparing((Service service) -> service.meta().equals(Meta.UNSTAMPED)
                                 ? Instant.MAX

@@ -32,23 +32,42 @@ public record Consequence(
     /// Classifies the predicted effects of a node's failure or drain. docs/reference/what-if.md explains each
     /// kind.
     public enum Kind {
+        /// The node is already down, so the simulated failure or drain changes nothing.
         ALREADY_DOWN,
+        /// The managers would lose the Raft quorum without the node.
         QUORUM_LOST,
+        /// The managers would keep the Raft quorum.
         QUORUM_KEPT,
+        /// No other node could take over the node's floating IP address.
         ADDRESS_LOST,
+        /// A floating IP address would fail over to another node.
         ADDRESS_MOVES,
+        /// The swarm's built-in image registry would be lost with the node.
         REGISTRY_LOST,
+        /// The node's tasks would be replaced on other nodes.
         TASKS_MOVE,
+        /// The replacement tasks would stay pending, for lack of a volume or a suitable node.
         TASKS_WAIT,
+        /// The node's tasks would end without a replacement.
         TASKS_END,
+        /// The service's disruption budget would keep tasks on the drained node.
         TASKS_STAY,
+        /// Tasks that may run only with a leader's lease would stop on other nodes too, because the quorum is
+        /// lost.
         TASKS_FENCED,
+        /// A clustered service would lose more replicas than the disruption budget allows.
         MEMBERS_LOST,
+        /// The only known copy of a service's image would be lost with the node.
         IMAGE_LOST,
+        /// A moved task would leave the data of a bind mount or per-node volume behind.
         DATA_LEFT,
+        /// A network partition could leave both the old and the new task writing to shared storage.
         UNFENCED,
+        /// A volume would move or fail over to another node.
         VOLUME_MOVES,
+        /// A volume would stay on the failed or drained node, unavailable to tasks.
         VOLUME_WAITS,
+        /// A volume would lose the standby replica that is stored on the node.
         STANDBY_LOST;
 
         /// Returns the name of this kind in JSON, such as `quorum-lost`.
@@ -76,6 +95,7 @@ public record Consequence(
         return new Consequence(kind, severity, object, effect, remedy, tasks, to, dataAgeSeconds);
     }
 
+    /// Returns a copy with the number of affected tasks.
     Consequence withTasks(int count) {
         return new Consequence(kind, severity, object, effect, cure, count, to, dataAgeSeconds);
     }
@@ -85,6 +105,7 @@ public record Consequence(
         return new Consequence(kind, severity, object, effect, cure, tasks, hostnames, dataAgeSeconds);
     }
 
+    /// Returns a copy with the age of the volume's newest replica or backup.
     Consequence withDataAge(Duration age) {
         return new Consequence(kind, severity, object, effect, cure, tasks, to, Optional.of(age.toSeconds()));
     }

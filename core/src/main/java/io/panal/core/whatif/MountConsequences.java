@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Predicts the risks to data outside pinned volumes when a task moves to another node: local data that is left
-/// behind, and shared volumes with two writers.
+/// Predicts the risks to a task's unmanaged data when the task moves to another node: local data left behind, and
+/// shared volumes with two writers.
 final class MountConsequences {
     private MountConsequences() {}
 
@@ -33,8 +33,8 @@ final class MountConsequences {
                 .toList();
     }
 
-    /// Returns a warning if the mount's data would stay behind on the lost node, or is shared storage without a
-    /// fence against a second writer.
+    /// Returns a warning if the mount's data would stay behind on the lost node, or is shared storage where
+    /// nothing stops the old task from writing.
     private static Optional<Consequence> of(ContainerSpec.Mount mount, Service service, Task task, Scenario scenario) {
         boolean needsFence = !scenario.isDrain()
                 && FenceWarnings.findDoubleWriterRisk(service.spec(), mount::equals)
@@ -91,6 +91,7 @@ final class MountConsequences {
                 : FenceWarnings.hasSharedOptions(mount);
     }
 
+    /// Creates a predicted effect on a service, with warning severity and a suggested fix.
     private static Optional<Consequence> warning(Kind kind, Service service, String effect, String remedy) {
         return Optional.of(new Consequence(kind, Severity.WARNING, Subject.of(service), effect).withRemedy(remedy));
     }

@@ -24,7 +24,8 @@ record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View
                         .isPresent();
     }
 
-    /// Returns whether `other` is up and is not the failed or drained node.
+    /// Returns whether a node remains available after the simulated failure or drain: the node is up, and is not
+    /// the simulation's target.
     boolean isSurvivor(Node other) {
         return !other.id().equals(node.id()) && !other.isDown();
     }
@@ -46,14 +47,15 @@ record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View
                 && after.tasksOf(service.id()).stream().noneMatch(this::willRun);
     }
 
-    /// Returns whether a service replicates its own data, as a disruption budget indicates, and would keep at
-    /// least one running member.
+    /// Returns whether a clustered service would keep at least one running replica after the simulated node loss.
+    /// A service counts as clustered, and so as replicating its own data, if it has a disruption budget.
     ///
-    /// The loss of too many members is reported as a separate consequence.
+    /// The loss of too many replicas is reported as a separate consequence.
     boolean keepsMembers(Service service) {
         return service.spec().maxUnavailable().isPresent() && service.spec().replicas() != 1 && !losesAllTasks(service);
     }
 
+    /// Returns a node's host name, or the id if the node is unknown.
     String hostname(Id<Node> id) {
         return VolumeWaits.hostname(id, before);
     }

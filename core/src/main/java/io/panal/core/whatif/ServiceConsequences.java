@@ -32,8 +32,11 @@ import java.util.stream.Stream;
 
 /// Predicts whether the tasks of one service move, wait, stay or end when a node fails or is drained.
 final class ServiceConsequences {
+    /// The simulated failure or drain of a node, with the cluster state before and after.
     private final Scenario scenario;
+    /// The service for which the effects of the node's loss are predicted.
     private final Service service;
+    /// The effects on the service that have been predicted so far.
     private final List<Consequence> consequences = new ArrayList<>();
 
     private ServiceConsequences(Scenario scenario, Service service) {
@@ -41,8 +44,8 @@ final class ServiceConsequences {
         this.service = service;
     }
 
-    /// Returns the consequences for all services with tasks on the lost node and, if the quorum is lost, for
-    /// fenced tasks on other nodes.
+    /// Predicts the effects on all services with tasks on the lost node. If the quorum is lost, includes other
+    /// nodes' tasks that must stop without a leader.
     static List<Consequence> of(Scenario scenario) {
         View view = scenario.before();
         List<Consequence> all = new ArrayList<>();
@@ -65,6 +68,7 @@ final class ServiceConsequences {
         return all;
     }
 
+    /// Groups tasks by service id, keeping the order.
     private static Map<Id<Service>, List<Task>> byService(Stream<Task> tasks) {
         return tasks.collect(Collectors.groupingBy(Task::serviceId, LinkedHashMap::new, Collectors.toList()));
     }
@@ -120,11 +124,13 @@ final class ServiceConsequences {
         return consequences;
     }
 
+    /// Creates a predicted effect with this service as the affected object.
     private Consequence consequence(Kind kind, Severity severity, String effect) {
         return new Consequence(kind, severity, Subject.of(service), effect);
     }
 
-    /// Creates a consequence about missing tasks, which is critical if the service would lose all tasks.
+    /// Creates the prediction that a service loses tasks when a node fails or is drained. The severity is critical
+    /// if the service would lose all tasks.
     ///
     /// @param otherwise the severity if the service keeps a task
     private Consequence shortage(Kind kind, Severity otherwise, String effect) {
@@ -133,6 +139,8 @@ final class ServiceConsequences {
                 : consequence(kind, otherwise, effect);
     }
 
+    /// Describes on which nodes the replacement tasks would start, and whether the service would be down
+    /// meanwhile.
     private Consequence describeMovedTasks(List<Task> successors) {
         List<String> hosts = successors.stream()
                 .map(task -> scenario.hostname(task.nodeId().orElseThrow()))
@@ -272,10 +280,11 @@ final class ServiceConsequences {
                         .formatted(service.spec().name())));
     }
 
-    /// Adds a consequence if the image of a replacement task is in the swarm's registry on the failed node, and no
-    /// other node is known to have the image.
+    /// Adds a consequence if a replacement task's image would be lost with the swarm's registry on the failed
+    /// node.
     ///
-    /// The cluster state reveals a node's images only through the tasks that the node has run.
+    /// Another node counts as having the image only after running a task with that image; the cluster state has no
+    /// other evidence.
     private void checkImageAvailability(Task successor) {
         if (!SwarmConsequences.losesRegistry(scenario)) {
             return;

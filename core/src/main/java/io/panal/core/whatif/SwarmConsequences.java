@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Predicts how a node's failure or drain affects the Raft quorum, the moving addresses and the swarm's registry.
+/// Predicts how a node's failure or drain affects the Raft quorum, the floating IP addresses and the swarm's
+/// registry.
 final class SwarmConsequences {
     private SwarmConsequences() {}
 
+    /// Predicts the effects of a node's failure or drain on the quorum, the floating IP addresses and the built-in
+    /// registry.
     static List<Consequence> of(Scenario scenario) {
         List<Consequence> all = new ArrayList<>();
         predictQuorum(scenario).ifPresent(all::add);
@@ -38,6 +41,7 @@ final class SwarmConsequences {
         return all;
     }
 
+    /// Returns whether the failed node hosts the swarm's built-in image registry; false for a drain.
     static boolean losesRegistry(Scenario scenario) {
         return !scenario.isDrain()
                 && scenario.before()
@@ -46,6 +50,8 @@ final class SwarmConsequences {
                         .equals(Optional.of(scenario.node().id().value()));
     }
 
+    /// Returns whether a majority of the Raft voters stays reachable without `node`; always true for a node
+    /// without a vote.
     static boolean hasQuorumWithout(Node node, View view) {
         return !node.membership().hasVote()
                 || Voters.isMajority(
@@ -53,14 +59,17 @@ final class SwarmConsequences {
                         voters(view).map(Node::id).toList());
     }
 
+    /// Returns the managers that have a vote in Raft.
     private static Stream<Node> voters(View view) {
         return view.nodesWithRaftLog().stream().filter(node -> node.membership().hasVote());
     }
 
+    /// Returns whether a voting manager is reachable in Raft, and not down.
     private static boolean isReachable(Node voter) {
         return voter.membership().reachable() && !voter.isDown();
     }
 
+    /// Returns the reachable Raft voters other than `node`.
     private static List<Id<Node>> reachableVotersWithout(Node node, View view) {
         return voters(view)
                 .filter(SwarmConsequences::isReachable)
@@ -109,10 +118,10 @@ final class SwarmConsequences {
                         : "first bring back the managers that are away"));
     }
 
-    /// Predicts whether a moving address fails over to another node or is lost; empty if the failed or drained
-    /// node does not hold the address.
+    /// Predicts whether a floating IP address fails over to another node or is lost; empty if the failed or
+    /// drained node does not have the address.
     ///
-    /// keepalived needs no quorum and elects the holder itself, so the result lists all candidates.
+    /// keepalived needs no quorum and elects the next node itself, so the result lists all candidates.
     private static Optional<Consequence> predictAddressFailover(MovingAddress address, Scenario scenario) {
         if (scenario.node()
                 .addressReport()

@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Predicts how a node's failure or drain affects one pinned volume, and how old the recoverable data would be.
+/// Predicts how a node's failure or drain affects a node-local volume, and how old the recoverable data would be.
 record VolumeConsequences(Scenario scenario, Volume volume) {
+    /// Predicts the effects on each volume whose data or replica is on the failed or drained node.
     static List<Consequence> of(Scenario scenario) {
         return scenario.before().volumesOn(scenario.node().id()).stream()
                 .filter(volume -> volume.condition().state() != Volume.State.REMOVING)
@@ -32,7 +33,8 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .toList();
     }
 
-    /// Returns the consequence for the volume; empty if the lost node holds neither the volume nor the standby.
+    /// Returns the predicted effect on the volume; empty if the lost node has neither the volume nor the volume's
+    /// replica.
     private Optional<Consequence> predict() {
         Volume next = scenario.after().volumes().find(volume.id()).orElse(volume);
         if (!volume.isOwnedBy(scenario.node().id())) {
@@ -82,14 +84,15 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .withRemedy("first bring that node back, or run `panal volume takeover %s`".formatted(volume.name()));
     }
 
+    /// Creates a predicted effect with this volume as the affected object.
     private Consequence consequence(Kind kind, Severity severity, String effect) {
         return new Consequence(kind, severity, new Subject("volume", volume.id().value(), volume.name()), effect);
     }
 
-    /// Creates the consequence that the volume stays unavailable.
+    /// Creates the prediction that the volume stays unavailable after the node's failure or drain.
     ///
-    /// The severity follows the services that use the volume: critical if a service stops, a note if there is no
-    /// such service, otherwise a warning.
+    /// The severity is critical if a service that uses the volume stops, a note if no service uses the volume, and
+    /// otherwise a warning.
     private Consequence describeUnavailableVolume(String effect) {
         List<Service> users = VolumeClaims.users(volume.name(), scenario.before());
         Severity ifUsed = users.stream().anyMatch(scenario::losesAllTasks) ? Severity.CRITICAL : Severity.WARNING;
@@ -122,7 +125,8 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                         .withRemedy("run %s, or give it the label `%s=drain`".formatted(move, Label.VOLUME_MOVE));
     }
 
-    /// Describes whether a volume with a complete standby would fail over, and how much data would be lost.
+    /// Describes whether a volume would fail over to the complete replica on another node, and how much data would
+    /// be lost.
     ///
     /// @param newOwner the host name of the new owner, if the simulation failed over automatically
     private Consequence predictFailover(StandbyGroup group, Optional<String> newOwner) {
@@ -168,7 +172,8 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .withRemedy("afterwards, " + command);
     }
 
-    /// Describes the loss of a volume that has no complete standby, so that at best a backup remains.
+    /// Describes the loss of a volume that has no complete replica on another node, so that at best a backup
+    /// remains.
     private Consequence predictLossWithoutStandby() {
         VolumeSettings settings = VolumeSettings.of(volume);
         String standby = settings.standbyInterval().isPresent()
@@ -191,6 +196,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .withRemedy("afterwards, run `panal volume restore %s`; %s".formatted(volume.name(), standby));
     }
 
+    /// Returns advice on how to get a backup of the volume that survives the node's loss.
     private String adviseBackup() {
         if (BackupDependency.of(volume, scenario.before()).isPresent()) {
             return "name a repository that does not depend on this node in the label `%s`".formatted(Label.BACKUP_TO);
@@ -200,6 +206,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 : "run `panal volume backup %s`".formatted(volume.name());
     }
 
+    /// Explains why the volume has no complete replica on another node, although replication is configured.
     private String explainMissingCopy() {
         View view = scenario.before();
         Optional<String> lack = volume.standby().isEmpty()
@@ -215,6 +222,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         return stamp.isAfter(scenario.now()) ? Duration.ZERO : Duration.between(stamp, scenario.now());
     }
 
+    /// Formats an age in seconds below two minutes, and otherwise in words such as "3 hours".
     private static String formatAge(Duration age) {
         return age.toMinutes() < 2
                 ? age.toSeconds() + " s"

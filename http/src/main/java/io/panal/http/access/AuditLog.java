@@ -31,8 +31,11 @@ import java.util.stream.Stream;
 /// Lines that cannot be written to disk are queued in memory, and [#flush] reports the failure.
 public final class AuditLog {
     private static final System.Logger LOG = System.getLogger(AuditLog.class.getName());
+    /// The size above which an audit log file is rotated.
     private static final long FILE_BYTES_MAX = 10 << 20;
+    /// The number of files kept for each audit log, including the current file.
     private static final int ROTATED_FILES_MAX = 10;
+    /// Limits the audit lines queued in memory while writes to disk fail.
     private static final int PENDING_LINES_MAX = 5_000;
 
     /// Limits the rejected requests that are logged for each user, so that a flood does not push older history out
@@ -41,10 +44,12 @@ public final class AuditLog {
     /// Limits the logged requests that were rejected with status 401.
     private static final int UNAUTHENTICATED_PER_MINUTE_MAX = 10;
 
+    /// The rate limit for each non-admin user's audited requests.
     private static final int CHANGES_PER_MINUTE_MAX = 600;
     /// The log file for rejected requests, which is separate so that rejections never rotate a change out of the
     /// log.
     private static final String REFUSALS_FILE = "refused.log";
+    /// The name of the main audit log file, for all requests that were not rejected with 4xx.
     private static final String CHANGES_FILE = "audit.log";
 
     /// The minimum time between two audit lines for the same client's read of unchanged data.
@@ -54,14 +59,20 @@ public final class AuditLog {
     /// hour.
     private record ReadKey(String user, String key, String from, int version) {}
 
+    /// The directory with the current and rotated audit log files.
     private final Path directory;
+    /// The reads already logged, each with the time until which a repetition is not logged.
     private final Map<ReadKey, Deadline> recentReads = new HashMap<>();
+    /// The number of each user's accepted, audited requests in the current minute, for rate limiting.
     private final Map<String, Integer> changeCountsByUser = new HashMap<>();
+    /// The audit lines not yet written to disk, oldest first.
     private final Deque<AuditLine> pendingLines = new ArrayDeque<>();
+    /// The number of each user's rejected requests in the current minute, to limit log floods.
     private final Map<String, Integer> refusalCountsByUser = new HashMap<>();
 
     /// The number of each user's dropped lines that no `audit.omitted` line has reported yet.
     private final Map<String, Integer> omittedCountsByUser = new TreeMap<>();
+    /// The end of the current minute, at which the per-user request counts are reset.
     private Deadline rateLimitWindow = Deadline.after(Duration.ofMinutes(1));
     /// The reason why the last write to disk failed; empty after a successful write.
     private String failure = "";
@@ -78,6 +89,7 @@ public final class AuditLog {
         return directory.resolve(age == 0 ? name : name + "." + age);
     }
 
+    /// Returns whether the logged request was rejected with a 4xx status.
     private static boolean isRefusal(AuditLine line) {
         return line.status() / 100 == 4;
     }
@@ -99,8 +111,8 @@ public final class AuditLog {
         }
     }
 
-    /// Writes a line to the audit log. Only counts the line if the user exceeds the limit of rejected requests, or
-    /// the queue of unwritten lines is full.
+    /// Writes a line to the audit log. Drops the line, and counts the omission, if the user has too many rejected
+    /// requests or the write queue is full.
     synchronized void add(AuditLine line) {
         changeCountsByUser.merge(line.user(), isRefusal(line) ? 0 : 1, Integer::sum);
         boolean isFlood = isRefusal(line)
@@ -187,6 +199,8 @@ public final class AuditLog {
         return found.subList(Math.max(0, found.size() - count), found.size());
     }
 
+    /// Reads matching lines from the log file `name` and the rotated copies, going back until at least `count` are
+    /// found. Returns the oldest line first.
     private List<AuditLine> read(String name, Predicate<AuditLine> matches, int count) throws IOException {
         List<AuditLine> found = new ArrayList<>();
         for (int age = 0; age < ROTATED_FILES_MAX && found.size() < count; age++) {

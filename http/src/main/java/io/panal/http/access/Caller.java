@@ -31,25 +31,28 @@ import tools.jackson.databind.JsonNode;
 /// Holds the identity of the client whose request the current thread serves, and collects the details for the
 /// request's audit line.
 public final class Caller {
+    /// The API client whose request the current thread serves.
     static final ScopedValue<Caller> CURRENT = ScopedValue.newInstance();
 
     /// The header in which a manager names the original caller of a forwarded request.
     public static final String HEADER = "X-Panal-Caller";
     /// The header with which a forwarding manager indicates that the original caller is not an administrator.
     public static final String DEPLOYER_HEADER = "X-Panal-Deployer";
+    /// Limits the length of user, object and stack names in audit lines.
     private static final int NAME_MAX = 200;
     /// Limits the request body of a non-admin user. The largest config fits, encoded in Base64.
     private static final int BODY_BYTES_MAX = 1_500_000;
     /// Limits the number of JSON values in the request body of a non-admin user.
     private static final int BODY_VALUES_MAX = 5_000;
-    /// The size up to which a JSON document is not charged to the user's memory account, because the connection's
-    /// charge covers such a document.
+    /// The size up to which a JSON document does not count against a user's memory quota. The connection's own
+    /// memory allowance covers such a document.
     private static final int UNCHARGED_BYTES_MAX = 32 << 10;
     /// The factor from a JSON document's size to the memory cost: a document is held as bytes, as a string and as
     /// a tree.
     private static final int DOCUMENT_COPIES = 3;
 
-    /// The memory that is reserved for the largest buffers of each operation whose data a container controls.
+    /// The buffer memory reserved from a non-admin user's quota for each API operation that streams container
+    /// data, such as logs or `docker cp`.
     private static final Map<Operation, Integer> BUFFER_BYTES = Map.of(
             Operation.CONTAINER_LOGS,
             128 << 10,
@@ -64,23 +67,33 @@ public final class Caller {
             Operation.CONTAINER_COPY_TO,
             2 << 20);
 
-    /// The longest time that a request waits for room in the memory account.
+    /// The longest time that a request waits for memory when the daemon's memory budget is exhausted.
     private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
 
+    /// The HTTP request being served.
     final Call call;
+    /// The matched method and path pattern, such as `GET /services/{id}`; empty if no route matches.
     private final String route;
+    /// Indicates that a manager has authorized the request and forwarded the request to this node.
     private final boolean isRelayed;
+    /// The authenticated user; empty for an unknown key, and on the daemon's own sockets.
     private Optional<User> user = Optional.empty();
+    /// The cluster state against which the user was authenticated; empty on the daemon's own sockets.
     private Optional<View> view = Optional.empty();
+    /// The client's name for the audit log; empty until determined.
     private String name = "";
+    /// The heap reserved for this request from the user's memory quota, if any.
     private Optional<MemoryAccount.Claim> memory = Optional.empty();
+    /// The request's target object, stack and changed field names, for the audit log.
     private ChangedFields changedFields;
 
     /// Indicates that the request's 404 response hides an existing object that the user may not see.
     boolean isDenied;
     /// Indicates that the request's audit line has been written, or is not needed.
     boolean isAuditDone;
+    /// The values of the `label` filters in a non-admin user's request.
     List<String> labelFilters = List.of();
+    /// Indicates that the request's change has been submitted to the leader.
     private volatile boolean hasSubmitted;
 
     Caller(String route, Call call, boolean isRelayed) {
@@ -145,6 +158,8 @@ public final class Caller {
         return chargeDocument(bytes, Duration.ZERO);
     }
 
+    /// Reserves memory for a JSON document from the current user's quota, waiting up to `timeout`. Returns false
+    /// if no reservation is needed, as for a small document or an administrator.
     private static boolean chargeDocument(long bytes, Duration timeout) throws HttpRefusal {
         if (bytes <= UNCHARGED_BYTES_MAX || !MemoryOwner.current().isUser()) {
             return false;
@@ -153,6 +168,7 @@ public final class Caller {
         return true;
     }
 
+    /// Reserves `bytes` of heap for this request; fails with 503 if no memory is available within `timeout`.
     private void claimMemory(long bytes, Duration timeout) throws HttpRefusal {
         MemoryAccount.Claim claim = memory.orElseGet(() -> MemoryAccount.claim("a request"));
         memory = Optional.of(claim);
@@ -209,8 +225,8 @@ public final class Caller {
         return user.filter(known -> !known.rights().admin());
     }
 
-    /// Returns the cluster state that the leader has confirmed for a user's request; empty on the daemon's own
-    /// sockets.
+    /// Returns the cluster state for a user's request, which the leader has confirmed as current. Empty if the
+    /// request arrived on one of the daemon's own sockets.
     public Optional<View> view() {
         return view;
     }
@@ -270,6 +286,7 @@ public final class Caller {
         hasSubmitted = true;
     }
 
+    /// Returns whether the request's change has been submitted to the leader.
     boolean hasSubmitted() {
         return hasSubmitted;
     }
@@ -288,6 +305,7 @@ public final class Caller {
                 && nonAdminUser().isEmpty();
     }
 
+    /// Returns whether the request belongs in the audit log even on success. Plain reads usually do not.
     boolean isAudited() {
         return operation()
                 .map(Operation::isAudited)
@@ -315,6 +333,9 @@ public final class Caller {
                                 + (route.startsWith("DELETE") ? ".remove" : ""));
     }
 
+    /// Builds this request's audit log entry.
+    ///
+    /// @param status the HTTP status; 0 if no response was sent
     AuditLine toAuditLine(int status) {
         Exchange exchange = call.exchange();
         String result = isDenied || status == 401 || status == 403 || status == 429

@@ -14,10 +14,12 @@ import java.util.function.Supplier;
 /// The computation runs on a platform thread: Java does not preempt virtual threads, and heartbeats need the few
 /// carrier threads.
 public final class CostlyRequestLimiter {
+    /// Allows only a single expensive computation at a time, in order of arrival.
     private final Semaphore executionPermit = new Semaphore(1, true);
     /// The permit that non-admin users must acquire first, so that an administrator waits behind at most one such
     /// user.
     private final Semaphore nonAdminPermit = new Semaphore(1, true);
+    /// The longest wait for a permit, after which the request gets 503.
     private final Duration queueTimeout;
 
     /// Creates a limiter that rejects a request after `queueTimeout` in a queue.

@@ -33,12 +33,13 @@ import java.util.concurrent.Semaphore;
 /// Authenticates and authorizes each request of the Engine API, and writes the request's audit line. No other
 /// place admits requests.
 public final class Gate {
+    /// Limits a user's concurrent API requests at this manager; further requests get 429.
     private static final int OPEN_REQUESTS_PER_USER_MAX = 100;
     /// Limits the length of the path and query of a non-admin user's request.
     private static final int TARGET_CHARACTERS_MAX = 32 << 10;
 
-    /// The time without confirmation from a leader after which users' open requests are disconnected, because a
-    /// user may have been removed.
+    /// The longest time for which users' open requests continue without contact with a leader. The requests are
+    /// then disconnected, because a user may have been removed in the meantime.
     private static final Duration LEASE = Duration.ofSeconds(5);
 
     /// Supplies the cluster state against which this node checks users' keys and rights.
@@ -53,15 +54,22 @@ public final class Gate {
         View view() throws IOException;
     }
 
+    /// Supplies the cluster state with the users' keys and rights.
     private final State state;
+    /// The log that records changes and denied API requests.
     private final AuditLog audit;
+    /// The number of API requests in progress for each user.
     private final Map<Id<User>, Integer> openRequestCounts = new ConcurrentHashMap<>();
+    /// The users' requests in progress, tracked so that revoking a user can disconnect the requests.
     private final Set<Caller> activeCallers = ConcurrentHashMap.newKeySet();
 
-    /// Limits concurrent queries to the leader about unknown keys. Such a key may be newer than this manager's
-    /// state, but untrusted clients must not keep the leader busy.
+    /// Limits concurrent queries to the leader about client keys that this manager does not recognize. Such a key
+    /// may be too new for this manager's cluster state. The limit prevents untrusted clients from keeping the
+    /// leader busy.
     private final Semaphore unknownKeyPermits = new Semaphore(2);
+    /// Allows only a single background check with the leader that the users' rights are still current.
     private final Semaphore leaseRenewalPermit = new Semaphore(1);
+    /// Measures the time since the leader last confirmed that this manager's state is current.
     private volatile Stopwatch sinceLeaderConfirmation = Stopwatch.start();
 
     /// Creates a gate that checks users against `state` and records requests in `audit`.
@@ -122,12 +130,13 @@ public final class Gate {
                         });
     }
 
+    /// Returns the minimum role for the request's endpoint; an unlisted endpoint needs an administrator.
     private static Access.Right requiredRight(Caller caller) {
         return caller.operation().map(Operation::right).orElse(Access.Right.ADMIN);
     }
 
-    /// Finds the caller's user in the local state, and retries with the leader's confirmation if the key may be
-    /// new.
+    /// Identifies the user by the request's client certificate. An unknown key may be newer than this manager's
+    /// state, so the lookup is retried with the state that the leader confirms.
     ///
     /// @throws HttpRefusal 401 if the key is missing or invalid
     private User authenticate(Caller caller) throws IOException {
@@ -169,7 +178,9 @@ public final class Gate {
         return caller.user().orElseThrow();
     }
 
-    /// Returns the current cluster state as confirmed by the leader, and renews the lease of the open requests.
+    /// Returns the cluster state for checking a user's key, after the leader has confirmed that the state is
+    /// current. Records the time, because users' open requests are disconnected after too long without a
+    /// confirmation.
     private View confirmWithLeader() throws IOException {
         try {
             View view = state.view();
@@ -238,6 +249,7 @@ public final class Gate {
         }
     }
 
+    /// Returns the request's `label` filters, and rejects a malformed `filters` parameter.
     private static List<String> labelFilters(Call call) throws HttpRefusal {
         try {
             return List.copyOf(Filters.of(call.query()).all("label"));
@@ -328,8 +340,11 @@ public final class Gate {
         caller.isAuditDone = true;
     }
 
-    /// Disconnects the open requests of users who have been changed or whose key has expired, and of all users
-    /// when the lease has expired. Renews the lease in the background; does not block.
+    /// Enforces revoked access on running API requests: disconnects each user whose account has changed or whose
+    /// key has expired. Does not block.
+    ///
+    /// If the leader has not confirmed the local cluster state for too long, disconnects all users. Requests the
+    /// next confirmation in the background.
     void revalidateOpenRequests() {
         Optional<View> view = state.localView();
         for (Caller caller : activeCallers) {
@@ -353,6 +368,8 @@ public final class Gate {
         }
     }
 
+    /// Keeps users' open requests authorized, by confirming with the leader that this manager's cluster state is
+    /// current. After a failure, the previous confirmation simply expires.
     private void renewLease() {
         try {
             View _ = confirmWithLeader();

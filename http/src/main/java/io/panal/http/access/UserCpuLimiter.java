@@ -10,10 +10,11 @@ import java.util.function.Supplier;
 /// Java does not preempt virtual threads, so a few busy users would otherwise occupy all carrier threads, and an
 /// administrator's request would be delayed at every step.
 public final class UserCpuLimiter {
+    /// The fair lock under which non-admin users run CPU-heavy work, a single thread at a time.
     private final ReentrantLock lock = new ReentrantLock(true);
 
-    /// Runs `work` under the lock that all non-admin users share, or directly for an administrator. The work must
-    /// not block.
+    /// Runs `work` so that all non-admin users together use at most one CPU. These users share one lock, which
+    /// administrators bypass. The work must not block.
     public <T> T run(Supplier<T> work) {
         if (!Caller.isLimited()) {
             return work.get();

@@ -43,14 +43,23 @@ public final class UserPort implements AutoCloseable {
     /// The inputs of the port's server certificate, which is reissued when any input changes.
     private record CertificateInputs(UserAuthority ca, List<String> addresses, Instant day) {}
 
+    /// The API's authorizer, which rechecks users' open requests after each state change.
     private final Gate gate;
+    /// Supplies the cluster state that decides whether the users' TLS port is open.
     private final Gate.State state;
+    /// The daemon's HTTP server factory, addresses and firewall callback.
     private final Host host;
+    /// Wakes the background thread when the cluster state has changed.
     private final Semaphore stateChangeSignal = new Semaphore(0);
+    /// The background thread that opens and closes the users' TLS port, and rechecks open requests.
     private final Thread thread;
+    /// The HTTP server on the users' TLS port; empty while the port is closed.
     private Optional<HttpServer> server = Optional.empty();
+    /// The CA, addresses and day for which the server certificate was issued; empty while the port is closed.
     private Optional<CertificateInputs> currentCertificateInputs = Optional.empty();
+    /// Indicates a final shutdown, after which the port never opens again.
     private boolean isClosed;
+    /// The reason why the users' TLS port could not be opened; empty if there is no failure.
     private volatile Optional<String> problem = Optional.empty();
 
     /// Starts the background thread that opens and closes the port for users according to the cluster state.
@@ -67,8 +76,8 @@ public final class UserPort implements AutoCloseable {
         stateChangeSignal.release();
     }
 
-    /// Reconciles the port and revalidates open requests after each state change, and every second while the port
-    /// should be open.
+    /// Opens or closes the users' TLS port as the cluster state requires, and rechecks the authorization of
+    /// running requests. Repeats after each state change, and every second while the port should be open.
     private void run() {
         boolean isHinted = false;
         try {
@@ -126,6 +135,7 @@ public final class UserPort implements AutoCloseable {
         host.firewall().accept(Optional.of(User.PORT));
     }
 
+    /// Closes the users' TLS port and, except at shutdown, removes the firewall opening.
     private void stop() {
         if (currentCertificateInputs.isPresent() && !isClosed) {
             host.firewall().accept(Optional.empty());

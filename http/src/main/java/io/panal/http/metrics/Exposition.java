@@ -13,6 +13,7 @@ public final class Exposition {
     /// The media type of the Prometheus text format that [#text] returns.
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
+    /// The metrics written so far, in Prometheus' text format.
     private final StringBuilder text = new StringBuilder();
 
     /// Writes a metric's `HELP` and `TYPE` lines, and returns the [Family] to which the samples are added.
@@ -34,6 +35,7 @@ public final class Exposition {
 
     /// Writes the samples of one metric, and validates the label names of each sample.
     public final class Family {
+        /// The Prometheus metric whose samples are being written.
         private final Metric metric;
 
         private Family(Metric metric) {
@@ -69,6 +71,7 @@ public final class Exposition {
             return this;
         }
 
+        /// Returns `labels`, or throws if the names differ from the metric's declared label names.
         private Map<String, String> requireDeclaredLabels(Map<String, String> labels) {
             if (!labels.keySet().equals(Set.copyOf(metric.labels()))) {
                 throw new IllegalStateException(
@@ -78,6 +81,7 @@ public final class Exposition {
         }
     }
 
+    /// Appends a Prometheus sample line, with the labels sorted by name.
     private void appendSample(String name, Map<String, String> labels, String value) {
         text.append(name);
         if (!labels.isEmpty()) {
@@ -89,10 +93,12 @@ public final class Exposition {
         text.append(' ').append(value).append('\n');
     }
 
+    /// Escapes backslashes, quotes and line feeds for a Prometheus label value.
     private static String escapeLabelValue(String value) {
         return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
+    /// Formats a number for Prometheus: whole numbers without a fraction, and infinity as `+Inf`.
     private static String formatValue(double value) {
         if (Double.isInfinite(value)) {
             return "+Inf";

@@ -25,15 +25,20 @@ public enum Metric {
     PANAL_DATA_SIZE_BYTES(Type.GAUGE, "", "Size of the disk of the data root"),
     PANAL_HEAP_LIMIT_BYTES(Type.GAUGE, "", "Maximum size of the daemon's Java heap"),
     PANAL_HEAP_USED_BYTES(Type.GAUGE, "", "Used Java heap, including garbage"),
+    /// The CPU time of the leader's longest reconciliation pass.
     PANAL_LEADER_LONGEST_TURN_CPU_SECONDS(
             Type.GAUGE, "", "On managers: CPU time of the longest turn since this manager started"),
+    /// The CPU time of each reconciliation pass or other event in the leader's thread.
     PANAL_LEADER_TURN_CPU_SECONDS(
             Type.HISTOGRAM, "", "On managers: CPU time of each turn, or other event, in the leader's thread"),
     PANAL_MEMORY_ACCOUNT_LIMIT_BYTES(
             Type.GAUGE, "", "Heap that the lists and buffers of containers, users and clients may use"),
+    /// The number of volume replication passes that wait for heap.
     PANAL_MEMORY_ACCOUNT_QUEUED(Type.GAUGE, "", "Standby rounds that wait for memory"),
+    /// Counts the operations rejected because the daemon's heap quota for lists and buffers was exhausted.
     PANAL_MEMORY_ACCOUNT_REFUSALS_TOTAL(
             Type.COUNTER, "", "Work that has failed because the memory account had no room"),
+    /// The reserved part of the daemon's heap quota for lists and buffers.
     PANAL_MEMORY_ACCOUNT_USED_BYTES(Type.GAUGE, "", "Heap that is claimed from the memory account"),
     PANAL_NETWORK_PROBLEMS(Type.GAUGE, "", "Number of network problems on this node; panal network doctor lists them"),
     PANAL_NODE_CERTIFICATE_END_SECONDS(
@@ -103,13 +108,19 @@ public enum Metric {
 
     /// The Prometheus metric types that the daemon uses.
     private enum Type {
+        /// A Prometheus value that can rise and fall.
         GAUGE,
+        /// A Prometheus value that only grows.
         COUNTER,
+        /// A Prometheus distribution of observations over buckets.
         HISTOGRAM
     }
 
+    /// The Prometheus type: gauge, counter or histogram.
     private final Type type;
+    /// The space-separated names of the metric's Prometheus labels.
     private final String labels;
+    /// The description for the metric's Prometheus `HELP` line.
     private final String help;
 
     Metric(Type type, String labels, String help) {

@@ -22,6 +22,8 @@ public final class TrafficMetrics {
         write(out.family(Metric.PANAL_ROUTE_WAIT_SECONDS_TOTAL), routes, counts -> counts.waitMillis() / 1e3);
     }
 
+    /// Writes a Prometheus sample for each HTTPS route, with the value that `figure` takes from the route's
+    /// totals.
     private static void write(
             Exposition.Family family, List<TrafficStatus> routes, ToDoubleFunction<RequestCounts> figure) {
         for (TrafficStatus route : routes) {

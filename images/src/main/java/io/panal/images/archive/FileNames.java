@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 /// `surrogateescape` (PEP 383). Lone surrogates never occur in valid UTF-8. Java's own conversion would replace
 /// such bytes, and so name another file.
 public final class FileNames {
+    /// The base added to a non-UTF-8 byte of a file name, to represent the byte as a lone surrogate.
     private static final int SURROGATE_ESCAPE_OFFSET = 0xdc00;
     /// The character that Java's decoder substitutes for bytes that are not valid UTF-8.
     private static final char REPLACEMENT_CHARACTER = '\ufffd';
@@ -31,6 +32,7 @@ public final class FileNames {
         return plain.indexOf(REPLACEMENT_CHARACTER) < 0 ? plain : decodeWithEscapes(bytes);
     }
 
+    /// Decodes UTF-8, and maps each invalid byte to a lone surrogate, so that no byte is lost.
     private static String decodeWithEscapes(byte[] bytes) {
         var decoder = UTF_8.newDecoder();
         var in = ByteBuffer.wrap(bytes);
@@ -63,6 +65,7 @@ public final class FileNames {
         return bytes.toByteArray();
     }
 
+    /// Returns whether a file name contains non-UTF-8 bytes, represented as lone surrogates.
     private static boolean hasEscapes(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (isEscape(text, i)) {
@@ -92,6 +95,8 @@ public final class FileNames {
         }
     }
 
+    /// Converts a file name with escaped non-UTF-8 bytes to a path. Throws `IllegalArgumentException` for an
+    /// impossible name.
     private static Path toPathUnchecked(String text) {
         if (!hasEscapes(text)) {
             return Path.of(text);

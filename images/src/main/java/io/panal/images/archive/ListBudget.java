@@ -9,9 +9,10 @@ public final class ListBudget implements AutoCloseable {
     /// The estimated heap overhead of one listed file, besides the characters of the strings.
     private static final int ENTRY_OVERHEAD_BYTES = 200;
 
+    /// The heap reserved so far for the list of files.
     private final MemoryAccount.Claim memory = MemoryAccount.claim("the list of files");
 
-    /// Charges the memory account for one listed file.
+    /// Reserves memory for one more entry in the file list.
     ///
     /// @param texts all strings that the list retains for the file; repeat a string for each copy
     /// @throws IOException if the list has become too large
@@ -24,7 +25,7 @@ public final class ListBudget implements AutoCloseable {
         spendBytes(bytes);
     }
 
-    /// Charges the memory account for data that the list retains besides strings.
+    /// Counts additional bytes, besides the strings, against the memory limit of a file list.
     ///
     /// @throws IOException if the list has become too large
     public void spendBytes(long bytes) throws IOException {

@@ -36,14 +36,17 @@ public record TarEntry(
 
     /// The file type of a tar entry, with the type flag that the header stores.
     public enum Kind {
+        /// A regular file, the only kind of tar entry with content.
         FILE('0'),
         HARD_LINK('1'),
         SYMBOLIC_LINK('2'),
         CHARACTER_DEVICE('3'),
         BLOCK_DEVICE('4'),
         DIRECTORY('5'),
+        /// A named pipe (FIFO).
         PIPE('6');
 
+        /// The `typeflag` character of this file type in a tar header.
         final char flag;
 
         Kind(char flag) {
@@ -53,11 +56,13 @@ public record TarEntry(
 
     /// The UID and GID that own a file.
     public record Owner(long user, long group) {
+        /// The owner with UID 0 and GID 0.
         public static final Owner ROOT = new Owner(0, 0);
     }
 
     /// The major and minor number of a character or block device.
     public record Device(int major, int minor) {
+        /// The device numbers of a tar entry that is not a device file.
         public static final Device NONE = new Device(0, 0);
     }
 

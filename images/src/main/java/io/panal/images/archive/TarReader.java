@@ -20,9 +20,11 @@ import java.util.Set;
 ///
 /// Source: POSIX `pax`, "ustar interchange format" and "pax header block"; GNU tar's long names and large numbers.
 public final class TarReader {
+    /// The size of a tar header, and the unit to which content is padded.
     static final int BLOCK_BYTES = 512;
     /// The prefix of the pax header keys that hold extended attributes, in archives of GNU tar, Docker and others.
     static final String XATTR_KEY_PREFIX = "SCHILY.xattr.";
+    /// The pax header key for a file's Linux capabilities.
     static final String CAPABILITIES_KEY = XATTR_KEY_PREFIX + "security.capability";
 
     /// Limits the total size of the pax headers and GNU long names that precede one file.
@@ -33,13 +35,19 @@ public final class TarReader {
     /// Later times become 1970, as do GNU tar's negative times, which [#parseNumberField] parses as huge numbers.
     private static final long MTIME_SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000;
 
+    /// The pax header keys that the reader applies; other keys are ignored.
     private static final Set<String> SUPPORTED_PAX_KEYS =
             Set.of("path", "linkpath", "size", "uid", "gid", "mtime", CAPABILITIES_KEY);
 
+    /// The uncompressed tar stream.
     private final InputStream in;
+    /// The unread bytes of the current entry's content.
     private long remainingContentBytes;
+    /// The number of filler bytes between the current entry's content and the next header.
     private long padding;
+    /// The offset of the next unread byte in the archive.
     private long position;
+    /// The size of the pax and GNU extended headers read for the current entry, for enforcing the limit.
     private long headersBytes;
 
     /// Creates a reader for the uncompressed tar archive in `in`.
@@ -129,6 +137,7 @@ public final class TarReader {
         padding = 0;
     }
 
+    /// Returns whether a block has only zero bytes, which marks the end of a tar archive.
     private static boolean isZero(byte[] block) {
         for (byte value : block) {
             if (value != 0) {
@@ -138,6 +147,7 @@ public final class TarReader {
         return true;
     }
 
+    /// Throws if a tar header block does not match the checksum field.
     private static void verifyChecksum(byte[] block) throws IOException {
         long checksum = 0;
         for (int i = 0; i < BLOCK_BYTES; i++) {
@@ -148,6 +158,7 @@ public final class TarReader {
         }
     }
 
+    /// Reads the content of a pax header or GNU long name, within the size limit.
     private byte[] readExtendedHeader() throws IOException {
         if (remainingContentBytes > EXTENDED_HEADERS_BYTES_MAX - headersBytes) {
             throw new IOException("archive/tar: header field too long");
@@ -156,6 +167,7 @@ public final class TarReader {
         return content().readAllBytes();
     }
 
+    /// Decodes the bytes before the first NUL as a file name.
     private static String decodeNulTerminated(byte[] bytes) {
         int end = 0;
         while (end < bytes.length && bytes[end] != 0) {
@@ -164,6 +176,7 @@ public final class TarReader {
         return end == 0 ? "" : FileNames.text(Arrays.copyOf(bytes, end));
     }
 
+    /// Reads a NUL-terminated string field of a tar header.
     private static String parseStringField(byte[] block, int start, int length) {
         return decodeNulTerminated(Arrays.copyOfRange(block, start, start + length));
     }
@@ -191,6 +204,7 @@ public final class TarReader {
         return number;
     }
 
+    /// Returns whether a byte is padding in a numeric header field: NUL or whitespace.
     private static boolean isBlank(byte letter) {
         return letter == 0 || Character.isWhitespace(letter);
     }
@@ -254,6 +268,7 @@ public final class TarReader {
                 extended.getOrDefault(CAPABILITIES_KEY, ""));
     }
 
+    /// Parses a non-negative decimal number from a pax header.
     private static long parseDecimal(String text) throws IOException {
         if (!text.matches("[0-9]{1,18}")) {
             throw new IOException("archive/tar: invalid tar header");
@@ -261,6 +276,7 @@ public final class TarReader {
         return Long.parseLong(text);
     }
 
+    /// Converts a tar `typeflag` to the file type. For legacy flags, a trailing slash in `name` means a directory.
     private static TarEntry.Kind parseTypeFlag(byte flag, String name) throws IOException {
         for (TarEntry.Kind kind : TarEntry.Kind.values()) {
             if (kind.flag == flag) {
@@ -273,6 +289,7 @@ public final class TarReader {
         throw new IOException("archive/tar: unhandled tar header type %d".formatted((int) flag));
     }
 
+    /// Returns the precise `mtime` from the pax header if valid, and otherwise the ustar header's `seconds`.
     private static Instant parseModificationTime(Map<String, String> extended, long seconds) {
         String exact = extended.getOrDefault("mtime", "");
         if (exact.isEmpty() || !exact.matches("-?[0-9]{1,12}(\\.[0-9]{1,12})?")) {

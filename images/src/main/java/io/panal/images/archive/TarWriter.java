@@ -14,8 +14,10 @@ import java.util.Map;
 /// Times are truncated to seconds, so that the same files give the same bytes. The writer need not be closed:
 /// readers notice an archive that was not ended with [#finish].
 public final class TarWriter {
+    /// The largest buffer for copying a file's content into or out of a tar archive.
     static final int COPY_BUFFER_BYTES = 1 << 18;
 
+    /// The stream that receives the uncompressed tar archive.
     private final OutputStream out;
 
     /// Creates a writer that sends an uncompressed tar archive to `out`.
@@ -81,6 +83,7 @@ public final class TarWriter {
         }
     }
 
+    /// Serializes keys and values as pax header records of the form `LENGTH KEY=VALUE`.
     private static byte[] encodePaxRecords(Map<String, String> extended) {
         var records = new ByteArrayOutputStream();
         extended.forEach((key, value) -> {
@@ -95,6 +98,7 @@ public final class TarWriter {
         return records.toByteArray();
     }
 
+    /// Builds a 512-byte ustar header with the type flag `flag`, including the checksum.
     private static byte[] encodeHeaderBlock(String name, char flag, TarEntry entry, long size) {
         byte[] block = new byte[TarReader.BLOCK_BYTES];
         putStringField(block, 0, 100, name);
@@ -118,6 +122,7 @@ public final class TarWriter {
         return block;
     }
 
+    /// Stores a string in a tar header field, truncated to the field's length.
     private static void putStringField(byte[] block, int start, int length, String text) {
         byte[] bytes = FileNames.bytes(text);
         System.arraycopy(bytes, 0, block, start, Math.min(length, bytes.length));
@@ -135,6 +140,7 @@ public final class TarWriter {
                 "0".repeat(fits ? length - 1 - digits.length() : length - 1) + (fits ? digits : ""));
     }
 
+    /// Writes exactly the entry's declared number of bytes from `content`; fails if the stream ends early.
     private void copy(InputStream content, TarEntry entry) throws IOException {
         byte[] piece = new byte[(int) Math.min(COPY_BUFFER_BYTES, entry.sizeBytes())];
         long left = entry.sizeBytes();
@@ -149,6 +155,7 @@ public final class TarWriter {
         }
     }
 
+    /// Writes the zero bytes that fill the last 512-byte block after `size` bytes of content.
     private void padToBlock(long size) throws IOException {
         out.write(new byte[(int) ((TarReader.BLOCK_BYTES - size % TarReader.BLOCK_BYTES) % TarReader.BLOCK_BYTES)]);
     }

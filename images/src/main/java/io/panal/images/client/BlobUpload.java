@@ -16,13 +16,20 @@ import java.util.function.LongConsumer;
 /// Uploads one blob to a registry: sends the content as one stream, resumes after a broken connection, and commits
 /// the upload.
 final class BlobUpload {
+    /// Limits the attempts to upload a blob after transient failures.
     private static final int ATTEMPTS_MAX = 5;
+    /// The `Content-Type` of blob upload requests.
     private static final String BINARY_MEDIA_TYPE = "application/octet-stream";
 
+    /// Sends authenticated requests to the target registry.
     private final RegistrySession session;
+    /// The digest and size of the blob to upload.
     private final Descriptor blob;
+    /// Opens the blob's content at any offset, for resuming the upload.
     private final BlobSource source;
+    /// Receives the total number of the blob's bytes sent so far.
     private final LongConsumer progressListener;
+    /// The URL for the upload's next request, from the registry's latest `Location` header.
     private String location;
 
     /// Prepares to send a blob to an upload that the registry has already opened.
@@ -63,6 +70,7 @@ final class BlobUpload {
         }
     }
 
+    /// Uploads the blob from the byte `offset` to the end, in a single `PATCH` request.
     private void sendContentFrom(long offset) throws IOException {
         Map<String, String> headers =
                 Map.of("Content-Type", BINARY_MEDIA_TYPE, "Content-Range", offset + "-" + (blob.size() - 1));
@@ -73,11 +81,14 @@ final class BlobUpload {
         updateLocation(RegistrySession.expect(response, 202, 201, 204));
     }
 
+    /// Creates a request body with the blob's content from `offset`. Each read updates the timestamp
+    /// `lastProgressNanos`.
     private BodyPublisher body(long offset, AtomicLong lastProgressNanos) {
         return BodyPublishers.fromPublisher(
                 BodyPublishers.ofInputStream(() -> openWithProgress(offset, lastProgressNanos)), blob.size() - offset);
     }
 
+    /// Opens the blob at `offset`, as a stream that reports progress and records the time of each read.
     private InputStream openWithProgress(long offset, AtomicLong lastProgressNanos) {
         try {
             return new ProgressInput(source.open(offset), offset, lastProgressNanos);
@@ -88,7 +99,9 @@ final class BlobUpload {
 
     /// Reports the number of bytes read for an upload, and records the time of the last read to detect a stall.
     private final class ProgressInput extends FilterInputStream {
+        /// The `System.nanoTime()` of the last read, for detecting a stalled upload.
         private final AtomicLong lastProgressNanos;
+        /// The position reached in the blob, including bytes sent before the upload was resumed.
         private long sentBytes;
 
         ProgressInput(InputStream from, long offset, AtomicLong lastProgressNanos) {
@@ -135,6 +148,7 @@ final class BlobUpload {
         return last == 0 ? 0 : last + 1;
     }
 
+    /// Completes the upload with a `PUT` request that names the blob's digest.
     private void commit() throws IOException {
         String joint = location.contains("?") ? "&" : "?";
         Call call = new Call(

@@ -27,14 +27,19 @@ import javax.net.ssl.SSLSocket;
 /// that resolves to a private address does not count as insecure, because an attacker who controls DNS could
 /// arrange that for any name.
 final class Dialer {
+    /// Limits each TCP connect while probing a registry.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     /// Limits the trial TLS handshake, because a server without TLS may wait for a request instead of rejecting
     /// the handshake.
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
 
+    /// Supplies the proxy settings and the per-host certificates for connections to registries.
     private final WebClient web;
+    /// Sends the test request `GET /v2/` to a registry behind a proxy.
     private final Probe probe;
+    /// The registries that may use plain HTTP or an unverified certificate.
     private volatile InsecureRegistries insecure;
+    /// The probed scheme and certificate policy of each registry, by host and port.
     private final Map<String, CachedEndpoint> endpointCache = new ConcurrentHashMap<>();
 
     /// Tests whether a registry responds at an endpoint, by requesting `/v2/`.
@@ -70,6 +75,7 @@ final class Dialer {
         return found;
     }
 
+    /// Returns whether the registry has CA or client certificates in `certs.d`.
     private boolean hasCertificates(URI https) throws RegistryException {
         try {
             return web.hasCertificates(https);
@@ -121,7 +127,8 @@ final class Dialer {
         return dialInsecure(https, http, addresses);
     }
 
-    /// Resolves the name of a proxied registry, if the list of insecure registries contains address ranges.
+    /// Looks up the IP addresses of a registry that is reached through a proxy, for matching against the address
+    /// ranges of insecure registries. Skips the lookup if no ranges are configured.
     ///
     /// Returns an empty list on failure, because a host behind a proxy may have neither a name server nor a route.
     private List<InetAddress> addressesBehindProxy(URI https) throws InterruptedException {
@@ -161,6 +168,7 @@ final class Dialer {
         }
     }
 
+    /// Returns the HTTPS base URL for a registry's host and optional port; throws for an invalid host name.
     private static URI url(String host) throws RegistryException {
         URI url = URI.create("https://" + host);
         if (url.getHost() == null) {
@@ -207,6 +215,7 @@ final class Dialer {
         throw RegistryException.unreachable("Get \"%s/v2/\"".formatted(url), reason);
     }
 
+    /// Returns whether a server uses TLS, by trying a handshake that accepts any certificate.
     private static boolean speaksTls(InetSocketAddress peer) {
         try (Socket plain = new Socket()) {
             plain.connect(peer, (int) CONNECT_TIMEOUT.toMillis());
@@ -241,11 +250,13 @@ final class Dialer {
         return message.contains("timed out") ? "connect: connection timed out" : "connect: " + message;
     }
 
+    /// Formats an address as `ip:port`, with brackets for IPv6.
     private static String formatAddress(InetSocketAddress peer) {
         String address = peer.getAddress().getHostAddress();
         return (address.contains(":") ? "[" + address + "]" : address) + ":" + peer.getPort();
     }
 
+    /// Returns the URL's port, by default 443.
     private static int portOf(URI https) {
         return https.getPort() < 0 ? 443 : https.getPort();
     }

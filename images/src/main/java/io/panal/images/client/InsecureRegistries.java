@@ -41,6 +41,7 @@ record InsecureRegistries(List<String> named) {
         return named.stream().anyMatch(name -> name.contains("/"));
     }
 
+    /// Returns whether the CIDR range contains any of the addresses.
     private static boolean isRangeOf(String range, List<InetAddress> addresses) {
         return addresses.stream().anyMatch(address -> AddressRanges.contains(range, address));
     }

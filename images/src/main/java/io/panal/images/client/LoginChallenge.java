@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 ///
 /// @param scheme the authentication scheme in lower case, such as `bearer`
 record LoginChallenge(String scheme, Map<String, String> parameters) {
+    /// Matches the next scheme name or `key=value` parameter in a `WWW-Authenticate` header.
     private static final Pattern SCHEME_OR_PARAMETER =
             Pattern.compile("(?<scheme>[A-Za-z0-9!#$%&'*+.^_`|~-]+)\\s+(?=[A-Za-z])|"
                     + "(?<key>[A-Za-z0-9_-]+)\\s*=\\s*(?:\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<plain>[^\\s,]+))");
@@ -32,6 +33,7 @@ record LoginChallenge(String scheme, Map<String, String> parameters) {
         return challenges;
     }
 
+    /// Parses a `WWW-Authenticate` header, and appends the challenges to `into`.
     private static void parse(String header, List<LoginChallenge> into) {
         Matcher matcher = SCHEME_OR_PARAMETER.matcher(header);
         String scheme = header.trim().toLowerCase(Locale.ROOT);
@@ -54,6 +56,7 @@ record LoginChallenge(String scheme, Map<String, String> parameters) {
         into.add(new LoginChallenge(scheme, parameters));
     }
 
+    /// Returns a challenge parameter such as `realm`; an empty string if absent.
     String parameter(String name) {
         return parameters.getOrDefault(name, "");
     }

@@ -22,7 +22,9 @@ import java.util.concurrent.TimeoutException;
 
 /// Resolves host names with a timeout, and reports failures with the messages of docker's DNS resolver.
 final class NameLookup {
+    /// The longest wait for a DNS lookup.
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
+    /// The timeout of the test query that diagnoses the name server after a failed lookup.
     private static final int PROBE_MILLIS = 400;
 
     private NameLookup() {}
@@ -59,6 +61,7 @@ final class NameLookup {
         return AddressRanges.address(host).filter(NameLookup::isPrivate).isPresent();
     }
 
+    /// Creates the exception for a failed DNS lookup, in docker's wording.
     private static RegistryException lookupFailure(String host, String reason) {
         return RegistryException.unreachable(
                 "dial tcp: lookup %s on %s:53: %s".formatted(host, firstNameServer(), reason));
@@ -88,6 +91,7 @@ final class NameLookup {
         }
     }
 
+    /// Returns the first name server in `/etc/resolv.conf`, by default 127.0.0.1.
     private static String firstNameServer() {
         try {
             return Files.readAllLines(Path.of("/etc/resolv.conf"), StandardCharsets.UTF_8).stream()

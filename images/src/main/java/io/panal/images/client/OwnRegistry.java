@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Authorizes pushes to Panal's built-in registry, which accepts only pushes that were announced through a channel
-/// other than HTTP.
+/// Obtains authorization for pushes to Panal's built-in registry. The registry accepts a push only after the
+/// daemon has announced the push through a separate, non-HTTP channel.
 @FunctionalInterface
 public interface OwnRegistry {
     /// Announces a push to the built-in registry, and obtains a token for the push.

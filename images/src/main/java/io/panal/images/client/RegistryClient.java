@@ -16,9 +16,13 @@ import java.util.Optional;
 ///
 /// Thread-safe. Each call blocks and can be interrupted.
 public final class RegistryClient implements AutoCloseable {
+    /// Sends the HTTP requests to all registries, and caches how to reach each host.
     private final RegistryTransport transport;
+    /// The `User-Agent` header of requests to registries.
     private final String userAgent;
+    /// The hosts and ports of Docker Hub's mirrors, in order of preference.
     private volatile List<String> mirrors;
+    /// Issues push tokens for the swarm's built-in registry; by default, no host counts as that registry.
     private volatile OwnRegistry swarmRegistry = (_, _) -> Optional.empty();
 
     /// Creates a client that uses this process's HTTP proxies and trusted CAs, without mirrors or configured
@@ -64,6 +68,7 @@ public final class RegistryClient implements AutoCloseable {
                 .orElse(userCredentials);
     }
 
+    /// Returns the host and port of each mirror URL.
     private static List<String> hosts(List<String> mirrors) {
         return mirrors.stream().map(RegistryClient::host).toList();
     }
@@ -78,6 +83,7 @@ public final class RegistryClient implements AutoCloseable {
         return new InsecureRegistries(unchecked);
     }
 
+    /// Returns the host and optional port of a URL.
     private static String host(String url) {
         return URI.create(url).getAuthority();
     }
@@ -141,6 +147,7 @@ public final class RegistryClient implements AutoCloseable {
                 session(host, credentials, List.of("registry:catalog:*")), "/v2/_catalog?n=1000", "repositories");
     }
 
+    /// Opens a session with a registry, which authenticates with the credentials for these token scopes.
     private RegistrySession session(String host, RegistryCredentials credentials, List<String> scopes)
             throws IOException {
         swarmRegistry.check(host);

@@ -10,6 +10,7 @@ public sealed interface RegistryCredentials {
 
     /// A user name and password for a registry or the registry's token server.
     record Password(String username, String password) implements RegistryCredentials {
+        /// Returns the value of the `Authorization` header for HTTP Basic authentication.
         String basicAuthHeader() {
             byte[] pair = (username + ":" + password).getBytes(StandardCharsets.UTF_8);
             return "Basic " + Base64.getEncoder().encodeToString(pair);

@@ -13,6 +13,7 @@ record RegistryEndpoint(URI base, boolean isChecked, boolean isConfined) {
         this(base, isChecked, false);
     }
 
+    /// Returns the absolute URL of a path on this registry.
     URI resolve(String pathAndQuery) {
         return base.resolve(pathAndQuery);
     }

@@ -28,6 +28,7 @@ public final class RegistryException extends IOException {
         REFUSED
     }
 
+    /// The category of the failure, which indicates whether a retry may help.
     private final Kind kind;
     /// The registry's error code, such as `MANIFEST_UNKNOWN`; empty if there is none.
     private final String code;
@@ -51,12 +52,14 @@ public final class RegistryException extends IOException {
         return new RegistryException(Kind.MISSING, "", message);
     }
 
+    /// Creates a transient failure for a registry that did not respond, with the message `REQUEST: REASON`.
     static RegistryException unreachable(String request, String reason) {
         RegistryException failure = unreachable(request + ": " + reason);
         failure.request = request;
         return failure;
     }
 
+    /// Creates a transient failure for a registry that did not respond.
     static RegistryException unreachable(String message) {
         return new RegistryException(Kind.UNREACHABLE, "", message);
     }
@@ -151,6 +154,7 @@ public final class RegistryException extends IOException {
         });
     }
 
+    /// Creates a failure from an HTTP status and a registry error code, such as `MANIFEST_UNKNOWN`.
     private static RegistryException of(int status, String code, String message) {
         Kind kind = switch (code) {
             case "MANIFEST_UNKNOWN", "NAME_UNKNOWN", "BLOB_UNKNOWN", "NOT_FOUND" -> Kind.MISSING;
@@ -160,11 +164,13 @@ public final class RegistryException extends IOException {
         return new RegistryException(kind, code, code.toLowerCase(Locale.ROOT).replace('_', ' ') + ": " + message);
     }
 
+    /// Returns the `message` of an entry in a registry's error response, or "no reason given".
     private static String errorMessage(JsonNode error) {
         String message = error.path("message").asString("");
         return message.isEmpty() ? "no reason given" : message;
     }
 
+    /// Returns the `errors` array of a registry's response body; empty if the body is not JSON.
     private static List<JsonNode> errors(byte[] body) {
         try {
             return List.copyOf(JsonMapper.shared()

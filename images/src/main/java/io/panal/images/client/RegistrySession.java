@@ -14,11 +14,16 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Sends authenticated requests to one registry, with one set of credentials and scopes.
 final class RegistrySession {
+    /// Limits how much of a registry's error response is read.
     private static final int ERROR_BODY_BYTES_MAX = 64 << 10;
 
+    /// Sends the HTTP requests, with redirects and timeouts.
     private final RegistryTransport transport;
+    /// The registry's base URL and certificate policy.
     private final RegistryEndpoint endpoint;
+    /// Supplies and renews the session's `Authorization` header.
     private final ScopeLogin login;
+    /// The `User-Agent` header of each request.
     private final String userAgent;
 
     RegistrySession(RegistryTransport transport, RegistryEndpoint endpoint, ScopeLogin login, String agent) {
@@ -48,10 +53,12 @@ final class RegistrySession {
         BodyPublisher open() throws IOException;
     }
 
+    /// Sends a request without a body to the registry, and authenticates if challenged.
     HttpResponse<InputStream> send(Call call) throws IOException {
         return send(call, new byte[0]);
     }
 
+    /// Sends a request with a small body to the registry, and authenticates if challenged.
     HttpResponse<InputStream> send(Call call, byte[] body) throws IOException {
         BodyPublisher publisher = body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body);
         return sendAuthenticated(call, request -> transport.send(request.method(call.method(), publisher), endpoint));
@@ -104,6 +111,8 @@ final class RegistrySession {
         }
     }
 
+    /// Starts building a request with the call's URL and headers. Adds `Authorization` only for the registry's own
+    /// origin.
     private HttpRequest.Builder request(Call call, Optional<String> authorization) {
         URI url = endpoint.resolve(call.pathAndQuery());
         HttpRequest.Builder request = HttpRequest.newBuilder(url).header("User-Agent", userAgent);

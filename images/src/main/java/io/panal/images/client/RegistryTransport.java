@@ -24,10 +24,14 @@ final class RegistryTransport implements AutoCloseable {
     /// The time without any data after which a request to a registry fails.
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
+    /// Limits the TCP connect and TLS handshake with a registry.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    /// Limits the HTTP redirects followed for a request.
     private static final int REDIRECTS_MAX = 10;
 
+    /// The HTTP client, configured with this host's proxies and CAs.
     private final WebClient web;
+    /// Probes and caches whether each registry uses verified HTTPS, unverified HTTPS or plain HTTP.
     private final Dialer dialer;
 
     RegistryTransport(InsecureRegistries insecure, OutboundSettings outside) {
@@ -35,10 +39,12 @@ final class RegistryTransport implements AutoCloseable {
         dialer = new Dialer(web, this::probeStatus, insecure);
     }
 
+    /// Replaces the list of registries that need no valid certificate; all hosts are then probed again.
     void setInsecureRegistries(InsecureRegistries insecure) {
         dialer.setInsecureRegistries(insecure);
     }
 
+    /// Returns a registry's base URL and certificate policy, from the cache or by probing the host.
     RegistryEndpoint endpoint(String host) throws IOException {
         try {
             return dialer.endpoint(host);
@@ -94,8 +100,8 @@ final class RegistryTransport implements AutoCloseable {
         }
     }
 
-    /// Rejects a loopback or link-local URL that the registry of a deployer (a non-admin user) has supplied, to
-    /// prevent server-side request forgery.
+    /// Prevents server-side request forgery: throws if a registry chosen by a non-admin user points to a loopback
+    /// or link-local URL.
     ///
     /// Programs at such addresses, such as a cloud's metadata service, trust any client that can connect.
     void requireAllowed(URI url, RegistryEndpoint registry) throws IOException {
@@ -169,6 +175,7 @@ final class RegistryTransport implements AutoCloseable {
         return failure;
     }
 
+    /// Returns the request's `host:port`, with the scheme's default port if the URL has none.
     private static String hostAndPort(HttpRequest request) {
         URI uri = request.uri();
         int port = uri.getPort() >= 0 ? uri.getPort() : uri.getScheme().equals("https") ? 443 : 80;

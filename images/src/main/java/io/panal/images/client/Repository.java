@@ -21,13 +21,19 @@ import java.util.function.LongConsumer;
 ///
 /// Every method throws [RegistryException] if the registry rejects the request or cannot be reached.
 public final class Repository {
+    /// Limits how often a blob's upload is started from the beginning.
     private static final int PUSH_ATTEMPTS_MAX = 3;
+    /// The amount by which the delay grows after each failed blob upload.
     private static final Duration RETRY_BACKOFF_STEP = Duration.ofSeconds(1);
+    /// The `Accept` header with all supported manifest and index media types.
     private static final Map<String, String> ACCEPT_ANY_MANIFEST =
             Map.of("Accept", String.join(", ", MediaType.MANIFESTS));
 
+    /// Sends authenticated requests to the repository's registry.
     private final RegistrySession session;
+    /// The registry host and repository path, without tag or digest.
     private final Reference name;
+    /// The HTTP headers for downloading manifests: `Accept`, and `Prefer` for a mirror.
     private final Map<String, String> manifestHeaders;
 
     Repository(RegistrySession session, Reference name) {
@@ -102,7 +108,8 @@ public final class Repository {
         }
     }
 
-    /// Returns the digest in `selector` if `bytes` match that digest, and otherwise the actual digest of `bytes`.
+    /// Computes the digest of downloaded bytes, for verification against the requested digest `selector`. Returns
+    /// the requested digest if the bytes match, and otherwise the actual digest.
     private static Digest digest(String selector, byte[] bytes) {
         try {
             Digest expected = Digest.parse(selector);
@@ -177,6 +184,7 @@ public final class Repository {
         return false;
     }
 
+    /// Closes the response that opened a blob upload, and returns the absolute upload URL from `Location`.
     private static String uploadLocation(HttpResponse<InputStream> opened) throws IOException {
         opened.body().close();
         String location = opened.headers()
@@ -205,18 +213,22 @@ public final class Repository {
         return tags;
     }
 
+    /// Returns the repository's base path in the registry API, such as `/v2/library/nginx`.
     private String path() {
         return "/v2/" + name.path();
     }
 
+    /// Returns the registry API path of the manifest with this tag or digest.
     private String manifestPath(String selector) {
         return path() + "/manifests/" + selector;
     }
 
+    /// Returns the registry API path of a blob.
     private String blobPath(Digest digest) {
         return path() + "/blobs/" + digest;
     }
 
+    /// Returns the registry API path at which a blob upload is started.
     private String uploadsPath() {
         return path() + "/blobs/uploads/";
     }

@@ -16,8 +16,11 @@ import tools.jackson.databind.JsonNode;
 /// Reads a registry's paginated lists, where each page names the next page in the header
 /// `Link: <...>; rel="next"`.
 final class ResultPages {
+    /// Captures the next page's URL in a `Link` header.
     private static final Pattern NEXT_PAGE_LINK = Pattern.compile("<([^>]+)>;\\s*rel=\"?next\"?");
+    /// Limits the size of each page of a registry's tag or repository list.
     private static final int PAGE_BYTES_MAX = 4 << 20;
+    /// Limits the pages fetched, so that a registry cannot send an endless list.
     private static final int PAGES_MAX = 1000;
 
     private ResultPages() {}
@@ -31,6 +34,8 @@ final class ResultPages {
         }
     }
 
+    /// Follows a registry's pagination, and collects the names in the JSON `field`. `budget` limits the memory of
+    /// the result.
     private static List<String> fetchAll(RegistrySession session, String pathAndQuery, String field, ListBudget budget)
             throws IOException {
         List<String> names = new ArrayList<>();

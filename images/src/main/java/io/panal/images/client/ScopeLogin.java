@@ -19,13 +19,20 @@ import tools.jackson.databind.JsonNode;
 /// Maintains the `Authorization` header for one registry and one set of scopes: no header until the registry sends
 /// a challenge, then a password or a bearer token.
 final class ScopeLogin {
+    /// Limits how much of a registry token server's response is read.
     private static final int TOKEN_RESPONSE_BYTES_MAX = 1 << 20;
+    /// The `client_id` sent when exchanging a refresh token at a registry's token server.
     private static final String OAUTH_CLIENT_ID = "panal";
 
+    /// Sends the requests to the registry's token server.
     private final RegistryTransport transport;
+    /// The base URL and certificate policy of the registry to authenticate to.
     private final RegistryEndpoint endpoint;
+    /// The user's password or token for the registry, or anonymous access.
     private final RegistryCredentials credentials;
+    /// The permissions to request in a token, such as `repository:library/nginx:pull`.
     private final List<String> scopes;
+    /// The current value of the `Authorization` header; empty before authentication.
     private volatile Optional<String> header;
 
     /// Creates the authentication state for a session, without contacting the registry.
@@ -81,6 +88,7 @@ final class ScopeLogin {
         };
     }
 
+    /// Returns the `Authorization` value for HTTP Basic; throws if the credentials have no password.
     private String basicAuthHeader() throws RegistryException {
         if (credentials instanceof RegistryCredentials.Password password) {
             return password.basicAuthHeader();
@@ -88,6 +96,7 @@ final class ScopeLogin {
         throw new RegistryException(RegistryException.Kind.DENIED, "UNAUTHORIZED", "no basic auth credentials");
     }
 
+    /// Obtains a bearer token from the token server that the registry's challenge names.
     private String fetchToken(LoginChallenge challenge) throws IOException {
         URI realm = realm(challenge);
         transport.requireAllowed(realm, endpoint);
@@ -125,6 +134,7 @@ final class ScopeLogin {
         return realm;
     }
 
+    /// Builds the request to the token server at `realm`: an OAuth POST for a refresh token, and otherwise a GET.
     private HttpRequest.Builder buildTokenRequest(URI realm, LoginChallenge challenge) {
         String service = challenge.parameter("service");
         if (credentials instanceof RegistryCredentials.IdentityToken(String _, String token)) {
@@ -147,11 +157,13 @@ final class ScopeLogin {
         return get(realm, query);
     }
 
+    /// Builds a GET request for the token server's URL `realm`, with `query` appended.
     private static HttpRequest.Builder get(URI realm, String query) {
         String joint = realm.getRawQuery() == null ? "?" : "&";
         return HttpRequest.newBuilder(URI.create(realm + joint + query)).GET();
     }
 
+    /// Extracts and validates `token` or `access_token` from a token server's JSON response.
     private static String parseToken(byte[] bytes) throws RegistryException {
         try {
             JsonNode json = LimitedJson.read("the registry's token", bytes, TOKEN_RESPONSE_BYTES_MAX);
@@ -169,6 +181,7 @@ final class ScopeLogin {
         throw RegistryException.invalid("authorization server did not include a token in the response");
     }
 
+    /// Encodes fields as an `application/x-www-form-urlencoded` body.
     private static String encodeForm(Map<String, String> fields) {
         return fields.entrySet().stream()
                 .map(field -> field.getKey() + "=" + urlEncode(field.getValue()))

@@ -31,10 +31,15 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
         record Finished() implements Signal {}
     }
 
+    /// The longest time that a read waits for more of the response body.
     private final Duration timeout;
+    /// Passes data, failure and end-of-body events from the HTTP client's thread to the reader.
     private final LinkedBlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
+    /// The received parts of the response body that have not been read yet.
     private final Deque<ByteBuffer> unreadBuffers = new ArrayDeque<>();
+    /// Requests more data from the HTTP client, or cancels the download; null before the body starts.
     private volatile Flow.@Nullable Subscription subscription;
+    /// Indicates that the response body has ended, failed or been cancelled.
     private boolean isFinished;
 
     /// Creates a body subscriber whose reads fail after `timeout` without data.
@@ -87,6 +92,7 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
         }
     }
 
+    /// Blocks until more of the body arrives or the body ends; throws on a failure or timeout.
     private void awaitData() throws IOException {
         switch (takeSignal()) {
             case Signal.Data(List<ByteBuffer> buffers) -> {
@@ -104,6 +110,7 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
         }
     }
 
+    /// Waits for the HTTP client's next event. A timeout or interrupt cancels the download and throws.
     private Signal takeSignal() throws IOException {
         try {
             Signal signal = signals.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);

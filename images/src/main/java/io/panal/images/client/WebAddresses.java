@@ -5,6 +5,7 @@ import java.net.URISyntaxException;
 
 /// Parses and validates the URLs that a registry supplies for redirects, uploads, next pages and token servers.
 final class WebAddresses {
+    /// The highest valid port number in a URL.
     private static final int PORT_MAX = 65_535;
 
     private WebAddresses() {}
@@ -27,6 +28,7 @@ final class WebAddresses {
         throw invalid(text);
     }
 
+    /// Creates the failure for an unusable URL in a registry's response.
     private static RegistryException invalid(String text) {
         return RegistryException.invalid("the registry names an invalid address: %.200s".formatted(text));
     }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 /// Defines how the images for the applications in `examples/apps` are built from Debian's packages.
 final class ApplicationRecipes {
+    /// The content of `apache2.conf` in the WordPress image.
     private static final String APACHE_CONFIGURATION = formatLinePerWord(
                     "LoadModule %1$s_module /usr/lib/apache2/modules/mod_%1$s.so",
                     "mpm_prefork authz_core dir mime rewrite")
@@ -134,6 +135,7 @@ final class ApplicationRecipes {
         return new Recipe("patroni", "patroni", others, Recipes.INSTALL_ONLY_PACKAGES, steps, run);
     }
 
+    /// Applies `format` to each space-separated word, and returns the results as lines.
     private static String formatLinePerWord(String format, String words) {
         return Stream.of(words.split(" "))
                 .map(word -> format.formatted(word) + "\n")

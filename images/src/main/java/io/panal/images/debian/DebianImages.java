@@ -31,6 +31,7 @@ import java.util.regex.Pattern;
 /// Needs apt-get, dpkg-deb and tar on the host, and runs no containers. Each image is built once and kept in the
 /// cache directory. Two processes may build at the same time, and no image waits for another image to be packed.
 public final class DebianImages {
+    /// The key of the OCI annotation with the packaged software's version.
     private static final String VERSION_ANNOTATION = "org.opencontainers.image.version";
 
     private DebianImages() {}
@@ -97,6 +98,7 @@ public final class DebianImages {
         return new Pusher(client, image).push(order, _ -> {});
     }
 
+    /// Returns the recipe's image from the cache directory, after building the image under a lock if missing.
     private static OciLayout openOrBuild(Recipe recipe, Path cache, Consumer<String> progress) throws IOException {
         // A changed recipe gives another image.
         String fingerprint =
@@ -149,6 +151,8 @@ public final class DebianImages {
                 .orElseThrow(() -> new IOException("apt-get left out " + recipe.mainPackage()));
     }
 
+    /// Returns the OCI labels with a built image's title, version and Debian origin. `main` is the image's main
+    /// package.
     private static Map<String, String> labels(Recipe recipe, Archive main) {
         Map<String, String> labels = new LinkedHashMap<>();
         labels.put("org.opencontainers.image.title", recipe.name());
@@ -165,10 +169,12 @@ public final class DebianImages {
         return labels;
     }
 
+    /// Returns the image's version: the recipe's explicit version, or else the main package's upstream version.
     private static String version(Recipe recipe, Archive main) {
         return recipe.version().isEmpty() ? main.upstream() : recipe.version();
     }
 
+    /// Builds the OCI image configuration, without `rootfs`, from the recipe and the included Debian packages.
     private static Map<String, Object> imageConfiguration(Recipe recipe, List<Archive> archives, Instant created)
             throws IOException {
         Archive main = main(recipe, archives);

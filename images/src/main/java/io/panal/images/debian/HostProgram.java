@@ -14,15 +14,20 @@ import java.util.concurrent.TimeUnit;
 
 /// Runs an external program on the host, and waits for the program to exit.
 record HostProgram(List<String> command) {
+    /// The longest wait for an external program to exit.
     private static final int TIMEOUT_MINUTES = 10;
+    /// Limits the tail of stderr that is quoted in a failure's message.
     private static final int STDERR_CHARACTERS_MAX = 2000;
+    /// The byte offset of `e_machine`, the CPU architecture, in an ELF header.
     private static final int ELF_MACHINE_OFFSET = 18;
+    /// The `e_machine` value of an ELF executable for arm64.
     private static final int ELF_AARCH64 = 183;
 
     HostProgram {
         command = List.copyOf(command);
     }
 
+    /// Creates a command from a program's name and arguments, without running the command.
     static HostProgram of(String... words) {
         return new HostProgram(List.of(words));
     }
@@ -55,6 +60,7 @@ record HostProgram(List<String> command) {
         return text.toString();
     }
 
+    /// Runs the program to completion and discards stdout; throws on a non-zero exit code.
     void run() throws IOException {
         run(output -> output.transferTo(OutputStream.nullOutputStream()));
     }
@@ -64,10 +70,13 @@ record HostProgram(List<String> command) {
         run(ProcessBuilder.Redirect.to(file.toFile()), _ -> {});
     }
 
+    /// Runs the program to completion while `reader` consumes stdout; throws on a non-zero exit code.
     void run(Reader reader) throws IOException {
         run(ProcessBuilder.Redirect.PIPE, reader);
     }
 
+    /// Runs the program with stdout sent to `target`, and with this process's proxy settings. A non-zero exit code
+    /// throws with the end of stderr.
     private void run(ProcessBuilder.Redirect target, Reader reader) throws IOException {
         Path stderrFile = Files.createTempFile("panal", ".err");
         try {
@@ -92,6 +101,7 @@ record HostProgram(List<String> command) {
         }
     }
 
+    /// Starts the process, and reports a failure as a tool missing from the host.
     private Process start(ProcessBuilder builder) throws IOException {
         try {
             return builder.start();
@@ -103,6 +113,7 @@ record HostProgram(List<String> command) {
         }
     }
 
+    /// Waits for the process to exit; throws after the timeout or on an interrupt.
     private void await(Process process) throws IOException {
         try {
             if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {

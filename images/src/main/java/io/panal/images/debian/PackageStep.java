@@ -54,6 +54,7 @@ sealed interface PackageStep {
     ///
     /// @param name the name of the resource, relative to this class
     record Script(String at, String name) implements PackageStep {
+        /// Reads the script's content from the classpath.
         String text() throws IOException {
             try (InputStream text = Objects.requireNonNull(PackageStep.class.getResourceAsStream(name), name)) {
                 return new String(text.readAllBytes(), StandardCharsets.UTF_8);
@@ -91,6 +92,7 @@ sealed interface PackageStep {
         }
     }
 
+    /// Copies a file with attributes, creating parent directories; does nothing if the source is missing.
     private static void copy(Path from, Path to) throws IOException {
         if (Files.exists(from)) {
             Files.createDirectories(to.resolveSibling("."));
@@ -98,12 +100,14 @@ sealed interface PackageStep {
         }
     }
 
+    /// Creates or replaces the symlink `at` with the target `to`, creating parent directories.
     private static void link(Path at, String to) throws IOException {
         Files.createDirectories(at.resolveSibling("."));
         Files.deleteIfExists(at);
         Files.createSymbolicLink(at, Path.of(to));
     }
 
+    /// Creates a symlink in the image's directory `at` to each file under `root` that matches `glob`.
     private static void linkAll(Path root, String at, String glob) throws IOException {
         PathMatcher pattern = root.getFileSystem().getPathMatcher("glob:" + glob);
         try (Stream<Path> files = Files.walk(root)) {
@@ -114,6 +118,7 @@ sealed interface PackageStep {
         }
     }
 
+    /// Creates a directory with permissions such as `rwxr-xr-x`; a leading `t` adds the sticky bit.
     private static void createDirectory(Path at, String mode) throws IOException {
         Files.createDirectories(at);
         boolean isSticky = mode.startsWith("t");
@@ -123,6 +128,7 @@ sealed interface PackageStep {
         }
     }
 
+    /// Sets a file's UID and GID to `id`, but only if root owns the file.
     private static void setOwner(Path at, int id) throws IOException {
         if (Integer.valueOf(0).equals(Files.getAttribute(at, "unix:uid"))) {
             Files.setAttribute(at, "unix:uid", id);
@@ -130,6 +136,7 @@ sealed interface PackageStep {
         }
     }
 
+    /// Joins the text files of the directory `from`, sorted by name, into the file `to`.
     private static void concatenateFiles(Path from, Path to) throws IOException {
         StringBuilder text = new StringBuilder();
         for (Path file : Directories.list(from).stream().sorted().toList()) {
@@ -139,6 +146,7 @@ sealed interface PackageStep {
         Files.writeString(to, text);
     }
 
+    /// Writes an executable text file, creating parent directories.
     private static void writeScript(Path at, String text) throws IOException {
         Files.createDirectories(at.resolveSibling("."));
         Files.writeString(at, text);
@@ -185,6 +193,7 @@ sealed interface PackageStep {
         }
     }
 
+    /// Creates a symlink to `/bin/busybox` for each applet that the image's root file system lacks.
     private static void linkBusyboxApplets(Path root) throws IOException {
         List<String> names = HostProgram.ofAnyArchitecture(root.resolve("bin/busybox"), "--list-full")
                 .output()

@@ -19,9 +19,11 @@ import java.util.regex.Pattern;
 ///
 /// Apt is run with the dpkg status of an empty machine, so that the result includes all dependencies.
 final class Packages {
+    /// Captures the file, package name and version in a line of `apt-get --print-uris`.
     private static final Pattern PRINT_URIS_LINE =
             Pattern.compile("'\\S+' (?<file>(?<name>[a-z0-9][a-z0-9+.-]*)_(?<version>[^_ ]+)_[a-z0-9]+\\.deb) ");
 
+    /// The private apt cache, with the downloaded `.deb` files and an empty dpkg status.
     private final Path directory;
 
     /// Prepares a private apt cache with an empty dpkg status file.
@@ -44,6 +46,8 @@ final class Packages {
             return revision < 0 ? plain : plain.substring(0, revision);
         }
 
+        /// Parses a line of `apt-get --print-uris` into a package whose file belongs in the directory
+        /// `archives`.
         private static Archive of(String line, Path archives) throws IOException {
             Matcher match = PRINT_URIS_LINE.matcher(line);
             if (!match.lookingAt()) {
@@ -92,6 +96,7 @@ final class Packages {
         }
     }
 
+    /// Queries apt for the recipe's packages and all dependencies, without downloading.
     private List<Archive> listWithDependencies(Recipe recipe) throws IOException {
         List<Archive> archives = new ArrayList<>();
         // Apt lists only packages that it has not downloaded, so it gets a directory that stays empty.
@@ -107,6 +112,9 @@ final class Packages {
         return archives;
     }
 
+    /// Builds an `apt-get install` command for the recipe's packages, using the private cache.
+    ///
+    /// @param action the option `--download-only` or `--print-uris`
     private HostProgram aptInstallCommand(Recipe recipe, String archiveDirectory, String action) {
         List<String> words = new ArrayList<>(List.of(
                 "apt-get",

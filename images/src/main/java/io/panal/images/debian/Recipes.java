@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /// Defines the recipes of the images that Panal can build from Debian's packages.
 final class Recipes {
+    /// The default `PATH` environment variable of the built images.
     static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /// The packages that provide a shell, basic tools, and the users and libraries that all Debian packages need.
@@ -142,6 +143,7 @@ final class Recipes {
         return new Recipe("registry", "docker-registry", others, INSTALL_ONLY_PACKAGES, steps, run);
     }
 
+    /// Returns the recipe that builds a substitute for the `postgres` image from Debian's packages.
     private static Recipe postgres() {
         List<PackageStep> steps = new ArrayList<>(BASE_STEPS);
         steps.addAll(List.of(

@@ -19,10 +19,13 @@ import java.util.stream.Stream;
 ///
 /// The scripts are not executed, because that would require running the packages' programs inside the new root.
 final class RootDirectory {
+    /// The top-level directories that are symlinks into `/usr` in the image.
     private static final List<String> USR_MERGED_DIRECTORIES = List.of("bin", "sbin", "lib", "lib64");
+    /// The documentation, locale and cache directories that are deleted from built images.
     private static final List<String> EXCLUDED_DIRECTORIES =
             List.of("usr/share/locale", "usr/share/man", "usr/share/info", "usr/share/lintian", "var/cache/ldconfig");
 
+    /// The host directory in which the image's root file system is assembled.
     private final Path root;
 
     private RootDirectory(Path root) {
@@ -66,7 +69,8 @@ final class RootDirectory {
         return new RootDirectory(root);
     }
 
-    /// Applies the steps, runs `ldconfig` if this process is root, and removes documentation and similar files.
+    /// Finishes an image's root file system. Runs the steps that emulate Debian's maintainer scripts, runs
+    /// `ldconfig` if this process is root, and removes documentation and similar files.
     void configure(List<PackageStep> steps) throws IOException {
         for (PackageStep step : steps) {
             step.run(root);
@@ -100,6 +104,7 @@ final class RootDirectory {
 
     /// Finds the latest modification time of the regular files in a directory tree.
     private static final class LatestModificationVisitor extends SimpleFileVisitor<Path> {
+        /// The latest modification time seen so far, in seconds since 1970.
         private long seconds;
 
         @Override
@@ -124,10 +129,12 @@ final class RootDirectory {
         new HostProgram(words).run(reader);
     }
 
+    /// Returns whether this process runs as root, judging by the owner of the unpacked directory.
     private boolean isRootUser() throws IOException {
         return Integer.valueOf(0).equals(Files.getAttribute(root, "unix:uid"));
     }
 
+    /// Deletes all files in the image's `/usr/share/doc` except the `copyright` files.
     private void keepCopyrightsOnly() throws IOException {
         Path documents = root.resolve("usr/share/doc");
         if (!Files.exists(documents)) {

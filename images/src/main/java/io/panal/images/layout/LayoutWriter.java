@@ -24,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Writes a single-layer image as an OCI image layout into an empty directory: first the layer, then the
 /// configuration, then the manifest and the index.
 public final class LayoutWriter {
+    /// The root directory of the OCI image layout being written.
     private final Path directory;
 
     /// Creates a writer for an OCI image layout in `directory`, and creates the directory for blobs.
@@ -91,6 +92,7 @@ public final class LayoutWriter {
         return OciLayout.open(directory);
     }
 
+    /// Serializes a document, stores the result under the digest, and returns the descriptor.
     private Descriptor writeJsonBlob(String mediaType, Map<String, Object> json) throws IOException {
         byte[] bytes = serialize(json).getBytes(StandardCharsets.UTF_8);
         Descriptor blob = Descriptor.of(mediaType, bytes);
@@ -98,6 +100,7 @@ public final class LayoutWriter {
         return blob;
     }
 
+    /// Returns an OCI descriptor's media type, digest and size as JSON fields.
     private static Map<String, Object> json(Descriptor descriptor) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("mediaType", descriptor.mediaType());
@@ -106,6 +109,7 @@ public final class LayoutWriter {
         return fields;
     }
 
+    /// Converts the map to a JSON string.
     private static String serialize(Map<String, Object> json) {
         return JsonMapper.shared().writeValueAsString(json);
     }

@@ -46,6 +46,7 @@ public record OciLayout(Path directory, Descriptor manifest) implements ContentS
         return bytes;
     }
 
+    /// Returns a blob's file in an OCI layout: `blobs/ALGORITHM/HEX`.
     static Path blobPath(Path directory, Digest digest) {
         return directory.resolve("blobs").resolve(digest.algorithm()).resolve(digest.hex());
     }

@@ -4,6 +4,7 @@ import java.util.Arrays;
 
 /// A small immutable byte array that is compared by content.
 public final class Bytes {
+    /// The wrapped bytes, which are never modified or exposed.
     private final byte[] content;
 
     private Bytes(byte[] content) {

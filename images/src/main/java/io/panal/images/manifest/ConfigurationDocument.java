@@ -17,7 +17,9 @@ public final class ConfigurationDocument {
     /// The maximum size of an image's JSON configuration.
     public static final int LARGEST_BYTES = 1 << 20;
 
+    /// The key for the configuration's top-level JSON object in [#FIELDS_BY_OBJECT].
     private static final String ROOT_OBJECT = "";
+    /// The canonical spelling of the fields in an image's `config` and `container_config` objects.
     private static final List<String> CONTAINER_CONFIG_FIELDS = List.of(
             "ArgsEscaped",
             "Cmd",
@@ -84,6 +86,8 @@ public final class ConfigurationDocument {
         return document;
     }
 
+    /// Returns the JSON with known field names in canonical letter case, recursively. `objectName` selects the
+    /// known names.
     private static JsonNode normalizeFieldNames(String objectName, JsonNode node) {
         List<String> names = FIELDS_BY_OBJECT.get(objectName);
         if (names != null && node instanceof ArrayNode list) {

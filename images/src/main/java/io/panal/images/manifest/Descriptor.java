@@ -35,6 +35,7 @@ public record Descriptor(
         return new Descriptor(mediaType, Digest.of(bytes), bytes.length);
     }
 
+    /// Parses an OCI descriptor; throws if the size or digest is missing or invalid.
     static Descriptor read(JsonNode json) throws IOException {
         try {
             long size = json.path("size").asLong(-1);
@@ -53,6 +54,7 @@ public record Descriptor(
         }
     }
 
+    /// Parses the `platform` object of an OCI descriptor; empty if absent.
     private static Optional<Platform> platform(JsonNode json) {
         if (!json.isObject()) {
             return Optional.empty();
@@ -63,6 +65,7 @@ public record Descriptor(
                 json.path("variant").asString("")));
     }
 
+    /// Returns the `annotations` of a manifest or descriptor; empty if absent.
     static Map<String, String> annotationsOf(JsonNode json) {
         Map<String, String> annotations = new LinkedHashMap<>();
         json.path("annotations")

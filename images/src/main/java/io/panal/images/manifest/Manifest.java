@@ -89,6 +89,7 @@ public sealed interface Manifest {
                         : "unsupported manifest media type: " + (type.isEmpty() ? "none" : type));
     }
 
+    /// Parses an untrusted manifest within the size limits; throws unless the result is a JSON object.
     private static JsonNode parseJsonObject(byte[] bytes) throws IOException {
         try {
             JsonNode json = LimitedJson.read("the manifest", bytes, LARGEST_BYTES);
@@ -103,6 +104,7 @@ public sealed interface Manifest {
         throw new IOException("manifest is not a JSON object");
     }
 
+    /// Determines the type of a manifest without `mediaType`, from the `Content-Type` or else from the fields.
     private static String inferMediaType(JsonNode json, String contentType) {
         String plain = contentType.split(";", 2)[0].trim();
         if (MediaType.MANIFESTS.contains(plain)) {
@@ -117,6 +119,7 @@ public sealed interface Manifest {
                 : plain;
     }
 
+    /// Parses a JSON array of OCI descriptors, such as `layers`.
     private static List<Descriptor> descriptors(JsonNode array) throws IOException {
         List<Descriptor> descriptors = new ArrayList<>();
         for (JsonNode one : array) {

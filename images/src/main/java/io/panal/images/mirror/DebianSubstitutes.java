@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 ///
 /// @param cache the directory for the built images
 public record DebianSubstitutes(Path cache) implements Substitutes {
+    /// The key of the OCI annotation that states how a substitute image was built.
     private static final String DESCRIPTION_ANNOTATION = "org.opencontainers.image.description";
 
     @Override
@@ -24,6 +25,7 @@ public record DebianSubstitutes(Path cache) implements Substitutes {
         return image.isEmpty() ? Optional.empty() : Optional.of(substitute(image.get()));
     }
 
+    /// Wraps a locally built image as a stand-in for a Docker Hub image, with a description of the origin.
     private static Substitute substitute(OciLayout image) throws IOException {
         String origin =
                 image.image().descriptor().annotations().getOrDefault(DESCRIPTION_ANNOTATION, "an image made here");

@@ -29,11 +29,17 @@ public final class PublicImages implements Upstream {
     /// The time for which a resolved tag is cached, and for which an unreachable public registry is not retried.
     private static final Duration CACHE_VALIDITY = Duration.ofMinutes(1);
 
+    /// Pulls from Docker Hub, and pushes to the mirror.
     private final RegistryClient client;
+    /// The directory for substitute images built from Debian packages.
     private final Path cache;
+    /// The maximum image size and minimum free space for the mirror's downloads.
     private final MirrorDiskLimits diskLimits;
+    /// The time source for cache expiry and retry delays.
     private final InstantSource clock;
+    /// The digests recently resolved at Docker Hub, by `path:tag`.
     private final Map<String, CachedTag> tagCache = new ConcurrentHashMap<>();
+    /// The time until which Docker Hub is not contacted, after being unreachable.
     private volatile Instant skipRegistryUntil = Instant.MIN;
 
     /// The digest that a tag had in the public registry, and the time at which this cache entry expires.
@@ -98,6 +104,8 @@ public final class PublicImages implements Upstream {
         return Optional.of(content.target().digest());
     }
 
+    /// Builds a stand-in for a Docker Hub image from Debian packages, and pushes the result to the mirror. Does
+    /// nothing without a recipe.
     private void buildAndPushSubstitute(String path, String tag, Reference mirrorName) throws IOException {
         Optional<OciLayout> image = DebianImages.find(path, tag, cache, _ -> {});
         if (image.isPresent()) {

@@ -21,6 +21,7 @@ import java.util.Map;
 record RemoteContent(
         Repository repository, Descriptor target, Map<Digest, Manifest> manifests, Map<Digest, Descriptor> blobs)
         implements ContentSource {
+    /// Downloads a tag's manifests, and lists the blobs for this host's platform without fetching the blobs.
     static RemoteContent of(Repository repository, String tag) throws IOException {
         Map<Digest, Manifest> manifests = new HashMap<>();
         Map<Digest, Descriptor> blobs = new HashMap<>();

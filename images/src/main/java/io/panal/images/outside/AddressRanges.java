@@ -40,6 +40,7 @@ public final class AddressRanges {
                 .isPresent();
     }
 
+    /// Returns an IP address as a number, without the lowest `hostBits` bits.
     private static BigInteger networkPrefix(byte[] address, int hostBits) {
         return new BigInteger(1, address).shiftRight(hostBits);
     }

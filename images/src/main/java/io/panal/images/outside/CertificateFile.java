@@ -21,7 +21,8 @@ record CertificateFile(Path path, Map<String, Object> version) {
         version = Map.copyOf(version);
     }
 
-    /// Returns the current version of the file at `path`; empty unless the path leads to a readable regular file.
+    /// Captures a certificate or key file's path and metadata, so that a later change of the file can be detected.
+    /// Returns empty unless `path` leads to a readable regular file.
     static Optional<CertificateFile> at(Path path) {
         try {
             Map<String, Object> version = Files.readAttributes(path, "unix:isRegularFile,dev,ino,size,ctime");
@@ -62,6 +63,7 @@ record CertificateFile(Path path, Map<String, Object> version) {
         return found;
     }
 
+    /// Parses the certificates in a PEM block; returns an empty list if the block is invalid.
     private static List<X509Certificate> parseOrSkip(String block) {
         try {
             return Pem.certificates(block);

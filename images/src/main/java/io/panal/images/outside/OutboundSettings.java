@@ -7,6 +7,7 @@ import java.util.Map;
 
 /// Holds the HTTP proxies, trusted CAs and client certificates for connections to servers outside the swarm.
 public final class OutboundSettings {
+    /// Docker's standard directory for per-registry CA and client certificates.
     private static final Path DOCKER_CERTIFICATES_DIRECTORY = Path.of("/etc/docker/certs.d");
 
     /// The process-wide settings, taken from the environment variables and the daemon's overrides.
@@ -18,7 +19,9 @@ public final class OutboundSettings {
         System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
     }
 
+    /// The environment variables from which proxy and CA settings are read.
     private final Map<String, String> environment;
+    /// The directory with per-registry certificates, normally `/etc/docker/certs.d`.
     private final Path certificates;
 
     /// Creates settings from environment variables and a directory like `/etc/docker/certs.d`.
@@ -66,10 +69,12 @@ public final class OutboundSettings {
         return variables;
     }
 
+    /// Returns the locator of the host's trusted CA files, honouring `SSL_CERT_FILE` and `SSL_CERT_DIR`.
     SystemCas systemCas() {
         return new SystemCas(environment);
     }
 
+    /// Returns the directory with per-registry certificates, normally `/etc/docker/certs.d`.
     Path certificates() {
         return certificates;
     }

@@ -17,10 +17,14 @@ import java.util.stream.Stream;
 ///
 /// Only `localhost` and loopback addresses are exempt by default. Source: Go's package `httpproxy`.
 public final class Proxies {
+    /// Splits a `NO_PROXY` entry of the form `host:port`.
     private static final Pattern HOST_WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d+)");
 
+    /// The value of `HTTPS_PROXY`; empty if unset.
     private final String httpsProxy;
+    /// The value of `HTTP_PROXY`; empty if unset.
     private final String httpProxy;
+    /// The lower-case hosts, domains and CIDR ranges from `NO_PROXY`, which bypass the proxy.
     private final List<String> noProxyEntries;
 
     Proxies(Map<String, String> environment) {
@@ -61,14 +65,17 @@ public final class Proxies {
         return isUsedFor(url) ? Optional.of(ProxyServer.parse(proxyAddressFor(url))) : Optional.empty();
     }
 
+    /// Returns the proxy configured for the URL's scheme, ignoring `NO_PROXY`; empty if unset.
     private String proxyAddressFor(URI url) {
         return isTls(url) ? httpsProxy : httpProxy;
     }
 
+    /// Returns whether the URL's scheme is `https`.
     static boolean isTls(URI url) {
         return "https".equalsIgnoreCase(url.getScheme());
     }
 
+    /// Returns whether a `NO_PROXY` entry, which may be `*` or have a port, exempts this host and port.
     private static boolean matchesNoProxyEntry(String entry, String host, int port) {
         Matcher parts = HOST_WITH_PORT.matcher(entry);
         if (parts.matches()) {
@@ -116,6 +123,8 @@ public final class Proxies {
         return variables;
     }
 
+    /// Returns a proxy setting as a well-formed URL for child processes, or with the credentials masked if
+    /// unparsable.
     private static String normalizeProxyUrl(String setting) {
         try {
             return ProxyServer.parse(setting).url();

@@ -19,9 +19,12 @@ record ProxyServer(String scheme, String host, int port, Optional<String> login)
     private static final Pattern ADDRESS = Pattern.compile(
             "(?s)(?:([a-zA-Z0-9]+)://)?(?:(.*)@)?([\\w.-]+|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?(?:/[^@]*)?");
 
+    /// Matches a `%XX` escape in a proxy's credentials.
     private static final Pattern PERCENT_ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
+    /// The highest valid port number.
     private static final int PORT_MAX = 65_535;
 
+    /// Parses a proxy address of the form `[SCHEME://][USER:PASSWORD@]HOST[:PORT]`. The scheme defaults to `http`.
     static ProxyServer parse(String text) throws IOException {
         Matcher parts = ADDRESS.matcher(text.strip());
         if (!parts.matches() || (parts.group(4) != null && Integer.parseInt(parts.group(4)) > PORT_MAX)) {
@@ -41,6 +44,7 @@ record ProxyServer(String scheme, String host, int port, Optional<String> login)
                 Optional.ofNullable(parts.group(2)).map(ProxyServer::percentDecode));
     }
 
+    /// Decodes the `%XX` escapes in `USER:PASSWORD` to a character per byte, and adds a missing colon.
     private static String percentDecode(String login) {
         String bytes = new String(login.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         return PERCENT_ESCAPE
@@ -55,8 +59,8 @@ record ProxyServer(String scheme, String host, int port, Optional<String> login)
                 text -> "Basic " + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    /// Returns the proxy's URL with percent-encoded credentials, which every program can parse. A program would
-    /// print an unparsable URL, including the password.
+    /// Returns the proxy's URL, for use by other programs. The credentials are percent-encoded, because a program
+    /// that cannot parse the URL would print the URL with the password.
     String url() {
         String escaped = login.map(text -> URLEncoder.encode(text, StandardCharsets.ISO_8859_1)
                                 .replace("+", "%20")

@@ -20,6 +20,7 @@ import javax.net.ssl.KeyManager;
 /// A snapshot of one registry's directory in `certs.d`: CA certificates in `*.crt`, and client certificates in
 /// `NAME.cert` with `NAME.key`.
 record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
+    /// The value for a registry without any files in `certs.d`.
     static final RegistryCertificates NONE = new RegistryCertificates(List.of(), List.of());
 
     RegistryCertificates {
@@ -64,6 +65,7 @@ record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
         return new RegistryCertificates(caFiles, clients);
     }
 
+    /// Returns the current version of a certificate or key file; throws unless the file is readable.
     private static CertificateFile requireReadableFile(Path path) throws SettingsException {
         return CertificateFile.at(path)
                 .orElseThrow(() -> new SettingsException(path + " is not a readable file: replace or remove it"));
@@ -87,6 +89,7 @@ record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
         return entries.isEmpty() ? Optional.empty() : Optional.of(TlsContexts.keys(entries));
     }
 
+    /// Reads a PEM certificate chain and private key, and verifies that the key matches.
     private static TlsContexts.CertifiedKey loadClientCertificate(Pair pair) throws IOException {
         List<X509Certificate> chain = Pem.certificates(pair.chain().text());
         if (chain.isEmpty()) {

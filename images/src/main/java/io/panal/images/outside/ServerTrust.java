@@ -19,8 +19,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// Like Docker, and unlike the JDK alone, this trust manager enforces a root's own validity period and name
 /// constraints.
 final class ServerTrust extends X509ExtendedTrustManager {
+    /// The OID of the X.509 extension that limits the names for which a CA may sign.
     private static final String NAME_CONSTRAINTS_OID = "2.5.29.30";
 
+    /// The trusted root CA certificates.
     private final List<X509Certificate> roots;
 
     ServerTrust(List<X509Certificate> roots) {
@@ -47,6 +49,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
         }
     }
 
+    /// Returns whether any certificate in the chain names `root` as the issuer. Verifies no signature.
     private static boolean hasIssued(X509Certificate root, X509Certificate[] chain) {
         return Stream.of(chain)
                 .anyMatch(certificate -> certificate.getIssuerX500Principal().equals(root.getSubjectX500Principal()));
@@ -67,6 +70,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
                 : Optional.of("its CA \"%s\" may not sign for its names".formatted(root.getSubjectX500Principal()));
     }
 
+    /// Returns whether the root CA's X.509 name constraints, if any, permit the server certificate's names.
     private static boolean satisfiesNameConstraints(X509Certificate root, X509Certificate server) {
         byte[] wrapped = root.getExtensionValue(NAME_CONSTRAINTS_OID);
         if (wrapped == null) {

@@ -13,9 +13,12 @@ import java.util.stream.Stream;
 ///
 /// Source: the locations that Go's `crypto/x509`, and therefore dockerd, searches on Linux.
 final class SystemCas {
+    /// The environment variable that overrides the path of the system's CA bundle.
     static final String FILE_VARIABLE = "SSL_CERT_FILE";
+    /// The environment variable that overrides the system's CA directories.
     static final String DIRECTORIES_VARIABLE = "SSL_CERT_DIR";
 
+    /// The CA bundle paths of common Linux distributions; the first readable file is used.
     private static final List<String> DEFAULT_BUNDLES = List.of(
             "/etc/ssl/certs/ca-certificates.crt",
             "/etc/pki/tls/certs/ca-bundle.crt",
@@ -23,9 +26,12 @@ final class SystemCas {
             "/etc/pki/tls/cacert.pem",
             "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
             "/etc/ssl/cert.pem");
+    /// The colon-separated CA directories used without `SSL_CERT_DIR`.
     private static final String DEFAULT_DIRECTORIES = "/etc/ssl/certs:/etc/pki/tls/certs";
 
+    /// The candidate paths of the CA bundle; the first readable file is used.
     private final List<String> bundles;
+    /// The directories whose files are all read as trusted CA certificates.
     private final List<String> directories;
 
     SystemCas(Map<String, String> environment) {

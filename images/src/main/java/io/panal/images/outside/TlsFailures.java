@@ -19,6 +19,7 @@ import javax.net.ssl.SSLException;
 /// Translates a failed TLS handshake into an error message that begins with docker's wording and ends with a
 /// remedy.
 public final class TlsFailures {
+    /// The start of docker's error message for a rejected server certificate.
     private static final String VERIFICATION_FAILURE_PREFIX = "tls: failed to verify certificate: x509: ";
 
     /// The part of an error message that explains where to install a CA certificate that applies to all servers.
@@ -82,6 +83,7 @@ public final class TlsFailures {
         return causes(failure).stream().anyMatch(TlsFailures::indicatesUnknownCa);
     }
 
+    /// Returns whether this exception means that no trusted CA has signed the server's certificate.
     private static boolean indicatesUnknownCa(Throwable cause) {
         return switch (cause) {
             case CertPathBuilderException _ -> true;
@@ -96,6 +98,7 @@ public final class TlsFailures {
         };
     }
 
+    /// Returns the name of the TLS alert with which the server rejected the client, such as `unknown_ca`, if any.
     private static Optional<String> findRejectionAlert(List<Throwable> causes) {
         return causes.stream()
                 .filter(SSLException.class::isInstance)
@@ -105,6 +108,7 @@ public final class TlsFailures {
                 .findFirst();
     }
 
+    /// Returns the exception followed by the whole chain of causes.
     private static List<Throwable> causes(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
     }

@@ -37,14 +37,20 @@ import javax.net.ssl.SSLContext;
 ///
 /// Each request checks whether the certificate files have changed, so a change needs no restart.
 public final class WebClient implements AutoCloseable {
+    /// The HTTP status with which a proxy rejects missing or wrong credentials.
     private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
     /// The prefix of the JDK's message when a proxy rejects `CONNECT`; the status follows.
     private static final String TUNNEL_REFUSED = "Tunnel failed, got: ";
 
+    /// The host's proxy and certificate settings for outgoing connections.
     private final OutboundSettings settings;
+    /// Selects the HTTP proxy for each URL.
     private final Proxies proxies;
+    /// Limits the TCP connect and the TLS handshake.
     private final Duration connectTimeout;
+    /// The executor that all cached JDK HTTP clients share.
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    /// Caches a JDK HTTP client for each combination of proxy and TLS settings.
     private final Map<ClientKey, CachedClient> clients = new HashMap<>();
 
     /// Selects the trusted CAs and the client certificates for a request.
@@ -85,6 +91,7 @@ public final class WebClient implements AutoCloseable {
         return !RegistryCertificates.scan(certificateDirectory(registry)).equals(RegistryCertificates.NONE);
     }
 
+    /// Returns the registry's subdirectory of `certs.d`.
     private Path certificateDirectory(URI registry) {
         return RegistryCertificates.directory(settings.certificates(), registry);
     }
@@ -126,6 +133,7 @@ public final class WebClient implements AutoCloseable {
         };
     }
 
+    /// Waits for a response, and polls `isStalled` each second. A stall cancels the request with a timeout error.
     private static <T> T await(CompletableFuture<T> response, BooleanSupplier isStalled)
             throws IOException, InterruptedException, ExecutionException {
         try {
@@ -163,6 +171,8 @@ public final class WebClient implements AutoCloseable {
         };
     }
 
+    /// Rewrites a failure to reach or tunnel through the proxy as a message for users. Returns other failures
+    /// unchanged.
     private static IOException translateProxyFailure(IOException failure, ProxyServer proxy) {
         String message = String.valueOf(failure.getMessage());
         if (message.equals(TUNNEL_REFUSED + 401)) {
@@ -186,6 +196,7 @@ public final class WebClient implements AutoCloseable {
         };
     }
 
+    /// Creates the error for missing or rejected proxy credentials.
     private static SettingsException proxyAuthenticationFailure(ProxyServer proxy) {
         return new SettingsException(
                 proxy.login().isPresent()
@@ -230,6 +241,8 @@ public final class WebClient implements AutoCloseable {
                 TlsContexts.of(Optional.empty(), new ServerTrust(List.copyOf(roots))));
     }
 
+    /// Creates the TLS context with the registry's client certificates. Trusts the system's and the registry's
+    /// CAs, or any server if verification is off.
     private static SSLContext context(ClientKey route, List<CertificateFile> system, RegistryCertificates ofRegistry)
             throws IOException {
         if (!route.isChecked()) {
@@ -245,6 +258,8 @@ public final class WebClient implements AutoCloseable {
         return TlsContexts.of(ofRegistry.keys(), new ServerTrust(List.copyOf(roots)));
     }
 
+    /// Creates a JDK HTTP/1.1 client with the key's proxy and this TLS context. Rejects a proxy that is not
+    /// `http://`.
     private HttpClient build(ClientKey route, SSLContext context) throws IOException {
         if (route.proxy().isPresent() && !route.proxy().get().scheme().equals("http")) {
             throw new SettingsException("Panal cannot use the proxy %s by %s: name one that begins with http://"

@@ -19,6 +19,7 @@ import java.util.Optional;
 
 /// Delivers one webhook request to an alert receiver, with this host's proxies and CAs.
 public final class Webhooks {
+    /// The longest wait for an alert receiver to connect and respond.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /// The HTTP statuses that indicate an overloaded or unavailable receiver, rather than a rejected message.
     private static final List<Integer> TRANSIENT_STATUSES = List.of(429, 502, 503, 504);
@@ -60,10 +61,13 @@ public final class Webhooks {
         }
     }
 
+    /// Creates the result for a webhook that did not reach the alert receiver.
     private static Optional<Failure> unreachableFailure(String reason) {
         return Optional.of(new Failure(reason, false));
     }
 
+    /// Builds the webhook request: a JSON POST, or a GET for an empty body. Adds Basic authentication from the
+    /// URL, and Alertmanager's default path.
     private static HttpRequest request(Receiver receiver, byte[] body) {
         URI address = URI.create(receiver.address());
         boolean lacksPath = receiver.format() == AlertFormat.ALERTMANAGER

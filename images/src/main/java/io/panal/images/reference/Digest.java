@@ -15,8 +15,10 @@ import java.util.regex.Pattern;
 /// @param algorithm the hash algorithm: `sha256`, `sha384` or `sha512`
 /// @param hex the hash in lower-case hexadecimal digits, with the algorithm's length
 public record Digest(String algorithm, String hex) {
+    /// Matches the general form `algorithm:hex`, without checking the algorithm or length.
     private static final Pattern DIGEST_SYNTAX =
             Pattern.compile("[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]+");
+    /// Matches the lower-case hexadecimal digits that a valid digest requires.
     private static final Pattern LOWER_HEX = Pattern.compile("[0-9a-f]+");
 
     /// Parses a digest of the form `algorithm:hex`.
@@ -88,6 +90,7 @@ public record Digest(String algorithm, String hex) {
         return algorithm + ":" + hex;
     }
 
+    /// Returns a new `MessageDigest` for an algorithm name such as `SHA-256`.
     private static MessageDigest hasher(String name) {
         try {
             return MessageDigest.getInstance(name.toUpperCase(Locale.ROOT));

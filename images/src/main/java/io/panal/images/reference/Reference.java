@@ -19,19 +19,30 @@ public record Reference(String domain, String path, Optional<String> tag, Option
 
     /// The host that serves the registry API for `docker.io`.
     public static final String DEFAULT_HOST = "registry-1.docker.io";
+    /// Limits the characters of an image's repository path.
     private static final int PATH_LENGTH_MAX = 255;
 
+    /// The regular expression for a single DNS label of a registry's host name.
     private static final String DOMAIN_PART = "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])";
+    /// The regular expression for a registry's host name or IP address, with an optional port.
     private static final String DOMAIN =
             "(?:" + DOMAIN_PART + "(?:\\." + DOMAIN_PART + ")*|\\[(?:[a-fA-F0-9:]+)\\])(?::[0-9]+)?";
+    /// The regular expression for a single segment of an image's repository path.
     private static final String PATH_PART = "[a-z0-9]+(?:(?:[._]|__|[-]+)[a-z0-9]+)*";
+    /// The regular expression for an image's repository path, such as `library/nginx`.
     private static final String PATH = PATH_PART + "(?:/" + PATH_PART + ")*";
+    /// The regular expression for an image tag.
     private static final String TAG = "[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}";
+    /// The regular expression for the `algorithm:hex` digest in an image reference.
     private static final String DIGEST = "[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}";
+    /// Splits a fully qualified image reference into domain, path, tag and digest.
     private static final Pattern REFERENCE = Pattern.compile(
             "(?<domain>" + DOMAIN + ")/(?<path>" + PATH + ")(?::(?<tag>" + TAG + "))?(?:@(?<digest>" + DIGEST + "))?");
+    /// Matches a bare image id, which is not allowed as a repository name.
     private static final Pattern IMAGE_ID = Pattern.compile("[a-f0-9]{64}");
+    /// Validates a repository path on its own, outside an image reference.
     private static final Pattern WHOLE_PATH = Pattern.compile(PATH);
+    /// Validates a tag on its own, outside an image reference.
     private static final Pattern WHOLE_TAG = Pattern.compile(TAG);
 
     /// Parses an image name as a user writes the name, and expands short forms such as `nginx` to
@@ -55,6 +66,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
         return of(matcher);
     }
 
+    /// Builds an image reference from a match of [#REFERENCE], and validates the path length and digest.
     private static Reference of(Matcher matcher) throws InvalidReferenceException {
         String path = matcher.group("path");
         if (path.length() > PATH_LENGTH_MAX) {
@@ -136,6 +148,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
         return name() + tagAndDigestSuffix();
     }
 
+    /// Returns `:tag@digest`, omitting any absent part.
     private String tagAndDigestSuffix() {
         return tag.map(name -> ":" + name).orElse("")
                 + digest.map(exact -> "@" + exact).orElse("");

@@ -14,10 +14,13 @@ import java.util.regex.Pattern;
 /// Serves the registry's HTTP endpoints for blobs: monolithic and chunked uploads, downloads, and mounts from
 /// other repositories.
 final class BlobEndpoints {
+    /// Captures the first and last byte offsets in the `Content-Range` of an uploaded chunk.
     private static final Pattern CONTENT_RANGE_HEADER =
             Pattern.compile("(?:bytes[ =])?([0-9]{1,18})-([0-9]{1,18})(?:/.*)?");
+    /// Captures the optional start and end in the `Range` header of a blob download.
     private static final Pattern RANGE_HEADER = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
 
+    /// The registry's stored blobs and open uploads.
     private final RegistryStorage storage;
 
     BlobEndpoints(RegistryStorage storage) {
@@ -45,6 +48,7 @@ final class BlobEndpoints {
         }
     }
 
+    /// Responds with 204 and the byte range received so far, for the upload `id` in the repository `name`.
     void reportUploadProgress(RegistryExchange exchange, String name, String id) throws IOException, RegistryFailure {
         respondWithUploadStatus(exchange, 204, name, id);
     }
@@ -109,6 +113,7 @@ final class BlobEndpoints {
         exchange.respondWithFile(206, ranged, file, from, last - from + 1);
     }
 
+    /// Responds with the URL, id and received byte range of an open blob upload.
     private void respondWithUploadStatus(RegistryExchange exchange, int status, String name, String id)
             throws IOException, RegistryFailure {
         long length = storage.uploads().length(id);
@@ -118,12 +123,14 @@ final class BlobEndpoints {
                 Map.of("Location", location, "Docker-Upload-UUID", id, "Range", "0-" + Math.max(0, length - 1)));
     }
 
+    /// Responds with 201 and the URL of the blob stored in the repository `name`.
     private static void respondCreated(RegistryExchange exchange, String name, Digest digest) throws IOException {
         exchange.respond(
                 201,
                 Map.of("Location", "/v2/" + name + "/blobs/" + digest, "Docker-Content-Digest", digest.toString()));
     }
 
+    /// Parses a digest from a request; throws `DIGEST_INVALID` if malformed.
     static Digest parseDigest(String text) throws RegistryFailure {
         try {
             return Digest.parse(text);

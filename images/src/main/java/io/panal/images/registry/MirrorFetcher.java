@@ -25,14 +25,21 @@ final class MirrorFetcher implements AutoCloseable {
     /// The longest time for downloading one image, even if the download still makes progress.
     private static final Duration DOWNLOAD_TIMEOUT = Duration.ofHours(1);
 
+    /// Limits the images that the mirror fetches at once; further requests get 429.
     private static final int CONCURRENT_DOWNLOADS_MAX = 20;
 
+    /// The mirror's local storage, checked for tags that are already present.
     private final RegistryStorage storage;
+    /// The source that fills the mirror with images, such as Docker Hub.
     private final Upstream upstream;
+    /// The longest total time for fetching an image from the upstream.
     private final Duration downloadTimeout;
+    /// The running image downloads by `path:tag`, which concurrent requests share.
     private final Map<String, Future<?>> activeDownloads = new ConcurrentHashMap<>();
+    /// Runs the image downloads, independently of the requests that wait.
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("mirror-", 0).factory());
+    /// This mirror's own `ip:port`, to which fetched images are pushed.
     private volatile String registryAddress = "";
 
     MirrorFetcher(RegistryStorage storage, Upstream upstream) {
@@ -82,6 +89,7 @@ final class MirrorFetcher implements AutoCloseable {
         }
     }
 
+    /// Fetches an image from the upstream into the mirror. A failure or timeout is only logged.
     private void fetchWithTimeout(String path, String tag) {
         Future<?> download = threads.submit(() -> {
             upstream.fetchInto(registryAddress, path, tag, isStored(path, tag));
@@ -103,10 +111,12 @@ final class MirrorFetcher implements AutoCloseable {
         }
     }
 
+    /// Logs why an image could not be mirrored.
     private static void logFetchFailure(String path, String tag, String reason) {
         LOG.log(Level.INFO, () -> "image not mirrored path=%s tag=%s reason=%s".formatted(path, tag, reason));
     }
 
+    /// Returns whether the mirror already has a manifest for this repository and tag.
     private boolean isStored(String path, String tag) throws IOException {
         try {
             Manifest _ = storage.manifest(path, tag);

@@ -13,13 +13,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A permit names the tag and the image, and ends when the tag is set, because the token travels unencrypted: an
 /// eavesdropper can only point the tag to the announced image.
 final class PushPermits {
+    /// The lifetime of a token that authorizes a push to the registry.
     private static final Duration VALIDITY = Duration.ofHours(1);
+    /// The prefix of a push token in the `Authorization` header.
     private static final String SCHEME = "Bearer ";
 
-    /// The permits that have not been consumed yet, by the value of the `Authorization` header.
+    /// The unused authorizations to push an image to the registry, by the value of the `Authorization` header.
     private final Map<String, Permit> openPermits = new ConcurrentHashMap<>();
 
-    /// An announced push, and the time at which the permission expires.
+    /// The permission for one image push to a restricted registry, with the expiry time.
     private record Permit(OwnRegistry.Push push, Instant end) {}
 
     /// Issues a permit for one push, valid for an hour.
@@ -39,10 +41,10 @@ final class PushPermits {
         return openPermits.values().stream().anyMatch(permit -> !now.isAfter(permit.end()));
     }
 
-    /// Returns the announced push that authorizes a write request to the repository `name`. No permit allows
-    /// `DELETE`.
+    /// Authorizes a write request to the registry repository `name` by the request's bearer token. Returns the
+    /// image push for which the token was issued. `DELETE` is never allowed.
     ///
-    /// @throws RegistryFailure 403 without a valid permit
+    /// @throws RegistryFailure 403 without a valid token
     OwnRegistry.Push require(RegistryExchange exchange, String name) throws RegistryFailure {
         Permit permit = openPermits.get(exchange.header("Authorization"));
         if (permit == null
@@ -54,10 +56,10 @@ final class PushPermits {
         return permit.push();
     }
 
-    /// Verifies that the request's permit covers a manifest that is about to be stored. Setting the tag consumes
-    /// the permit.
+    /// Checks that the request's push token allows storing this manifest. The token becomes invalid once the tag
+    /// is set.
     ///
-    /// @throws RegistryFailure 403 if the manifest or tag was not announced
+    /// @throws RegistryFailure 403 if the token was not issued for this manifest or tag
     void authorizeManifest(RegistryExchange exchange, String name, String selector, Digest digest)
             throws RegistryFailure {
         OwnRegistry.Push push = require(exchange, name);

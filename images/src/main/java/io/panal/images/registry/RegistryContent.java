@@ -15,6 +15,7 @@ public interface RegistryContent {
     /// @param draft the temporary file, which the store now owns
     void store(Path draft, Digest digest) throws IOException;
 
-    /// Releases content that no repository references any more.
+    /// Releases the stored blob or manifest with this digest, after the last repository has stopped referencing
+    /// the digest.
     void drop(Digest digest) throws IOException;
 }

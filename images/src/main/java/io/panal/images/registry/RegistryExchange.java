@@ -9,10 +9,12 @@ import java.util.Map;
 
 /// Wraps an HTTP request and response with the convenience methods that the registry's routes need.
 record RegistryExchange(Exchange http) {
+    /// Returns the request's HTTP method, such as `GET`.
     String method() {
         return http.method();
     }
 
+    /// Returns the percent-decoded request path, without the query string.
     String path() {
         return Query.decode(http.path());
     }
@@ -27,10 +29,12 @@ record RegistryExchange(Exchange http) {
         return http.header(name).orElse("");
     }
 
+    /// Returns the request body as a blocking stream.
     InputStream body() {
         return http.body();
     }
 
+    /// Sends an HTTP response with these headers and no body.
     void respond(int status, Map<String, String> headers) throws IOException {
         respond(status, headers, new byte[0]);
     }

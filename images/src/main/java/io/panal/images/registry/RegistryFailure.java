@@ -14,6 +14,7 @@ final class RegistryFailure extends Exception {
         BLOB_UPLOAD_UNKNOWN(404, "blob upload unknown to registry"),
         DENIED(403, "this registry is read-only here; the swarm's registry accepts `docker push` on a manager"),
         DIGEST_INVALID(400, "provided digest did not match uploaded content"),
+        /// A pushed manifest refers to a blob or manifest that the repository lacks.
         MANIFEST_BLOB_UNKNOWN(400, "blob unknown to registry"),
         MANIFEST_INVALID(400, "manifest invalid"),
         MANIFEST_UNKNOWN(404, "manifest unknown"),
@@ -27,7 +28,9 @@ final class RegistryFailure extends Exception {
         UNSUPPORTED(405, "the operation is unsupported"),
         NOT_FOUND(404, "no such path");
 
+        /// The HTTP status of a response with this error code.
         final int status;
+        /// The `message` of the JSON error response.
         final String description;
 
         Code(int status, String description) {
@@ -36,7 +39,9 @@ final class RegistryFailure extends Exception {
         }
     }
 
+    /// The OCI error code, which determines the response's HTTP status.
     private final Code code;
+    /// The `detail` of the error response: the offending digest or name, or a reason.
     private final String detail;
 
     RegistryFailure(Code code, String detail) {
@@ -45,6 +50,7 @@ final class RegistryFailure extends Exception {
         this.detail = detail;
     }
 
+    /// Returns the OCI error code, which determines the response's HTTP status.
     Code code() {
         return code;
     }

@@ -52,6 +52,7 @@ final class RegistryFiles {
         }
     }
 
+    /// Creates a directory and missing parents durably, with an fsync of each changed parent.
     private static void createDirectories(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
@@ -61,6 +62,7 @@ final class RegistryFiles {
         fsyncDirectory(parent(directory));
     }
 
+    /// Returns the absolute path of the containing directory.
     private static Path parent(Path path) {
         return Objects.requireNonNull(path.toAbsolutePath().getParent(), "the root directory is always there");
     }

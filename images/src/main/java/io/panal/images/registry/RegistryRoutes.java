@@ -25,6 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Routes and handles the requests of the OCI distribution specification (1.1, section "Endpoints").
 final class RegistryRoutes implements Handler {
     private static final System.Logger LOG = System.getLogger(RegistryRoutes.class.getName());
+    /// The `Content-Type` of the registry's lists and error responses.
     private static final String JSON = "application/json";
 
     /// Matches the `Host` headers that a restricted registry accepts: `localhost` and IP addresses. With any other
@@ -32,10 +33,15 @@ final class RegistryRoutes implements Handler {
     private static final Pattern ALLOWED_HOST_HEADER =
             Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
 
+    /// The registry's repositories, tags and uploads on disk.
     private final RegistryStorage storage;
+    /// Handles the requests that upload and download blobs.
     private final BlobEndpoints blobs;
+    /// Fetches a requested tag from the upstream first, if this registry is a mirror.
     private final MirrorFetcher mirrorFetcher;
+    /// The registry API's path patterns with handlers; the first match wins.
     private final List<Route> routes;
+    /// The push tokens that write requests need; empty if everybody may write.
     private final Optional<PushPermits> permits;
 
     /// Creates the request handler of a registry.
@@ -108,6 +114,7 @@ final class RegistryRoutes implements Handler {
         }
     }
 
+    /// Validates a request's `Host`, repository name and push permission, and dispatches to the matching handler.
     private void route(RegistryExchange exchange) throws IOException, RegistryFailure {
         if (permits.isPresent()
                 && !ALLOWED_HOST_HEADER.matcher(exchange.header("Host")).matches()) {
@@ -130,28 +137,34 @@ final class RegistryRoutes implements Handler {
         throw new RegistryFailure(RegistryFailure.Code.NOT_FOUND, exchange.path());
     }
 
+    /// Responds to `GET /v2/` with an empty JSON object. `name` and `last` are unused.
     private void serveVersionCheck(RegistryExchange exchange, String name, String last)
             throws IOException, RegistryFailure {
         requireMethod(exchange, "GET", "HEAD");
         exchange.respond(200, Map.of("Content-Type", JSON), "{}".getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Responds to `GET /v2/_catalog` with a page of repository names. `name` and `last` are unused.
     private void serveCatalog(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
         requireMethod(exchange, "GET");
         respondWithPage(exchange, Map.of(), "repositories", storage.listRepositories());
     }
 
+    /// Responds with a page of the tags of the repository `name`. `last` is unused.
     private void serveTagList(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
         requireMethod(exchange, "GET");
         respondWithPage(exchange, Map.of("name", name), "tags", storage.listTags(name));
     }
 
+    /// Handles the `POST` that starts a blob upload to the repository `name`. `last` is unused.
     private void serveUploadStart(RegistryExchange exchange, String name, String last)
             throws IOException, RegistryFailure {
         requireMethod(exchange, "POST");
         blobs.begin(exchange, name);
     }
 
+    /// Reads, stores or deletes a manifest of the repository `name`, depending on the HTTP method. `selector` is a
+    /// tag or digest.
     private void serveManifest(RegistryExchange exchange, String name, String selector)
             throws IOException, RegistryFailure {
         switch (exchange.method()) {
@@ -183,6 +196,7 @@ final class RegistryRoutes implements Handler {
         }
     }
 
+    /// Validates, authorizes and stores a manifest pushed to the repository `name`. `selector` is a tag or digest.
     private void putManifest(RegistryExchange exchange, String name, String selector)
             throws IOException, RegistryFailure {
         byte[] bytes = exchange.body().readNBytes(Manifest.LARGEST_BYTES + 1);
@@ -210,6 +224,7 @@ final class RegistryRoutes implements Handler {
         exchange.respond(201, headers);
     }
 
+    /// Parses a pushed manifest; throws `MANIFEST_INVALID` if malformed.
     private static Manifest parse(byte[] bytes, String contentType) throws RegistryFailure {
         try {
             return Manifest.parse(bytes, contentType);
@@ -218,6 +233,7 @@ final class RegistryRoutes implements Handler {
         }
     }
 
+    /// Reports on, appends to, completes or cancels the blob upload `id`, depending on the HTTP method.
     private void serveUpload(RegistryExchange exchange, String name, String id) throws IOException, RegistryFailure {
         switch (exchange.method()) {
             case "GET" -> blobs.reportUploadProgress(exchange, name, id);
@@ -231,6 +247,7 @@ final class RegistryRoutes implements Handler {
         }
     }
 
+    /// Sends or deletes a blob of the repository `name`, depending on the HTTP method. `text` is the digest.
     private void serveBlob(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
         Digest digest = BlobEndpoints.parseDigest(text);
         switch (exchange.method()) {
@@ -243,6 +260,7 @@ final class RegistryRoutes implements Handler {
         }
     }
 
+    /// Responds with an index of the manifests attached to the digest `text` (OCI referrers API).
     private void serveReferrers(RegistryExchange exchange, String name, String text)
             throws IOException, RegistryFailure {
         requireMethod(exchange, "GET");
@@ -261,6 +279,7 @@ final class RegistryRoutes implements Handler {
         exchange.respond(200, headers, JsonMapper.shared().writeValueAsBytes(index));
     }
 
+    /// Returns the JSON fields of a manifest's entry in an OCI referrers response.
     private static Map<String, Object> descriptor(Manifest manifest) {
         return Map.of(
                 "mediaType", manifest.descriptor().mediaType(),
@@ -290,6 +309,7 @@ final class RegistryRoutes implements Handler {
         exchange.respond(200, headers, JsonMapper.shared().writeValueAsBytes(body));
     }
 
+    /// Returns the page size from the query parameter `n`, at most and by default `available`.
     private static int pageSize(RegistryExchange exchange, int available) throws RegistryFailure {
         String requestedSize = exchange.parameter("n");
         if (requestedSize.isEmpty()) {
@@ -301,12 +321,14 @@ final class RegistryRoutes implements Handler {
         return Math.min(available, Integer.parseInt(requestedSize));
     }
 
+    /// Rejects the request with 405 unless the HTTP method is listed.
     private static void requireMethod(RegistryExchange exchange, String... methods) throws RegistryFailure {
         if (!List.of(methods).contains(exchange.method())) {
             throw new RegistryFailure(RegistryFailure.Code.UNSUPPORTED, exchange.method());
         }
     }
 
+    /// Sends an error response in the JSON format of the OCI distribution specification.
     private static void respond(RegistryExchange exchange, int status, String code, String message, String detail)
             throws IOException {
         Map<String, Object> error =

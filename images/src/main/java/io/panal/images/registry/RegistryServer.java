@@ -16,13 +16,19 @@ import java.util.Set;
 /// Serves an OCI registry over plain HTTP, for private networks. Everybody may push, unless the server was started
 /// with [#startRestricted].
 public final class RegistryServer implements AutoCloseable {
+    /// The headers that are added to every response of the registry.
     private static final Map<String, String> HEADERS =
             Map.of("Docker-Distribution-Api-Version", "registry/2.0", "X-Content-Type-Options", "nosniff");
 
+    /// The issued push tokens, which a restricted registry requires for writes.
     private final PushPermits permits = new PushPermits();
+    /// The registry's repositories, tags and uploads on disk.
     private final RegistryStorage storage;
+    /// Fetches requested images from the upstream, if this registry is a mirror.
     private final MirrorFetcher mirrorFetcher;
+    /// The HTTP server that serves the registry API.
     private final HttpServer server;
+    /// The bound address on which the registry was started.
     private final InetSocketAddress address;
 
     private RegistryServer(
@@ -72,16 +78,16 @@ public final class RegistryServer implements AutoCloseable {
         return permits.issue(push);
     }
 
-    /// Lists all stored images for garbage collection. An image is spare if no tag leads to the image, and the
-    /// push time counts as the last use.
+    /// Lists the registry's images as input for garbage collection. An image is marked as removable (spare) if no
+    /// tag leads to the image. The push time counts as the last use.
     public List<ImageBudget.Image> images() throws IOException {
         return storage.images();
     }
 
-    /// Deletes the images in `digests` that are still unreferenced, and the leftovers of failed pushes.
+    /// Garbage-collects the images in `digests` that are still unreferenced, and the leftovers of failed pushes.
+    /// Deletes nothing while a push may be running, because a push relies on blobs that were reported as present.
     ///
-    /// @return the digests of the deleted images; empty while a push may be running, because a push relies on
-    ///     blobs that were reported as present
+    /// @return the digests of the deleted images
     public synchronized List<String> collect(Set<String> digests) throws IOException {
         return permits.isAnyOpen() ? List.of() : storage.collect(digests);
     }

@@ -31,13 +31,17 @@ import java.util.stream.Stream;
 /// incomplete files. Segments of repository names never begin with an underscore, and therefore cannot collide
 /// with the link directories.
 final class RegistryStorage {
+    /// The idle time after which startup or garbage collection deletes an incomplete blob upload.
     private static final Duration UPLOAD_AGE_MAX = Duration.ofDays(7);
 
+    /// The registry's data directory, with `repositories`, `uploads` and `drafts`.
     private final Path root;
+    /// The blobs and manifests by digest, shared by all repositories.
     private final RegistryContent content;
+    /// The blob uploads that are not complete yet.
     private final Uploads uploads;
-    /// Prevents content from being deleted while a link is added. Adding a link takes the read lock, and removing
-    /// content takes the write lock.
+    /// Keeps a blob or manifest from being deleted while being added to a repository. Adding takes the read lock,
+    /// and deleting takes the write lock.
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     private RegistryStorage(Path root, RegistryContent content) {
@@ -58,6 +62,7 @@ final class RegistryStorage {
         return storage;
     }
 
+    /// Returns the store of incomplete blob uploads.
     Uploads uploads() {
         return uploads;
     }
@@ -104,6 +109,7 @@ final class RegistryStorage {
         unlinkBlob(repository, digest);
     }
 
+    /// Removes a blob from a repository, and deletes the content if no repository uses the blob any more.
     private void unlinkBlob(String repository, Digest digest) throws IOException {
         try (var _ = HeldLock.lock(lock.writeLock())) {
             Files.deleteIfExists(blobLink(repository, digest));
@@ -123,6 +129,7 @@ final class RegistryStorage {
         return Manifest.parse(Files.readAllBytes(content.file(digest)), Files.readString(file));
     }
 
+    /// Returns the manifest digest for `selector`, which is a tag of the repository or already a digest.
     private Digest resolve(String repository, String selector) throws IOException, RegistryFailure {
         try {
             if (selector.contains(":")) {
@@ -138,6 +145,7 @@ final class RegistryStorage {
         }
     }
 
+    /// Creates the 404 error for an unknown tag or manifest digest.
     private static RegistryFailure manifestNotFound(String selector) {
         return new RegistryFailure(RegistryFailure.Code.MANIFEST_UNKNOWN, "unknown tag=" + selector);
     }
@@ -163,6 +171,7 @@ final class RegistryStorage {
         }
     }
 
+    /// Rejects a manifest whose configuration, layers or child manifests are missing from the repository.
     private void requireReferencedContent(String repository, Manifest manifest) throws RegistryFailure {
         List<Path> links = new ArrayList<>();
         switch (manifest) {
@@ -251,6 +260,7 @@ final class RegistryStorage {
     /// @param isReferenced whether the manifest is tagged, is listed in an index, or is attached to another stored
     ///     manifest
     private record StoredManifest(Manifest manifest, Digest digest, boolean isReferenced, Instant pushedAt) {
+        /// Returns an image's configuration and layers; nothing for an index.
         Stream<Descriptor> blobs() {
             return manifest instanceof Manifest.Image image
                     ? Stream.concat(Stream.of(image.config()), image.layers().stream())
@@ -258,6 +268,8 @@ final class RegistryStorage {
         }
     }
 
+    /// Reads all manifests of a repository for garbage collection, each with the push time and whether still
+    /// referenced.
     private List<StoredManifest> listStoredManifests(String repository) throws IOException {
         Set<String> held = new HashSet<>();
         for (String tag : RegistryFiles.listNames(tags(repository))) {
@@ -291,6 +303,7 @@ final class RegistryStorage {
         return entries;
     }
 
+    /// Parses a file name of the form `sha256-HEX` as a digest.
     private static Digest digest(String fileName) throws IOException {
         try {
             return Digest.parse(fileName.replace('-', ':'));
@@ -355,40 +368,49 @@ final class RegistryStorage {
         }
     }
 
+    /// Durably writes the small file that records a tag, blob or manifest in a repository, unless unchanged.
     private void writeLinkFile(Path link, String content) throws IOException {
         if (!Files.exists(link) || !Files.readString(link).equals(content)) {
             RegistryFiles.write(link, content.getBytes(StandardCharsets.UTF_8), drafts());
         }
     }
 
+    /// Returns the directory for temporary files that await an atomic rename.
     private Path drafts() {
         return root.resolve("drafts");
     }
 
+    /// Returns the directory with a repository's tags and content references.
     private Path repository(String name) {
         return root.resolve("repositories").resolve(name);
     }
 
+    /// Returns the marker file whose existence makes a blob part of the repository.
     private Path blobLink(String repository, Digest digest) {
         return repository(repository).resolve("_blobs").resolve(fileName(digest));
     }
 
+    /// Returns the directory with a marker file for each manifest of the repository.
     private Path manifests(String repository) {
         return repository(repository).resolve("_manifests");
     }
 
+    /// Returns the file that makes a manifest part of the repository, and holds the media type.
     private Path manifestLink(String repository, Digest digest) {
         return manifests(repository).resolve(fileName(digest));
     }
 
+    /// Returns the directory with a file for each tag, which holds the manifest's digest.
     private Path tags(String repository) {
         return repository(repository).resolve("_tags");
     }
 
+    /// Returns the directory that lists the manifests attached to `subject` (OCI referrers).
     private Path referrers(String repository, Digest subject) {
         return repository(repository).resolve("_referrers").resolve(fileName(subject));
     }
 
+    /// Returns a digest in the form used for file names: `sha256-HEX`.
     private static String fileName(Digest digest) {
         return digest.algorithm() + "-" + digest.hex();
     }

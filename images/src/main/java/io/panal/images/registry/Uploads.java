@@ -25,11 +25,14 @@ import org.jspecify.annotations.Nullable;
 /// The running hash is kept in memory, and is recomputed from the file if the hashed length differs from the
 /// file's length.
 final class Uploads {
+    /// The buffer size for writing and hashing an uploaded blob.
     private static final int BUFFER_BYTES = 64 << 10;
     /// The time without new data after which an incomplete upload is deleted.
     private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
+    /// The directory with a file for each incomplete blob upload, named by the upload's id.
     private final Path directory;
+    /// The lock and running hash of each incomplete blob upload, by upload id.
     private final ConcurrentMap<String, Upload> openUploads = new ConcurrentHashMap<>();
 
     /// The in-memory state of one upload.
@@ -37,6 +40,7 @@ final class Uploads {
     /// The object's monitor guards the upload's file but outlives the file, so a thread that waited for the
     /// monitor must check again that the file exists.
     private static final class Upload {
+        /// The running SHA-256 of the received bytes, which avoids rereading the file at the end.
         private final MessageDigest hash = Hashes.sha256();
         /// The number of the file's bytes that `hash` covers; negative after the hash has been finalized.
         private long hashedBytes;
@@ -159,6 +163,7 @@ final class Uploads {
         }
     }
 
+    /// Reads a whole file, and returns the hash of the content.
     private static byte[] hash(Path file, MessageDigest hash) throws IOException {
         byte[] chunk = new byte[BUFFER_BYTES];
         try (InputStream bytes = Files.newInputStream(file)) {
@@ -169,10 +174,10 @@ final class Uploads {
         return hash.digest();
     }
 
-    /// Deletes an upload's file and state.
+    /// Deletes a blob upload's file and in-memory state.
     ///
-    /// The monitor is removed after the file: with a second monitor, one thread could write while another
-    /// verifies.
+    /// The state is also the upload's lock, and so is removed last. Otherwise another thread could create a second
+    /// lock, and write to the file during a verification.
     private void drop(String id) throws IOException {
         Upload upload = interruptSender(id);
         synchronized (upload) {
@@ -202,10 +207,11 @@ final class Uploads {
         }
     }
 
-    /// Returns whether an upload's file exists and has a single hard link.
+    /// Returns whether a blob upload is still in progress, which means that the file exists with a single hard
+    /// link.
     ///
-    /// A second link means that a server handed the file to the content store, and was killed before deleting the
-    /// upload's name.
+    /// A second link means that the upload completed: the registry linked the file into the content store, and was
+    /// killed before deleting the upload's name.
     private static boolean isUnfinished(Path file) throws IOException {
         try {
             return (int) Files.getAttribute(file, "unix:nlink") == 1;
@@ -214,6 +220,7 @@ final class Uploads {
         }
     }
 
+    /// Returns the file of an unfinished upload; throws `BLOB_UPLOAD_UNKNOWN` for any other id.
     private Path requireUploadFile(String id) throws IOException, RegistryFailure {
         if (!id.matches("[0-9a-f-]{36}") || !isUnfinished(file(id))) {
             openUploads.remove(id);
@@ -222,6 +229,7 @@ final class Uploads {
         return file(id);
     }
 
+    /// Returns the path of the file with an upload's received bytes.
     private Path file(String id) {
         return directory.resolve(id);
     }

@@ -14,10 +14,14 @@ import java.util.function.LongConsumer;
 
 /// Downloads one blob from an [Origin] into a [ContentSink], and resumes after a broken connection.
 final class BlobDownload {
+    /// The largest buffer for copying a downloaded blob into the local store.
     private static final int BUFFER_BYTES = 128 << 10;
 
+    /// The source of the download, such as a registry, which also decides about retries.
     private final Origin origin;
+    /// The expected digest and size of the blob to download.
     private final Descriptor blob;
+    /// Receives the total number of the blob's bytes stored so far.
     private final LongConsumer progressListener;
 
     BlobDownload(Origin origin, Descriptor blob, LongConsumer progressListener) {
@@ -26,8 +30,8 @@ final class BlobDownload {
         this.progressListener = progressListener;
     }
 
-    /// Downloads and commits the blob. A failure of the sink is final; after a failure of the origin, the origin
-    /// decides whether to retry.
+    /// Downloads the blob, and stores the blob in `sink`. A storage failure is final; a download failure is
+    /// retried according to the source's retry policy.
     void downloadInto(ContentSink sink) throws IOException {
         for (int failures = 1; ; failures++) {
             try (Writer writer = sink.open(blob)) {
@@ -47,6 +51,7 @@ final class BlobDownload {
     /// Wraps a failure of the origin, which may be retried, unlike a failure of the sink.
     private static final class OriginFailure extends Exception {
         private static final long serialVersionUID = 1;
+        /// The download error, which is rethrown if no retry follows.
         private final IOException reason;
 
         OriginFailure(IOException reason) {
@@ -55,6 +60,7 @@ final class BlobDownload {
         }
     }
 
+    /// Downloads the rest of the blob, resuming at the writer's offset, and verifies the total size.
     private void copy(Writer writer) throws IOException, OriginFailure {
         long offset = writer.offset();
         if (offset > blob.size()) {
@@ -81,6 +87,7 @@ final class BlobDownload {
         }
     }
 
+    /// Starts downloading the blob at the byte `offset`, and marks errors other than interrupts as retryable.
     private InputStream open(long offset) throws IOException, OriginFailure {
         try {
             return origin.blob(blob, offset);
@@ -91,6 +98,7 @@ final class BlobDownload {
         }
     }
 
+    /// Reads the next bytes of the download, and marks errors other than interrupts as retryable.
     private static int read(InputStream body, byte[] chunk) throws IOException, OriginFailure {
         try {
             return body.read(chunk);
@@ -101,6 +109,7 @@ final class BlobDownload {
         }
     }
 
+    /// Commits the downloaded blob. On a digest mismatch, discards the data and reports a download failure.
     private void commitOrReset(Writer writer) throws IOException, OriginFailure {
         try {
             writer.commit();
@@ -110,6 +119,7 @@ final class BlobDownload {
         }
     }
 
+    /// Creates docker's error for a blob that does not match the expected digest or size.
     private IOException verificationFailure() {
         return RegistryException.invalid("filesystem layer verification failed for digest " + blob.digest());
     }

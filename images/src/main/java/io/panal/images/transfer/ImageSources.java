@@ -18,13 +18,14 @@ import java.util.function.Consumer;
 ///     fetched
 record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProgress> progress) {
     private static final System.Logger LOG = System.getLogger(ImageSources.class.getName());
-    /// The response time that distinguishes two kinds of status 429: a mirror that is fetching the image holds
-    /// each request for longer, while a rate-limiting mirror rejects at once.
+    /// The response time above which a mirror's status 429 means that the mirror is still fetching the image. A
+    /// faster 429 means rate limiting.
     private static final Duration HOLD_THRESHOLD = Duration.ofSeconds(2);
     /// The longest total wait for a mirror that is still fetching the image.
     private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(15);
     /// The maximum number of attempts at a mirror that rejects requests immediately with status 429.
     private static final int RATE_LIMITED_ATTEMPTS_MAX = 15;
+    /// The pause before retrying a mirror that has responded with 429.
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     ImageSources(RegistryClient client, Puller.Order order) {
@@ -65,6 +66,7 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
         return client.repository(order.name(), order.credentials(), Access.PULL);
     }
 
+    /// Logs at debug level why a registry mirror could not supply the image.
     private void logSkippedMirror(Repository mirror, RegistryException reason) {
         LOG.log(
                 Level.DEBUG,

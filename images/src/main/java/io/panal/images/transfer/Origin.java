@@ -19,7 +19,7 @@ public interface Origin {
     /// Opens a stream over a blob, starting at the byte `offset`. The content is not verified.
     InputStream blob(Descriptor blob, long offset) throws IOException;
 
-    /// Notifies the origin that the sink now holds a complete and verified manifest or blob.
+    /// Notifies this image source that a pulled manifest or blob has been verified and stored completely.
     void onStored(Descriptor part);
 
     /// Decides whether to retry a blob whose download failed or did not match the digest.

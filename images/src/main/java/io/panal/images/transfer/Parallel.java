@@ -48,6 +48,7 @@ public final class Parallel {
         }
     }
 
+    /// Returns a failed job's `IOException`, and rethrows any unchecked cause.
     private static IOException unwrapCause(ExecutionException failure) {
         return switch (failure.getCause()) {
             case IOException ioFailure -> ioFailure;

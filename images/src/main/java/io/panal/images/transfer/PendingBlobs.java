@@ -10,6 +10,7 @@ import java.util.Set;
 /// Tracks the blobs of one pull that are still downloading, so that the unpacking thread can wait for each blob.
 /// Thread-safe.
 final class PendingBlobs implements ContentSink.Downloads {
+    /// The digests of the pull's blobs that have not been downloaded yet.
     private final Set<String> digests = new HashSet<>();
 
     PendingBlobs(List<Descriptor> blobs) {
@@ -18,6 +19,7 @@ final class PendingBlobs implements ContentSink.Downloads {
         }
     }
 
+    /// Records that a blob has arrived, and wakes the thread that waits to unpack the blob.
     synchronized void markDownloaded(Descriptor blob) {
         digests.remove(blob.digest().toString());
         notifyAll();

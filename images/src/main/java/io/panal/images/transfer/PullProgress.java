@@ -13,6 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param amount the transferred bytes; empty if docker sends an empty `progressDetail` or none
 /// @param isStep whether the line is about one layer, and so always has a `progressDetail`
 public record PullProgress(Optional<String> id, String status, Optional<Amount> amount, boolean isStep) {
+    /// The width of the text progress bar, in characters.
     private static final int BAR_WIDTH = 50;
 
     /// The progress of one layer's transfer.
@@ -56,6 +57,7 @@ public record PullProgress(Optional<String> id, String status, Optional<Amount> 
         return JsonMapper.shared().writeValueAsString(fields);
     }
 
+    /// Returns docker's `progressDetail` JSON fields: `current` bytes, and `total` if known.
     private static Map<String, Object> progressDetail(Amount amount) {
         Map<String, Object> detail = new LinkedHashMap<>();
         detail.put("current", amount.current);

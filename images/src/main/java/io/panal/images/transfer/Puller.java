@@ -26,11 +26,16 @@ import java.util.function.Consumer;
 /// Several pulls may run concurrently; content that two pulls need is downloaded once. Interrupt the calling
 /// thread to cancel a pull.
 public final class Puller {
+    /// The number of blobs that each pull downloads concurrently.
     private static final int LAYERS_AT_ONCE = 3;
+    /// The buffer size for copying a locally built image into the content store.
     private static final int BUFFER_BYTES = 64 << 10;
 
+    /// Connects to registries and mirrors.
     private final RegistryClient client;
+    /// The local content store that receives and unpacks pulled images.
     private final ContentSink sink;
+    /// Supplies locally built stand-ins for images while the registry is unreachable.
     private final Substitutes substitutes;
     /// The digests whose content is being written. No thread locks two digests at once.
     private final Set<Digest> lockedDigests = new HashSet<>();
@@ -62,13 +67,14 @@ public final class Puller {
             this(name, credentials, Platform.ofHost());
         }
 
+        /// Returns whether the pull requests this host's own OS and CPU architecture.
         private boolean isForHostPlatform() {
             return platform.equals(Platform.ofHost());
         }
     }
 
-    /// Looks up an image's manifest descriptor and platforms in the registry, without storing anything. Describes
-    /// the substitute image, if any, when the registry is unreachable.
+    /// Looks up an image's manifest descriptor and platforms in the registry, without storing anything. If the
+    /// registry is unreachable and a substitute for the image exists, returns the substitute's details.
     ///
     /// @throws RegistryException with the message and status of docker's `/distribution/NAME/json`
     public Resolved resolve(Order order) throws IOException {
@@ -119,6 +125,7 @@ public final class Puller {
         }
     }
 
+    /// Fetches the requested image's manifest from a repository, and determines the available platforms.
     private static Resolved resolve(Order order, Repository repository) throws IOException {
         Manifest manifest = repository.manifest(order.name.selector());
         return switch (manifest) {
@@ -185,7 +192,8 @@ public final class Puller {
         }
     }
 
-    /// Copies a substitute image into the sink under the requested name, and reports a successful pull.
+    /// Completes a pull with a locally built replacement image, because no registry responds. Stores the
+    /// replacement under the requested name, and reports a successful pull.
     private PulledImage installSubstitute(Order order, Substitutes.Substitute found, Consumer<PullProgress> progress)
             throws IOException {
         progress.accept(PullProgress.line("No registry responds: this is " + found.origin()));
@@ -210,6 +218,7 @@ public final class Puller {
         }
     }
 
+    /// Copies a blob or manifest into the local content store, unless already present.
     private void copyToSink(Descriptor part, ContentSource from) throws IOException {
         lock(part.digest());
         try {
@@ -231,6 +240,7 @@ public final class Puller {
 
     /// Forwards progress lines from several threads to a callback, one line at a time.
     private record SynchronizedProgress(Consumer<PullProgress> to) {
+        /// Forwards a progress line under a lock, so that the callback never runs concurrently.
         synchronized void accept(PullProgress line) {
             to.accept(line);
         }
@@ -238,8 +248,11 @@ public final class Puller {
 
     /// Executes one pull: resolves the manifest, downloads the missing blobs, and has the sink unpack the layers.
     private final class Pull {
+        /// The pull request: the image's name, the credentials and the platform.
         private final Order order;
+        /// Receives the progress lines of `docker pull`.
         private final Consumer<PullProgress> progress;
+        /// The source of the image's manifests and blobs, such as a registry.
         private final Origin origin;
 
         Pull(Order order, Origin origin, Consumer<PullProgress> progress) {
@@ -248,6 +261,7 @@ public final class Puller {
             this.progress = progress;
         }
 
+        /// Resolves, downloads and unpacks the image, unless the local copy is up to date.
         PulledImage run() throws IOException {
             String selector = order.name.selector();
             Optional<Descriptor> known = origin.resolve(selector);
@@ -282,10 +296,14 @@ public final class Puller {
             return order.name.digest().isPresent() ? order.name.familiar() : order.name.selector();
         }
 
+        /// Downloads the manifest by the already resolved digest, if known, and otherwise by the tag or digest
+        /// `selector`.
         private Manifest manifest(Optional<Descriptor> known, String selector) throws IOException {
             return origin.manifest(known.map(one -> one.digest().toString()).orElse(selector));
         }
 
+        /// Returns `top` for a single image. For a multi-platform index, downloads the requested platform's
+        /// manifest.
         private Manifest.Image selectPlatformManifest(Manifest top) throws IOException {
             return switch (top) {
                 case Manifest.Image image -> image;
@@ -302,6 +320,7 @@ public final class Puller {
             };
         }
 
+        /// Returns whether the local content store has the image's configuration and all required layers.
         private boolean hasAllBlobs(Manifest.Image image) throws IOException {
             for (Descriptor part : requiredBlobs(image)) {
                 if (!sink.has(part.digest())) {
@@ -311,6 +330,8 @@ public final class Puller {
             return true;
         }
 
+        /// Returns the blobs to download: first the configuration, then all layers except externally hosted
+        /// layers.
         private List<Descriptor> requiredBlobs(Manifest.Image image) {
             List<Descriptor> parts = new ArrayList<>(image.layers());
             parts.removeIf(Descriptor::isForeign);
@@ -319,6 +340,7 @@ public final class Puller {
             return parts;
         }
 
+        /// Downloads the image's missing blobs in parallel, and unpacks layers on arrival.
         private void fetch(Manifest.Image image) throws IOException {
             List<Parallel.Job> jobs = new ArrayList<>();
             var pending = new PendingBlobs(requiredBlobs(image));
@@ -338,6 +360,8 @@ public final class Puller {
             Parallel.run(2, List.of(download, unpack));
         }
 
+        /// Downloads a blob into the local content store, unless already present, and reports progress to
+        /// `to`.
         private void fetch(Descriptor part, Consumer<PullProgress> to) throws IOException {
             lock(part.digest());
             try {
@@ -356,6 +380,7 @@ public final class Puller {
             }
         }
 
+        /// Writes a manifest into the local content store, unless already present.
         private void storeManifest(Manifest manifest) throws IOException {
             Descriptor self = manifest.descriptor();
             lock(self.digest());
@@ -370,6 +395,7 @@ public final class Puller {
         }
     }
 
+    /// Writes and commits a manifest to the content store, discarding any partial earlier write.
     private void write(Manifest manifest) throws IOException {
         try (ContentSink.Writer writer = sink.open(manifest.descriptor())) {
             if (writer.offset() > 0) {
@@ -394,6 +420,7 @@ public final class Puller {
         }
     }
 
+    /// Releases the write lock on a blob, and wakes other pulls that wait for the blob.
     private void unlock(Digest digest) {
         synchronized (lockedDigests) {
             lockedDigests.remove(digest);
@@ -401,6 +428,7 @@ public final class Puller {
         }
     }
 
+    /// Creates a progress line with a layer's short id and new status.
     private static PullProgress step(Descriptor layer, String status) {
         return PullProgress.step(layer.digest().brief(), status);
     }

@@ -16,9 +16,12 @@ import java.util.function.Consumer;
 
 /// Pushes images from a content store to registries, five layers at a time like docker.
 public final class Pusher {
+    /// The number of layers that each push uploads concurrently.
     private static final int LAYERS_AT_ONCE = 5;
 
+    /// Connects to the target registries.
     private final RegistryClient client;
+    /// Supplies the manifests and blobs to push.
     private final ContentSource source;
 
     /// Creates a pusher that reads manifests and blobs from `source`.
@@ -56,6 +59,7 @@ public final class Pusher {
 
     /// Forwards progress lines from several threads to a callback, one line at a time.
     private record SynchronizedProgress(Consumer<PullProgress> to) {
+        /// Forwards a progress line under a lock, so that the callback never runs concurrently.
         synchronized void accept(PullProgress line) {
             to.accept(line);
         }
@@ -63,10 +67,15 @@ public final class Pusher {
 
     /// Executes one push: uploads the missing blobs, then the manifests, and sets the tag.
     private final class Push {
+        /// The push request: the target name, the manifest and the credentials.
         private final Order order;
+        /// Receives the progress lines of `docker push`.
         private final Consumer<PullProgress> progress;
+        /// The image manifest or multi-platform index to push.
         private final Manifest rootManifest;
+        /// The tag to set in the registry, by default `latest`.
         private final String tag;
+        /// The remote repository that receives the image.
         private final Repository repository;
 
         Push(Order order, Consumer<PullProgress> progress) throws IOException {
@@ -86,6 +95,7 @@ public final class Pusher {
             this.repository = client.repository(order.name, order.sibling.orElse(order.name), credentials);
         }
 
+        /// Uploads the image and sets the tag. Returns the descriptor of the tagged manifest.
         Descriptor run() throws IOException {
             Manifest sent = switch (rootManifest) {
                 case Manifest.Image image -> pushImageBlobs(image);
@@ -117,6 +127,8 @@ public final class Pusher {
             return present.size() == index.manifests().size() ? index : present.getFirst();
         }
 
+        /// Returns whether the image's configuration and layers are all available to push, ignoring externally
+        /// hosted layers.
         private boolean hasAllBlobs(Manifest.Image image) throws IOException {
             for (Descriptor layer : image.layers()) {
                 if (!layer.isForeign() && !source.has(layer.digest())) {
@@ -126,6 +138,7 @@ public final class Pusher {
             return source.has(image.config().digest());
         }
 
+        /// Uploads an image's layers in parallel and then the configuration, and returns `image`.
         private Manifest.Image pushImageBlobs(Manifest.Image image) throws IOException {
             List<Parallel.Job> jobs = new ArrayList<>();
             for (Descriptor layer : image.layers().stream().distinct().toList()) {
@@ -139,6 +152,8 @@ public final class Pusher {
             return image;
         }
 
+        /// Uploads a blob, or mounts the blob from another repository, unless already present. Reports
+        /// progress to `to`.
         private void pushBlob(Descriptor blob, Consumer<PullProgress> to) throws IOException {
             String id = blob.digest().brief();
             if (repository.hasBlob(blob.digest())) {
@@ -157,6 +172,7 @@ public final class Pusher {
             to.accept(PullProgress.step(id, isMounted ? "Mounted from " + from.path() : "Pushed"));
         }
 
+        /// Loads and parses a manifest from the source of the push.
         private Manifest read(Descriptor descriptor) throws IOException {
             try (InputStream bytes = source.open(descriptor.digest(), 0)) {
                 return Manifest.parse(bytes.readNBytes(Manifest.LARGEST_BYTES), descriptor.mediaType());

@@ -14,17 +14,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Provides an image's content from the image's registry or a mirror, and connects lazily at the first use.
 final class RegistryOrigin implements Origin {
+    /// Limits the attempts to download a blob after transient failures.
     private static final int ATTEMPTS_MAX = 5;
+    /// The delay before the first retry of a blob download; doubles with each failure.
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
 
+    /// Chooses between the image's mirrors and the registry.
     private final ImageSources sources;
+    /// Ensures that only a single thread chooses the mirror or registry.
     private final ReentrantLock repositoryLock = new ReentrantLock();
+    /// The mirror's or registry's repository used for this pull; null before the first use.
     private @Nullable Repository chosenRepository;
 
     RegistryOrigin(ImageSources sources) {
         this.sources = sources;
     }
 
+    /// Returns the repository to pull from, choosing a mirror or the registry on the first call.
     private Repository repository() throws IOException {
         try (var _ = HeldLock.lock(repositoryLock)) {
             Repository repository = chosenRepository;

@@ -18,7 +18,8 @@ public interface Substitutes {
     /// @param origin a one-line description of the replacement for the user
     record Substitute(ContentSource content, Descriptor manifest, String origin) {}
 
-    /// Returns the replacement for an image; empty if none is defined for the name.
+    /// Returns a locally built replacement for an image whose registry is unreachable; empty if none is defined
+    /// for the name.
     ///
     /// @param progress a callback that receives a short line for each step, if the replacement must be built first
     /// @throws IOException if a replacement is defined but not available, with a message for the user

@@ -15,7 +15,9 @@ import javax.net.ssl.SSLSocket;
 /// [SSLSocket#close] first sends a `close_notify` alert, and so waits forever for a peer that has stopped reading.
 /// This socket closes the TCP connection instead; only [#shutdownOutput] sends the alert.
 final class AbortableTlsSocket extends Socket {
+    /// The underlying TCP socket, which can be closed without blocking.
     private final Socket plain;
+    /// The TLS layer over the TCP socket, used for reading and writing.
     private final SSLSocket tls;
 
     AbortableTlsSocket(Socket plain, SSLSocket tls) throws SocketException {

@@ -25,14 +25,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The first `init` rejects other parameters; `Cipher` then chooses the JDK's implementation.
 final class AesGcm extends CipherSpi {
+    /// The only supported length of the GCM nonce (IV), as used by TLS.
     private static final int NONCE_BYTES = 12;
+    /// The only supported length of the GCM authentication tag.
     private static final int TAG_BYTES = 16;
+    /// The AES block size.
     private static final int BLOCK_BYTES = 16;
 
+    /// OpenSSL's native cipher state, which performs the encryption.
     private final GcmContext context = new GcmContext();
+    /// The AES key of the last `init`, kept to skip the key setup and to detect nonce reuse.
     private byte[] key = {};
+    /// The IV of the current message.
     private byte[] nonce = {};
+    /// The cipher's direction: true to encrypt, false to decrypt.
     private boolean encrypts;
+    /// Indicates that `init` was called for the current message; `doFinal` clears the flag.
     private boolean isInitialized;
     /// The input of earlier `update` calls. All input is processed in `doFinal`, because decrypted data must not
     /// be released before the tag is verified.
@@ -94,6 +102,7 @@ final class AesGcm extends CipherSpi {
         bytes.position(bytes.limit());
     }
 
+    /// Throws unless `init` was called for the current message.
     private void checkReady() {
         if (!isInitialized) {
             throw new IllegalStateException("call init with a new nonce before each message");

@@ -38,6 +38,7 @@ public final class Certificates {
 
     /// The end date that marks a certificate without expiry (RFC 5280, 4.1.2.5).
     public static final Instant NO_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
+    /// The source of randomness for keys and serial numbers.
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private Certificates() {}

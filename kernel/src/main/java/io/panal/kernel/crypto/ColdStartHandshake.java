@@ -16,6 +16,7 @@ import javax.net.ssl.SSLSocket;
 /// Avoids three steps that take two thirds of the JDK's handshake: generating a key for each family of curves,
 /// computing a curve's table at first use, and loading all public CAs to verify a host name.
 public final class ColdStartHandshake {
+    /// The preferred elliptic curve, P-256, whose tables are precomputed before the handshake.
     private static final String CURVE = "secp256r1";
     /// The elliptic curves that the handshake offers. All belong to one family, because the JDK generates a key
     /// for each family.
@@ -23,12 +24,13 @@ public final class ColdStartHandshake {
 
     private ColdStartHandshake() {}
 
-    /// Precomputes the JDK's table for the curve P-256 on a background thread. Should be called before reading the
-    /// certificates and connecting.
+    /// Speeds up the first TLS handshake, by precomputing the JDK's table for the curve P-256 on a background
+    /// thread. Call this method before reading the certificates and connecting.
     public static void prepare() {
         Thread.ofPlatform().daemon().name("curve").start(ColdStartHandshake::warmUpCurve);
     }
 
+    /// Generates a throwaway P-256 key, so that the JDK computes the curve's table before the TLS handshake.
     private static void warmUpCurve() {
         try {
             var generator = KeyPairGenerator.getInstance("EC");

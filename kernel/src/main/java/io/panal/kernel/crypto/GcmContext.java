@@ -12,28 +12,41 @@ import java.lang.invoke.MethodHandle;
 /// Wraps OpenSSL's native context of one AES-GCM cipher (`EVP_EncryptInit(3)`). The native memory is freed when
 /// this object is garbage collected.
 final class GcmContext {
+    /// OpenSSL's control code for reading the authentication tag after encryption.
     private static final int EVP_CTRL_GCM_GET_TAG = 0x10;
+    /// OpenSSL's control code for setting the expected authentication tag during decryption.
     private static final int EVP_CTRL_GCM_SET_TAG = 0x11;
+    /// The length of the GCM authentication tag.
     private static final int TAG_BYTES = 16;
 
+    /// The OpenSSL function that allocates a cipher context.
     private static final MethodHandle EVP_CIPHER_CTX_NEW =
             LibCrypto.function("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
+    /// The OpenSSL function that frees a cipher context.
     private static final MethodHandle EVP_CIPHER_CTX_FREE =
             LibCrypto.function("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(ADDRESS));
+    /// The OpenSSL function that sets a cipher's algorithm, key, nonce and direction.
     private static final MethodHandle INIT = LibCrypto.function(
             "EVP_CipherInit_ex",
             FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
+    /// The OpenSSL function that encrypts, decrypts or authenticates more data.
     private static final MethodHandle UPDATE = LibCrypto.function(
             "EVP_CipherUpdate", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
+    /// The OpenSSL function that ends a message, and verifies the tag when decrypting.
     private static final MethodHandle FINAL =
             LibCrypto.function("EVP_CipherFinal_ex", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
+    /// The OpenSSL function used to get and set the authentication tag.
     private static final MethodHandle EVP_CIPHER_CTX_CTRL = LibCrypto.function(
             "EVP_CIPHER_CTX_ctrl", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
 
+    /// The pointer to OpenSSL's AES-GCM algorithm for 16-byte keys.
     private static final MemorySegment AES_128 = algorithm("EVP_aes_128_gcm");
+    /// The pointer to OpenSSL's AES-GCM algorithm for 24-byte keys.
     private static final MemorySegment AES_192 = algorithm("EVP_aes_192_gcm");
+    /// The pointer to OpenSSL's AES-GCM algorithm for 32-byte keys.
     private static final MemorySegment AES_256 = algorithm("EVP_aes_256_gcm");
 
+    /// The pointer to OpenSSL's `EVP_CIPHER_CTX`, which is freed on garbage collection.
     private final MemorySegment context;
     /// The out parameter in which OpenSSL stores the output's length. The value always equals the input's length,
     /// because GCM buffers nothing.
@@ -47,6 +60,7 @@ final class GcmContext {
         }
     }
 
+    /// Releases a native OpenSSL cipher context.
     private static void free(MemorySegment context) {
         try {
             EVP_CIPHER_CTX_FREE.invokeExact(context);
@@ -55,6 +69,7 @@ final class GcmContext {
         }
     }
 
+    /// Calls an OpenSSL function such as `EVP_aes_128_gcm`, and returns the pointer to the algorithm.
     private static MemorySegment algorithm(String name) {
         try {
             return (MemorySegment)
@@ -64,10 +79,12 @@ final class GcmContext {
         }
     }
 
+    /// Returns whether the length suits AES: 16, 24 or 32 bytes.
     static boolean isValidKeyLength(int bytes) {
         return bytes == 16 || bytes == 24 || bytes == 32;
     }
 
+    /// Begins an AES-GCM message with a new key, nonce and direction.
     void start(byte[] key, byte[] nonce, boolean encrypts) {
         MemorySegment algorithm = switch (key.length) {
             case 16 -> AES_128;
@@ -82,6 +99,9 @@ final class GcmContext {
         init(MemorySegment.NULL, MemorySegment.NULL, nonce, -1);
     }
 
+    /// Calls OpenSSL's `EVP_CipherInit_ex`. A null pointer keeps the previous algorithm or key.
+    ///
+    /// @param direction the value 1 to encrypt, 0 to decrypt, or -1 for no change
     private void init(MemorySegment algorithm, MemorySegment key, byte[] nonce, int direction) {
         try {
             LibCrypto.check("EVP_CipherInit_ex", (int) INIT.invokeExact(
@@ -97,6 +117,8 @@ final class GcmContext {
         update(bytes, MemorySegment.NULL);
     }
 
+    /// Encrypts or decrypts `input` into `output`. With an empty `output`, only authenticates the input as
+    /// associated data.
     private void update(MemorySegment input, MemorySegment output) {
         try {
             for (long done = 0; done < input.byteSize(); done += LibCrypto.PIECE) {

@@ -15,7 +15,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /// @param names the DNS names, in lower case
 /// @param addresses the IP addresses
 record HostNames(List<String> names, List<InetAddress> addresses) {
+    /// The X.509 type number of a DNS name among the subject alternative names.
     private static final int SAN_TYPE_DNS_NAME = 2;
+    /// The X.509 type number of an IP address among the subject alternative names.
     private static final int SAN_TYPE_IP_ADDRESS = 7;
 
     HostNames {
@@ -23,6 +25,7 @@ record HostNames(List<String> names, List<InetAddress> addresses) {
         addresses = List.copyOf(addresses);
     }
 
+    /// Extracts the DNS names and IP addresses from a certificate's subject alternative names.
     static HostNames of(X509Certificate certificate) throws SSLPeerUnverifiedException {
         List<String> names = new ArrayList<>();
         List<InetAddress> addresses = new ArrayList<>();
@@ -67,6 +70,7 @@ record HostNames(List<String> names, List<InetAddress> addresses) {
         return "certificate is valid for %s, not %s".formatted(String.join(", ", valid), host);
     }
 
+    /// Returns whether `host` looks like an IP address rather than a DNS name.
     private static boolean isLiteral(String host) {
         return host.indexOf(':') >= 0 || host.matches("[0-9.]+");
     }

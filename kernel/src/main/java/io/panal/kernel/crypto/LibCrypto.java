@@ -17,14 +17,18 @@ import java.util.Optional;
 /// The functions read and write Java arrays directly. The garbage collector must wait during such a call, so each
 /// call processes at most [#PIECE] bytes.
 final class LibCrypto {
-    /// The maximum number of bytes for one native call, which blocks the garbage collector.
+    /// The maximum number of bytes passed to OpenSSL in one call. Keeps each call short, because the call blocks
+    /// the garbage collector.
     static final int PIECE = 256 << 10;
 
+    /// Creates the method handles for OpenSSL's native functions.
     private static final Linker LINKER = Linker.nativeLinker();
+    /// The functions of the host's OpenSSL 3; empty if the library is not installed.
     private static final Optional<SymbolLookup> SYMBOLS = open("libcrypto.so.3");
 
     private LibCrypto() {}
 
+    /// Loads a shared library for the process's lifetime; empty if loading fails.
     private static Optional<SymbolLookup> open(String library) {
         try {
             return Optional.of(SymbolLookup.libraryLookup(library, Arena.global()));
@@ -33,6 +37,7 @@ final class LibCrypto {
         }
     }
 
+    /// Returns whether the host's `libcrypto.so.3` could be loaded.
     static boolean isInstalled() {
         return SYMBOLS.isPresent();
     }
@@ -63,14 +68,18 @@ final class LibCrypto {
         /// The size of OpenSSL's `SHA256_CTX` in words of 4 bytes.
         static final int STATE_WORDS = 28;
 
+        /// The OpenSSL function that resets a SHA-256 state.
         private static final MethodHandle INIT = function("SHA256_Init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+        /// The OpenSSL function that adds data to a SHA-256 state.
         private static final MethodHandle UPDATE =
                 function("SHA256_Update", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, JAVA_LONG));
+        /// The OpenSSL function that outputs the SHA-256 hash.
         private static final MethodHandle FINAL =
                 function("SHA256_Final", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
 
         private Hash() {}
 
+        /// Resets `state`, which holds OpenSSL's `SHA256_CTX`, for a new hash.
         static void init(int[] state) {
             try {
                 check("SHA256_Init", (int) INIT.invokeExact(MemorySegment.ofArray(state)));
@@ -79,6 +88,8 @@ final class LibCrypto {
             }
         }
 
+        /// Adds bytes to the SHA-256 `state`, in chunks, because each native call blocks the garbage
+        /// collector.
         static void update(int[] state, MemorySegment bytes) {
             MemorySegment into = MemorySegment.ofArray(state);
             try {
@@ -91,6 +102,7 @@ final class LibCrypto {
             }
         }
 
+        /// Completes the SHA-256 computation, and writes the 32-byte result to `hash`.
         static void finish(int[] state, byte[] hash) {
             try {
                 check("SHA256_Final", (int)

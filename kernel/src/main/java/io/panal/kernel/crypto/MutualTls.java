@@ -15,7 +15,9 @@ import javax.net.ssl.X509TrustManager;
 public record MutualTls(Side side, CertifiedKey identity, X509TrustManager trust) {
     /// The role of this end in the TLS handshake.
     public enum Side {
+        /// The end that starts the TLS handshake.
         CLIENT,
+        /// The end that accepts the TLS handshake, and requires a client certificate.
         SERVER
     }
 
@@ -42,6 +44,7 @@ public record MutualTls(Side side, CertifiedKey identity, X509TrustManager trust
         }
     }
 
+    /// Performs a TLS 1.3 handshake with certificates at both ends, on a connected TCP socket.
     private Connection handshake(Socket plain) throws IOException {
         var socket = (SSLSocket) TlsContexts.of(Optional.of(TlsContexts.keys(List.of(identity))), trust)
                 .getSocketFactory()

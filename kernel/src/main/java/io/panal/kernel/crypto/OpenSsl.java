@@ -26,6 +26,7 @@ public final class OpenSsl extends Provider {
 
     /// A JCA service that creates an algorithm's implementation with a factory instead of reflection.
     private static final class Algorithm extends Service {
+        /// Creates a new OpenSSL-based cipher or digest instance.
         private final Supplier<Object> factory;
 
         Algorithm(Provider provider, String type, String algorithm, Supplier<Object> factory) {

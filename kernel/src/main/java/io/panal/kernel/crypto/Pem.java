@@ -26,6 +26,7 @@ public final class Pem {
     /// backtracking, so that no input takes long.
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]++)-----\\s++([A-Za-z0-9+/=\\s]++)-----END \\1-----");
+    /// Encodes Base64 in lines of 64 characters, as PEM requires.
     private static final Base64.Encoder ENCODER = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
     private Pem() {}
@@ -101,6 +102,7 @@ public final class Pem {
     /// Converts SEC 1 and PKCS#1 keys to PKCS#8. The class is separate, so that Bouncy Castle is loaded only for
     /// such a key.
     private static final class LegacyKeyFormats {
+        /// Converts the first unencrypted SEC 1 or PKCS#1 key in a PEM string to PKCS#8 DER.
         static byte[] toPkcs8(String text) throws IOException {
             try (var parser = new PEMParser(new StringReader(text))) {
                 for (Object found = parser.readObject(); found != null; found = parser.readObject()) {

@@ -6,8 +6,10 @@ import java.security.MessageDigestSpi;
 
 /// Implements the JCA message digest SHA-256 with the host's OpenSSL.
 final class Sha256 extends MessageDigestSpi implements Cloneable {
+    /// The length of a SHA-256 digest.
     private static final int HASH_BYTES = 32;
 
+    /// OpenSSL's `SHA256_CTX` with the running hash, kept in a Java array.
     private int[] state = new int[LibCrypto.Hash.STATE_WORDS];
 
     Sha256() {

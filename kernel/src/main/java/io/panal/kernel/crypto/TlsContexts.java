@@ -21,6 +21,7 @@ import javax.net.ssl.X509TrustManager;
 
 /// Creates the JDK's TLS contexts, key managers and trust managers from keys and certificates.
 public final class TlsContexts {
+    /// The empty password of the in-memory key stores.
     private static final char[] NO_PASSWORD = {};
 
     private TlsContexts() {}

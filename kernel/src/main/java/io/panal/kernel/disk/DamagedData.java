@@ -2,6 +2,7 @@ package io.panal.kernel.disk;
 
 /// Shortens the error from parsing corrupt stored data to one line for the daemon's log.
 public final class DamagedData {
+    /// Limits the characters of a parse error that are logged.
     private static final int REASON_LENGTH_MAX = 300;
 
     private DamagedData() {}

@@ -23,9 +23,13 @@ import java.util.zip.CRC32C;
 ///
 /// @param path the path of the file; a missing directory is created
 public record DurableFile(Path path) {
+    /// The bytes `PNL1`, which begin every checksummed file.
     private static final int MAGIC = 0x504e4c31;
+    /// The size that a disk writes atomically, and so the limit for overwriting a file in place.
     private static final int SECTOR_BYTES = 512;
+    /// The size of a checksummed file's header: magic number, length and CRC32C.
     private static final int HEADER_BYTES = 12;
+    /// The mode 0600, with which files are created.
     private static final Set<PosixFilePermission> OWNER_ONLY =
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
 
@@ -114,10 +118,12 @@ public record DurableFile(Path path) {
         flush(new DurableFile(to).directory());
     }
 
+    /// Returns the absolute path of the file's parent directory.
     private Path directory() {
         return Objects.requireNonNull(path.toAbsolutePath().getParent(), "the path has no directory");
     }
 
+    /// Verifies a file's magic number, length and checksum, and returns the content after the header.
     private byte[] verifyAndStripHeader(byte[] framed) throws IOException {
         var buffer = ByteBuffer.wrap(framed);
         if (framed.length < HEADER_BYTES || buffer.getInt() != MAGIC) {
@@ -137,6 +143,7 @@ public record DurableFile(Path path) {
         return content;
     }
 
+    /// Returns the CRC32C of the content.
     private static int checksum(byte[] content) {
         var crc = new CRC32C();
         crc.update(content);

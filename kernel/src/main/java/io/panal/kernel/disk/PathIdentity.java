@@ -7,6 +7,7 @@ import java.nio.file.Path;
 /// Lets two processes verify that a path refers to the same file for both. Equal host names or contents would not
 /// prove that.
 public final class PathIdentity {
+    /// The kernel's random id of the current boot, which distinguishes hosts with equal inode numbers.
     private static final Path BOOT_ID_FILE = Path.of("/proc/sys/kernel/random/boot_id");
 
     private PathIdentity() {}

@@ -18,20 +18,28 @@ import java.util.concurrent.locks.LockSupport;
 /// thread.
 public final class Acceptor implements Closeable {
     private static final System.Logger LOG = System.getLogger(Acceptor.class.getName());
+    /// The pause after a failed `accept`, as when file descriptors are exhausted.
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    /// The length of the kernel's queue of connections that await `accept`.
     private static final int BACKLOG = 1024;
+    /// The copy buffer's size for each direction of a relayed connection.
     private static final int BUFFER_BYTES = 32 << 10;
     /// The estimated memory of one relayed connection: two buffers and two threads.
     public static final int RELAY_BYTES = 2 * BUFFER_BYTES + (8 << 10);
 
+    /// The listening socket, which this acceptor owns and closes.
     private final ServerSocketChannel serverSocket;
+    /// Limits the number of open connections, by evicting connections when full.
     private final Budget budget;
+    /// Serves each accepted connection, on a separate virtual thread.
     private final Handler handler;
+    /// The thread that runs the accept loop.
     private final Thread acceptThread = LastingThreads.virtual("accept").unstarted(this::acceptUntilClosed);
+    /// The open connections with the serving threads, which are interrupted on eviction or shutdown.
     private final Map<SocketChannel, Thread> clients = new ConcurrentHashMap<>();
 
-    /// Serves one accepted connection, which is closed afterwards. The thread is interrupted if the budget evicts
-    /// the client.
+    /// Serves an accepted connection, which is closed afterwards. The thread is interrupted if the client is
+    /// evicted to enforce the connection limit.
     @FunctionalInterface
     public interface Handler {
         /// Communicates with one client until the connection should be closed.
@@ -75,6 +83,7 @@ public final class Acceptor implements Closeable {
         return serverSocket.socket().getLocalPort();
     }
 
+    /// Accepts connections and starts a thread for each connection, until the server socket is closed.
     private void acceptUntilClosed() {
         while (serverSocket.isOpen()) {
             try {
@@ -93,6 +102,7 @@ public final class Acceptor implements Closeable {
         }
     }
 
+    /// Runs the handler for a connection, then closes the socket and frees the place in the connection limit.
     private void serve(SocketChannel client, Budget.Share share) {
         try (share;
                 client) {
@@ -124,6 +134,8 @@ public final class Acceptor implements Closeable {
         }
     }
 
+    /// Relays a single direction until EOF, and marks the connection as active in `share`. A failure closes both
+    /// sockets.
     private static void copy(Socket from, Socket to, Budget.Share share) {
         byte[] piece = new byte[BUFFER_BYTES];
         try {

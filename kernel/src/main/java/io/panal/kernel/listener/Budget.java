@@ -20,19 +20,26 @@ import org.jspecify.annotations.Nullable;
 /// budget evicts the largest connection of the source that holds the most; among equal connections, the connection
 /// that has been idle longest.
 public final class Budget {
+    /// The length of the /64 prefix by which IPv6 clients are grouped as a single source.
     private static final int IPV6_NETWORK_BYTES = 8;
 
+    /// The listener's total limit, either as a number of connections or in units of memory.
     private final long capacity;
     /// The bytes of memory that one unit of the budget stands for; zero if the budget only counts connections.
     private final long unitBytes;
+    /// The heap reserved for the connections from the daemon-wide memory limit.
     private final MemoryAccount.Claim memory;
+    /// The open connections, grouped by the responsible client address, node or task.
     private final Map<Object, Source> sources = new HashMap<>();
+    /// The part of the budget in use, as a number of connections or an amount of memory.
     private long totalAmount;
 
-    /// The connections of one source (an address, a node or a task), and the total amount that the connections
-    /// hold.
+    /// The open connections of one client (an address, a node or a task), and how much of the connection or memory
+    /// limit that client uses.
     private static final class Source {
+        /// The open connections of this client address, node or task, which are the candidates for eviction.
         private final Set<Share> shares = new LinkedHashSet<>();
+        /// This client's total usage of the listener's budget, counted in connections or in units of memory.
         private long totalAmount;
     }
 
@@ -47,8 +54,8 @@ public final class Budget {
         this.memory = MemoryAccount.OF_DAEMON.open(new MemoryOwner(name, 100), "the buffers");
     }
 
-    /// Creates a budget that draws from the daemon's [MemoryAccount]. A full account shrinks the budget, but not
-    /// below a quarter.
+    /// Creates a limit on the memory of connections, drawn from the daemon's [MemoryAccount]. Under memory
+    /// pressure the limit shrinks, but not below a quarter.
     ///
     /// @param name the name of the clients in messages
     /// @param eighths the maximum size, in eighths of the account; an eighth is 8 MB in the smallest daemon
@@ -99,17 +106,22 @@ public final class Budget {
         memory.resize(totalAmount * unitBytes);
     }
 
-    /// Resizes the budget's memory claim to `amount` units, and returns false if the capacity or the memory
-    /// account does not allow that.
+    /// Tries to reserve heap for the listener's connections, with `amount` as the new total usage. Returns false
+    /// if the total exceeds this budget's capacity, or the memory is not available.
     private boolean tryHold(long amount) {
         return amount <= capacity && memory.tryResize(amount * unitBytes, capacity * unitBytes / 4);
     }
 
-    /// The part of a budget that one connection holds, until the connection is released or evicted.
+    /// The part of a listener's connection limit or memory limit that one connection occupies. Reserved until the
+    /// connection is released or evicted.
     public final class Share implements AutoCloseable {
+        /// The client address, node or task to which the connection is attributed.
         private final Object source;
+        /// The callback that closes the connection to make room for other connections.
         private final Runnable onEviction;
+        /// The units that this connection holds: 1 in a connection limit, or an amount of memory.
         private long amount;
+        /// The `System.nanoTime()` of the connection's last activity, for choosing which connection to evict.
         private volatile long lastActiveNanos = System.nanoTime();
 
         private Share(Object source, Runnable displace) {
@@ -123,8 +135,8 @@ public final class Budget {
             lastActiveNanos = System.nanoTime();
         }
 
-        /// Changes the amount that the connection holds, which may evict this connection or others. Does
-        /// nothing after the release.
+        /// Changes how much of the listener's limit this connection reserves. Exceeding the limit evicts this
+        /// connection or others. Does nothing once the reservation has been released.
         public void resize(long requested) {
             synchronized (Budget.this) {
                 Source account = sources.get(source);
@@ -137,7 +149,7 @@ public final class Budget {
             }
         }
 
-        /// Returns this connection's amount to the budget. Idempotent.
+        /// Frees this connection's reservation within the listener's connection or memory limit. Idempotent.
         ///
         /// @return false if the connection was already evicted or released
         public boolean release() {

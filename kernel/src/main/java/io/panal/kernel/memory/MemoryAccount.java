@@ -24,30 +24,44 @@ public final class MemoryAccount {
     public static final MemoryAccount OF_DAEMON =
             new MemoryAccount(Runtime.getRuntime().maxMemory() / 2);
 
-    /// The number of owners that can use a full share of the reserve at the same time.
+    /// The number of equal parts into which the emergency memory reserve is divided. When the common pool is full,
+    /// a consumer such as a user or a volume can still use one part.
     private static final int RESERVE_SHARES = 12;
 
+    /// The total heap that can be claimed: the common pool plus the reserve.
     private final long capacityBytes;
+    /// The size of the heap pool that all consumers share, without the reserve.
     private final long commonCapacityBytes;
+    /// The heap that each consumer, such as a user or a volume, can still get when the common pool is full.
     private final long reserveShareBytes;
+    /// The heap currently reserved by all consumers together.
     private final Usage total = new Usage();
+    /// The heap currently reserved by each consumer, such as a user or a volume.
     private final Map<MemoryOwner, Usage> byOwner = new HashMap<>();
-    /// The claims that wait in [Claim#awaitAdmission].
+    /// The long operations that wait for free memory in [Claim#awaitAdmission].
     private final List<Claim> queued = new ArrayList<>();
-    /// The large claims that have passed [Claim#awaitAdmission] and are not closed yet.
+    /// The large memory reservations in progress: granted by [Claim#awaitAdmission], and not yet released.
     private final List<Claim> admitted = new ArrayList<>();
+    /// The last sequence number issued for ordering the operations that queue for memory.
     private long lastTicket;
+    /// The number of operations that have failed for lack of memory.
     private long refusals;
+    /// The cause and age of the latest denied request for memory, if any.
     private Optional<Refusal> lastRefusal = Optional.empty();
 
     /// The cause and the age of a denied request for memory.
     private record Refusal(String cause, Stopwatch age) {}
 
-    /// Counts the bytes that a claim, an owner or the whole account holds in the common pool and in the reserve.
+    /// Counts the heap bytes held by one reservation, by one owner, or in total. Bytes from the common pool and
+    /// from the reserve pool are counted separately.
     private static final class Usage {
+        /// The heap held from the pool that all consumers share.
         private long commonBytes;
+        /// The part of this usage that comes from the memory reserve, the fallback for when the shared pool is
+        /// full.
         private long reserveBytes;
 
+        /// Returns the total heap held, from the shared pool and the reserve.
         long bytes() {
             return commonBytes + reserveBytes;
         }
@@ -60,22 +74,22 @@ public final class MemoryAccount {
         this.reserveShareBytes = capacityBytes / 8 / RESERVE_SHARES;
     }
 
-    /// Opens an empty claim on the daemon's account, charged to the current thread's owner
-    /// ([MemoryOwner#current]).
+    /// Opens an empty heap reservation within the daemon's memory limit, charged to the current thread's
+    /// [MemoryOwner#current].
     ///
     /// @param purpose the use of the memory for error messages, such as "the list of files"
     public static Claim claim(String purpose) {
         return OF_DAEMON.open(MemoryOwner.current(), purpose);
     }
 
-    /// Opens an empty claim that is charged to `owner`.
+    /// Opens an empty heap reservation, whose growth counts against the quota of `owner`.
     ///
     /// @param purpose the use of the memory for error messages, such as "the list of files"
     public Claim open(MemoryOwner owner, String purpose) {
         return new Claim(owner, purpose);
     }
 
-    /// Returns the account's total size, including the reserve.
+    /// Returns the total heap that this memory budget covers, including the part held in reserve.
     public long capacityBytes() {
         return capacityBytes;
     }
@@ -85,12 +99,12 @@ public final class MemoryAccount {
         return total.bytes();
     }
 
-    /// Returns how many claims wait in [Claim#awaitAdmission].
+    /// Returns how many operations wait for free memory in [Claim#awaitAdmission].
     public synchronized int queueLength() {
         return queued.size();
     }
 
-    /// Returns how many operations have failed because the account had no room.
+    /// Returns how many operations have failed because this heap budget was exhausted.
     public synchronized long refusals() {
         return refusals;
     }
@@ -104,12 +118,16 @@ public final class MemoryAccount {
     /// Holds the memory that one operation has reserved in the account. Closing releases all the memory, after
     /// which the claim can be reused.
     public final class Claim implements AutoCloseable {
+        /// The consumer, such as a user or a volume, whose memory quota this reservation counts against.
         private final MemoryOwner owner;
+        /// The use of the memory for error messages, such as "the list of files".
         private final String purpose;
+        /// The heap that this claim has currently reserved.
         private final Usage held = new Usage();
-        /// The part of the reserved bytes that [#take] has handed out.
+        /// The bytes of this memory reservation that callers have used up through [#take].
         private long takenBytes;
 
+        /// The largest total size that this memory reservation has requested, including denied requests.
         private long peakBytes;
         /// The sequence number that orders claims by the time of queueing or admission.
         private long ticket;
@@ -130,8 +148,8 @@ public final class MemoryAccount {
             }
         }
 
-        /// Claims `bytes` more memory if there is room, and returns whether the memory was granted. Meant for
-        /// optional memory.
+        /// Tries to reserve `bytes` more heap, and returns whether there was room. Meant for memory that the
+        /// caller can do without.
         public boolean tryTake(long bytes) {
             synchronized (MemoryAccount.this) {
                 peakBytes = Math.max(peakBytes, takenBytes + bytes);
@@ -141,15 +159,15 @@ public final class MemoryAccount {
             }
         }
 
-        /// Marks taken bytes as unused, so that the next [#take] of this claim can reuse the bytes. The claim
-        /// does not shrink.
+        /// Frees `bytes` within this memory reservation, for reuse by the next [#take]. The reservation does
+        /// not shrink.
         public void recycle(long bytes) {
             synchronized (MemoryAccount.this) {
                 takenBytes -= bytes;
             }
         }
 
-        /// Returns the highest total that this claim has tried to take, including denied attempts.
+        /// Returns the peak memory demand of this reservation, including requests that were denied.
         public long peakBytes() {
             synchronized (MemoryAccount.this) {
                 return peakBytes;
@@ -169,7 +187,8 @@ public final class MemoryAccount {
             }
         }
 
-        /// Sets the size of this claim even if the account is full, for memory that cannot be refused.
+        /// Sets the size of this memory reservation, even beyond the heap budget. Meant for allocations that
+        /// cannot be refused.
         public void resize(long bytes) {
             synchronized (MemoryAccount.this) {
                 long change = bytes - held.bytes();
@@ -179,8 +198,8 @@ public final class MemoryAccount {
             }
         }
 
-        /// Grows the claim to at least `bytes`. Only an empty claim waits for room; a claim that already holds
-        /// memory fails at once.
+        /// Grows this memory reservation to at least `bytes`. If memory is short, an empty reservation waits,
+        /// but a reservation that already holds memory fails at once.
         ///
         /// @throws MemoryExhaustedException if there is no room in time, or the size exceeds the owner's limit
         public void awaitSize(long bytes, Duration timeout) throws MemoryExhaustedException, InterruptedException {
@@ -195,9 +214,9 @@ public final class MemoryAccount {
             }
         }
 
-        /// Verifies that an otherwise empty account could grant `bytes`.
+        /// Rejects a request for more memory than could ever be granted, even with no other memory in use.
         ///
-        /// @throws MemoryExhaustedException if the size exceeds the common pool
+        /// @throws MemoryExhaustedException if `bytes` exceeds the capacity of the shared pool
         public void requirePossible(long bytes) throws MemoryExhaustedException {
             synchronized (MemoryAccount.this) {
                 if (bytes > commonCapacityBytes) {
@@ -206,11 +225,12 @@ public final class MemoryAccount {
             }
         }
 
-        /// Queues a long operation until the expected memory is free, and reserves that memory for [#take].
-        /// The claim must be empty.
+        /// Blocks a long operation until enough memory is free, and reserves that memory for later calls of
+        /// [#take]. This claim must not hold any memory yet.
         ///
-        /// The call waits only for operations that were admitted by this method, which never wait for memory
-        /// again. Without such operations, or after the timeout, the call reserves as much as is free.
+        /// The call waits only for operations that this method has admitted earlier; those operations never
+        /// wait for memory again. Without such operations, or after the timeout, the call reserves as much as
+        /// is free.
         public void awaitAdmission(long expectedBytes, Duration timeout) throws InterruptedException {
             Deadline end = Deadline.after(timeout);
             synchronized (MemoryAccount.this) {
@@ -236,7 +256,8 @@ public final class MemoryAccount {
             }
         }
 
-        /// Returns whether this queued claim may proceed now, and reserves the memory if there is room.
+        /// Tries to grant this waiting request for heap memory, and returns whether the operation may proceed.
+        /// Reserves the memory if there is room.
         private boolean tryAdmit(long bytes) {
             Claim first = Collections.min(queued, Comparator.comparingLong(claim -> claim.ticket));
             boolean isFirst = first.equals(this);
@@ -247,7 +268,8 @@ public final class MemoryAccount {
             return ((isFirst || mayPass || isSmall) && tryReserve(bytes)) || (isFirst && admitted.isEmpty());
         }
 
-        /// Moves the owner's other claims to the end of the queue, so that owners take turns.
+        /// Keeps the queue for memory fair between consumers, by moving the other waiting requests of this
+        /// claim's consumer to the end.
         private void requeueOwner() {
             for (Claim claim : queued) {
                 if (claim.owner.equals(owner)) {
@@ -273,10 +295,14 @@ public final class MemoryAccount {
             return true;
         }
 
+        /// Returns the maximum heap, in bytes, that the owner of this memory reservation may hold across all
+        /// reservations.
         private long ownerBytesMax() {
             return capacityBytes * owner.percentMax() / 100;
         }
 
+        /// Returns how much of the memory reserve this claim's owner may still use: all free bytes for
+        /// administrators, and otherwise the rest of a fixed share.
         private long freeReserveBytes(Usage ofOwner) {
             return owner.equals(MemoryOwner.ADMINISTRATOR)
                     ? capacityBytes - commonCapacityBytes - total.reserveBytes
@@ -285,8 +311,8 @@ public final class MemoryAccount {
                             RESERVE_SHARES * reserveShareBytes - total.reserveBytes);
         }
 
-        /// Adds byte counts, which may be negative, to the usage of this claim, the owner and the account. A
-        /// release wakes waiting threads.
+        /// Updates the memory counters of this reservation, of the reservation's owner and of the whole
+        /// account. Negative amounts release memory, and wake the waiting threads.
         private void addUsage(long commonBytes, long reserveBytes) {
             Usage ofOwner = byOwner.computeIfAbsent(owner, _ -> new Usage());
             for (Usage usage : List.of(held, ofOwner, total)) {
@@ -303,8 +329,8 @@ public final class MemoryAccount {
 
         /// Records a denied request for memory, and returns the exception to throw.
         ///
-        /// Only the recorded cause, which becomes a problem of the node, names the largest owner, because the
-        /// exception may reach another tenant.
+        /// The node's problem report names the largest consumer. The exception does not, because another
+        /// tenant may see the message.
         private MemoryExhaustedException recordRefusal(long bytes) {
             String cause = "too much for the daemon's memory: no room for %s of %s (at least %d MiB)"
                     .formatted(purpose, owner.name(), Math.ceilDiv(bytes, 1 << 20));

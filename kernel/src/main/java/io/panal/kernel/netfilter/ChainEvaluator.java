@@ -14,35 +14,58 @@ import java.util.Set;
 ///
 /// Follows both branches of a condition that cannot be decided. Source: `linux/netfilter/nf_tables.h`.
 final class ChainEvaluator {
+    /// The nf_tables register that receives a rule's verdict (`NFT_REG_VERDICT`).
     private static final int VERDICT_REGISTER = 0;
+    /// The netfilter verdict that discards the packet (`NF_DROP`).
     private static final int DROP = 0;
+    /// The nf_tables verdict that proceeds to the next rule (`NFT_CONTINUE`).
     private static final int CONTINUE = -1;
+    /// The nf_tables verdict that calls another chain, and resumes afterwards (`NFT_JUMP`).
     private static final int JUMP = -3;
+    /// The nf_tables verdict that switches to another chain without returning (`NFT_GOTO`).
     private static final int GO_TO = -4;
+    /// The nf_tables verdict that leaves the current chain (`NFT_RETURN`).
     private static final int RETURN = -5;
+    /// The nf_tables comparison operator `NFT_CMP_EQ`.
     private static final int EQUAL = 0;
+    /// The nf_tables comparison operator `NFT_CMP_NEQ`.
     private static final int NOT_EQUAL = 1;
+    /// The nf_tables comparison operator `NFT_CMP_LT`.
     private static final int LESS = 2;
+    /// The nf_tables comparison operator `NFT_CMP_LTE`.
     private static final int AT_MOST = 3;
+    /// The nf_tables comparison operator `NFT_CMP_GT`.
     private static final int GREATER = 4;
+    /// The key with which a `ct` expression loads the connection's state (`NFT_CT_STATE`).
     private static final int CONNTRACK_STATE = 0;
+    /// The result kind with which a `fib` route lookup yields the address type (`NFT_FIB_RESULT_ADDRTYPE`).
     private static final int FIB_ADDRESS_TYPE = 3;
+    /// The flag with which a `fib` expression looks up the destination address (`NFTA_FIB_F_DADDR`).
     private static final int FIB_OF_DESTINATION = 2;
+    /// The kernel's address type for an address of this host (`RTN_LOCAL`).
     private static final int LOCAL_ADDRESS = 2;
 
     /// The possible results of evaluating a rule or a chain for a packet.
     enum Outcome {
+        /// The firewall rule gives no verdict, so evaluation continues with the next rule.
         NEXT_RULE,
+        /// The packet leaves the firewall chain without a verdict, by `return` or at the chain's end.
         RETURNED,
+        /// The firewall chain accepts the packet.
         ACCEPTED,
+        /// The firewall chain drops or rejects the packet.
         DROPPED,
         /// The packet is rewritten or redirected, so later chains see a different packet or none.
         DIVERTED
     }
 
+    /// Reads the rules and sets of the nf_tables table from the kernel.
     private final RulesetReader reader;
+    /// The hypothetical TCP SYN packet that is run through the firewall rules.
     private final IncomingSyn packet;
+    /// The conntrack state bits assumed for the simulated packet.
     private final int conntrackState;
+    /// Caches the packet's possible verdicts by chain name, and stops loops of jumps.
     private final Map<String, Set<Outcome>> outcomesByChain = new HashMap<>();
 
     ChainEvaluator(RulesetReader reader, IncomingSyn packet, int conntrackState) {
@@ -71,6 +94,7 @@ final class ChainEvaluator {
         return result;
     }
 
+    /// Returns a copy of `outcomes` in which `previous`, if present, is replaced by `next`.
     static Set<Outcome> replace(Set<Outcome> outcomes, Outcome previous, Outcome next) {
         Set<Outcome> result = EnumSet.copyOf(outcomes);
         if (result.remove(previous)) {
@@ -79,6 +103,8 @@ final class ChainEvaluator {
         return result;
     }
 
+    /// Simulates an nf_tables rule for the packet. Returns both the verdict and "next rule" if the match cannot be
+    /// decided.
     private Set<Outcome> evaluateRule(List<Attributes> expressions) throws IOException {
         var registers = new Registers();
         Match match = Match.ALWAYS;
@@ -136,6 +162,8 @@ final class ChainEvaluator {
         };
     }
 
+    /// Returns the possible outcomes of an nf_tables verdict map lookup for the simulated packet. If the lookup
+    /// key cannot be determined, the outcomes are acceptance and continuing with the next rule.
     private Set<Outcome> followVerdictMap(Attributes lookup, Registers registers) throws IOException {
         Optional<byte[]> key = readKey(lookup, registers);
         if (key.isEmpty()) {
@@ -145,11 +173,13 @@ final class ChainEvaluator {
         return element.isEmpty() ? Set.of(Outcome.NEXT_RULE) : followVerdict(element.get());
     }
 
+    /// Returns the key of a set lookup from the simulated registers; empty if the key is unknown.
     private Optional<byte[]> readKey(Attributes lookup, Registers registers) throws IOException {
         return reader.keyBytes(lookup.text(1).orElse(""))
                 .flatMap(length -> registers.read(intAttribute(lookup, 2), length));
     }
 
+    /// Simulates the nf_tables expression `name`, and returns whether the packet passes always, never or maybe.
     private Match evaluateCondition(String name, Attributes data, Registers registers) throws IOException {
         return switch (name) {
             case "counter", "log" -> Match.ALWAYS;
@@ -165,6 +195,7 @@ final class ChainEvaluator {
         };
     }
 
+    /// Simulates an nf_tables `cmp` expression, which compares a register with a constant.
     private static Match compare(Attributes comparison, Registers registers) {
         int register = intAttribute(comparison, 1);
         int operator = intAttribute(comparison, 2);
@@ -176,6 +207,7 @@ final class ChainEvaluator {
         };
     }
 
+    /// Simulates an nf_tables set membership test; the result is "maybe" if the key is unknown.
     private Match matchSet(Attributes lookup, Registers registers) throws IOException {
         Optional<byte[]> key = readKey(lookup, registers);
         lookup.big32(3).ifPresent(registers::forgetFrom);
@@ -214,6 +246,7 @@ final class ChainEvaluator {
         return Match.ALWAYS;
     }
 
+    /// Encodes a 32-bit number in host byte order as the content of a simulated nf_tables register.
     private static Optional<int[]> registerWord(int number) {
         return Optional.of(Registers.toCells(Expression.host32(number)));
     }
@@ -223,6 +256,7 @@ final class ChainEvaluator {
         return data.big32(attribute).orElse(-1);
     }
 
+    /// Returns the bytes of the constant nested in a netlink attribute of an nf_tables expression.
     private static byte[] constantOperand(Attributes data, int attribute) {
         return data.children(attribute).flatMap(nested -> nested.bytes(1)).orElseThrow();
     }

@@ -19,26 +19,46 @@ import java.util.function.Predicate;
 ///
 /// Source: `linux/netfilter/nfnetlink_conntrack.h`, `nf_conntrack_tcp.h`.
 public final class Conntrack {
+    /// The conntrack subsystem's id (`NFNL_SUBSYS_CTNETLINK`), in the high byte of a netlink message type.
     private static final int SUBSYSTEM = 1 << 8;
+    /// The netlink message type that lists conntrack entries (`IPCTNL_MSG_CT_GET`).
     private static final int GET = 1;
+    /// The netlink message type that deletes a conntrack entry (`IPCTNL_MSG_CT_DELETE`).
     private static final int DELETE = 2;
+    /// The netlink message type that returns the number of conntrack entries (`IPCTNL_MSG_CT_GET_STATS`).
     private static final int GET_COUNT = 5;
 
+    /// The netlink attribute with the addresses and ports of the client-to-server direction (`CTA_TUPLE_ORIG`).
     private static final int ORIGINAL = 1;
+    /// The netlink attribute with the addresses and ports of the server-to-client direction (`CTA_TUPLE_REPLY`).
     private static final int REPLY = 2;
+    /// The netlink attribute with a connection's protocol-specific state (`CTA_PROTOINFO`).
     private static final int PROTOCOL_STATE = 4;
+    /// The netlink attribute with a conntrack tuple's IP addresses (`CTA_TUPLE_IP`).
     private static final int TUPLE_IP = 1;
+    /// The netlink attribute with a conntrack tuple's protocol and ports (`CTA_TUPLE_PROTO`).
     private static final int TUPLE_PROTOCOL = 2;
+    /// The netlink attribute with the IP protocol number (`CTA_PROTO_NUM`).
     private static final int PROTOCOL_NUMBER = 1;
+    /// The netlink attribute with a tuple's source port (`CTA_PROTO_SRC_PORT`).
     private static final int SOURCE_PORT = 2;
+    /// The netlink attribute with a tuple's destination port (`CTA_PROTO_DST_PORT`).
     private static final int TARGET_PORT = 3;
+    /// The netlink attribute with a tuple's IPv4 source address (`CTA_IP_V4_SRC`).
     private static final int IPV4_SOURCE = 1;
+    /// The netlink attribute with a tuple's IPv4 destination address (`CTA_IP_V4_DST`).
     private static final int IPV4_TARGET = 2;
+    /// The netlink attribute with a tuple's IPv6 source address (`CTA_IP_V6_SRC`).
     private static final int IPV6_SOURCE = 3;
+    /// The netlink attribute with a tuple's IPv6 destination address (`CTA_IP_V6_DST`).
     private static final int IPV6_TARGET = 4;
+    /// The netlink attribute that nests a connection's TCP details (`CTA_PROTOINFO_TCP`).
     private static final int PROTOCOL_STATE_TCP = 1;
+    /// The netlink attribute with the tracked TCP state (`CTA_PROTOINFO_TCP_STATE`).
     private static final int TCP_STATE = 1;
+    /// The conntrack TCP state `TCP_CONNTRACK_TIME_WAIT`; connections in lower states count as open.
     private static final int TIME_WAIT = 7;
+    /// The flag of a netlink attribute that contains further attributes (`NLA_F_NESTED`).
     private static final int NESTED = 0x8000;
 
     private Conntrack() {}
@@ -100,6 +120,7 @@ public final class Conntrack {
         netlink.send(connections.stream().map(Connection::removal).toList());
     }
 
+    /// Decodes a conntrack entry from netlink attributes; empty if an address is missing.
     private static Optional<Connection> parseConnection(int family, NetlinkReply.Attributes attributes) {
         Optional<InetAddress> client = source(attributes, ORIGINAL);
         Optional<InetAddress> destination = target(attributes, ORIGINAL);
@@ -124,20 +145,25 @@ public final class Conntrack {
                 deleteRequest(family, replyTuple.get())));
     }
 
+    /// Builds the netlink request that deletes the conntrack entry with this reply tuple, ignoring a missing
+    /// entry.
     private static NetlinkMessage deleteRequest(int family, byte[] replyTuple) {
         NetlinkMessage message = new NetlinkMessage("delete conntrack entry", SUBSYSTEM | DELETE, 0);
         message.fixed8(family).fixed8(0).fixed16(0);
         return message.bytes(REPLY | NESTED, replyTuple).ignoreErrors(KernelException.ENOENT);
     }
 
+    /// Returns a conntrack entry's source IP address in the direction [#ORIGINAL] or [#REPLY].
     private static Optional<InetAddress> source(NetlinkReply.Attributes connection, int direction) {
         return address(connection, direction, IPV4_SOURCE, IPV6_SOURCE);
     }
 
+    /// Returns a conntrack entry's destination IP address in the direction [#ORIGINAL] or [#REPLY].
     private static Optional<InetAddress> target(NetlinkReply.Attributes connection, int direction) {
         return address(connection, direction, IPV4_TARGET, IPV6_TARGET);
     }
 
+    /// Returns a conntrack entry's IP protocol number, such as 6 for TCP; 0 if missing.
     private static byte protocol(NetlinkReply.Attributes connection) {
         return connection
                 .children(ORIGINAL)
@@ -147,6 +173,7 @@ public final class Conntrack {
                 .orElse((byte) 0);
     }
 
+    /// Reads an IP address from a conntrack tuple. `ipv4` and `ipv6` are the netlink attribute types to try.
     private static Optional<InetAddress> address(
             NetlinkReply.Attributes connection, int direction, int ipv4, int ipv6) {
         return connection

@@ -18,25 +18,36 @@ public record Expression(String name, NetlinkMessage.Part data) {
     public static final int FIRST = 8;
     /// The second 32-bit register of nf_tables (`NFT_REG32_01`).
     public static final int SECOND = 9;
+    /// The 16-byte nf_tables register into which interface names are loaded (`NFT_REG_1`).
     private static final int INTERFACE_NAME_REGISTER = 1;
+    /// The nf_tables register that receives a rule's verdict (`NFT_REG_VERDICT`).
     private static final int VERDICT_REGISTER = 0;
+    /// The kernel's fixed size of a network interface name (`IFNAMSIZ`).
     private static final int INTERFACE_NAME_BYTES = 16;
 
+    /// The nf_tables comparison operator `NFT_CMP_EQ`.
     private static final int EQUAL = 0;
+    /// The nf_tables comparison operator `NFT_CMP_NEQ`.
     private static final int NOT_EQUAL = 1;
+    /// The nf_tables verdict that switches to another chain without returning (`NFT_GOTO`).
     private static final int GO_TO = -4;
+    /// The key with which a `ct` expression sets the conntrack zone (`NFT_CT_ZONE`).
     private static final int CONNTRACK_ZONE_KEY = 17;
 
     /// The packet metadata that a rule can load or store, with the kernel's numbers (`NFT_META_…`).
     public enum Meta {
+        /// The packet's firewall mark (`meta mark`).
         MARK(3),
         /// The name of the interface on which the packet arrived (`iifname`).
         INCOMING(6),
+        /// The packet's IP version (`meta nfproto`).
         FAMILY(15),
+        /// The packet's transport protocol (`meta l4proto`).
         PROTOCOL(16),
         /// The frame's packet type (`pkttype`), which is 0 if the frame is addressed to this host.
         PACKET_TYPE(19);
 
+        /// The kernel's `NFT_META_…` number for this packet property.
         private final int key;
 
         Meta(int key) {
@@ -46,11 +57,16 @@ public record Expression(String name, NetlinkMessage.Part data) {
 
     /// The fields of a packet's conntrack entry that a rule can access, with the kernel's numbers (`NFT_CT_…`).
     public enum Connection {
+        /// The conntrack state bits, such as new or established (`ct state`).
         STATE(0),
+        /// The packet's direction within the connection: original or reply (`ct direction`).
         DIRECTION(1),
+        /// The conntrack status bits, which show SNAT and DNAT (`ct status`).
         STATUS(2),
+        /// The mark stored with the connection (`ct mark`).
         MARK(3);
 
+        /// The kernel's `NFT_CT_…` number for this conntrack field.
         private final int key;
 
         Connection(int key) {
@@ -58,21 +74,31 @@ public record Expression(String name, NetlinkMessage.Part data) {
         }
     }
 
+    /// The conntrack state bit of a packet that belongs to no tracked connection.
     public static final int STATE_INVALID = 1;
+    /// The conntrack state bit of a packet that opens a connection.
     public static final int STATE_NEW = 8;
     /// The conntrack state bits of a packet that belongs to, or is related to, an established connection.
     public static final int STATE_ESTABLISHED_OR_RELATED = 2 | 4;
+    /// The conntrack status bit of a connection with SNAT (`IPS_SRC_NAT`).
     public static final int STATUS_SOURCE_CHANGED = 16;
+    /// The conntrack status bit of a connection with DNAT (`IPS_DST_NAT`).
     public static final int STATUS_DESTINATION_CHANGED = 32;
+    /// The netfilter protocol family `NFPROTO_IPV4`.
     public static final int FAMILY_IPV4 = 2;
+    /// The netfilter protocol family `NFPROTO_IPV6`.
     public static final int FAMILY_IPV6 = 10;
 
     /// The packet header from which a payload offset counts, with the kernel's numbers.
     public enum Base {
+        /// Counts a packet offset from the Ethernet header.
         LINK(0),
+        /// Counts a packet offset from the IP header.
         NETWORK(1),
+        /// Counts a packet offset from the transport header, such as TCP's.
         TRANSPORT(2);
 
+        /// The kernel's `NFT_PAYLOAD_…_HEADER` number for this packet header.
         private final int number;
 
         Base(int number) {
@@ -145,6 +171,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
         return compare(register, NOT_EQUAL, value);
     }
 
+    /// Creates an nf_tables `cmp` condition between a register and a constant.
     private static Expression compare(int register, int operator, byte[] value) {
         return new Expression(
                 "cmp", data -> data.big32(1, register).big32(2, operator).nest(3, right -> right.bytes(1, value)));
@@ -190,6 +217,8 @@ public record Expression(String name, NetlinkMessage.Part data) {
         return matchInterfaceName(7, mustMatch, device);
     }
 
+    /// Creates a condition that an interface is, or is not, `device`. `metaKey` selects the incoming or outgoing
+    /// interface.
     private static Expression[] matchInterfaceName(int metaKey, boolean mustMatch, String device) {
         return matchInterfaceName(metaKey, mustMatch, interfaceName(device));
     }
@@ -199,6 +228,8 @@ public record Expression(String name, NetlinkMessage.Part data) {
         return Arrays.copyOf(device.getBytes(StandardCharsets.UTF_8), INTERFACE_NAME_BYTES);
     }
 
+    /// Creates a condition that an interface's name does, or does not, begin with these bytes. `metaKey` selects
+    /// the incoming or outgoing interface.
     private static Expression[] matchInterfaceName(int metaKey, boolean mustMatch, byte[] name) {
         return new Expression[] {
             new Expression(
@@ -329,6 +360,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
                                         2, verdict -> verdict.big32(1, GO_TO).text(2, chain))));
     }
 
+    /// Creates the expression that ends a rule with a netfilter verdict: 0 to drop, 1 to accept.
     private static Expression verdict(int code) {
         return new Expression(
                 "immediate",

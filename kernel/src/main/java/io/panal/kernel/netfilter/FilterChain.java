@@ -39,8 +39,10 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         }
     }
 
-    /// Classifies how many packets a firewall rule matches, from the widest to the narrowest class.
+    /// Classifies how specific a firewall rule is, from matching all packets to matching only certain addresses or
+    /// ports.
     public enum Reach {
+        /// The firewall rule has no condition, and matches every packet.
         ALL,
         /// The rule tests only whether a packet is IPv4.
         IPV4,
@@ -50,7 +52,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         /// The rule has specific conditions, such as addresses or ports.
         SOME;
 
-        /// Returns the narrower reach, which results from combining two conditions.
+        /// Returns the narrower of two classes of matched packets, for a firewall rule with both conditions.
         Reach and(Reach other) {
             return compareTo(other) > 0 ? this : other;
         }
@@ -60,10 +62,15 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
     public enum Verdict {
         /// The rule only counts, logs or modifies packets.
         NONE,
+        /// The firewall rule silently discards the packet.
         DROP,
+        /// The firewall rule discards the packet, and sends an error to the sender.
         REJECT,
+        /// The firewall rule continues in another chain, by jump or goto.
         JUMP,
+        /// The firewall rule returns to the calling chain.
         RETURN,
+        /// The firewall rule has any other verdict, such as accept or queue.
         OTHER
     }
 
@@ -90,6 +97,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         return Stream.concat(Stream.of(name), targets.map(name::withChain)).toList();
     }
 
+    /// Returns all rules of the table that jump to another chain.
     private Stream<Rule> jumps() {
         return chains.values().stream().flatMap(List::stream).filter(rule -> rule.verdict() == Verdict.JUMP);
     }
@@ -121,8 +129,9 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         }
     }
 
-    /// Returns whether the drop at the end of [#defaultPath] also serves an administrator's deliberate rules:
-    /// `DOCKER-USER` or a conditional jump leads to the same drop.
+    /// Returns whether the firewall's final drop rule also enforces an administrator's explicit blocks, and so is
+    /// more than a default policy. That is the case if `DOCKER-USER` or a conditional jump leads into
+    /// [#defaultPath].
     public boolean endsInExplicitDrop() {
         List<String> path = defaultPath();
         return path.contains(DOCKER_USER)
@@ -163,6 +172,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         return begin;
     }
 
+    /// Returns the position of the first rule that drops or rejects every packet, if any.
     private OptionalInt indexOfCatchAllDrop(List<Rule> rules) {
         return IntStream.range(0, rules.size())
                 .filter(at -> dropsAll(rules.get(at)))
@@ -183,11 +193,11 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
                 };
     }
 
-    /// Returns whether a rule belongs to the firewall's default handling: logging, an unconditional drop, or a
-    /// broad reject.
+    /// Returns whether a firewall rule merely implements the default policy, rather than blocking specific traffic
+    /// on purpose. Such rules log, drop everything, or reject a broad class of packets.
     ///
-    /// A broad reject only chooses how the default responds, while a drop with any condition is a deliberate
-    /// decision.
+    /// A broad reject only selects the error response for unwanted packets. A drop with any condition counts as
+    /// deliberate.
     ///
     /// @param arriving the class of packets that reach the rule
     private boolean isDefaultRule(Rule rule, Reach arriving) {

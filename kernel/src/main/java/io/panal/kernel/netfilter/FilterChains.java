@@ -23,14 +23,20 @@ import java.util.stream.Stream;
 ///
 /// Source: `linux/netfilter/nf_tables.h`, `nf_tables_compat.h`.
 public final class FilterChains {
+    /// The netlink message type that lists nf_tables chains.
     private static final int GET_CHAIN = 4;
+    /// The netlink message type that lists nf_tables rules.
     private static final int GET_RULE = 7;
+    /// The netfilter verdict or chain policy that discards a packet (`NF_DROP`).
     private static final int DROP = 0;
+    /// The nf_tables verdict that calls another chain (`NFT_JUMP`).
     private static final int JUMP = -3;
+    /// The nf_tables verdict that switches to another chain without returning (`NFT_GOTO`).
     private static final int GO_TO = -4;
+    /// The nf_tables verdict that leaves the current chain (`NFT_RETURN`).
     private static final int RETURN = -5;
-    /// Classifies how many packets a rule matches if the rule tests the meta key `nfproto` (15), `l4proto` (16) or
-    /// `pkttype` (19).
+    /// Estimates how broadly a firewall rule matches traffic, by the nf_tables meta key that the rule tests:
+    /// `nfproto` (15), `l4proto` (16) or `pkttype` (19).
     private static final Map<Integer, Reach> REACH_BY_META_KEY =
             Map.of(15, Reach.IPV4, 16, Reach.BROAD, 19, Reach.BROAD);
 
@@ -61,6 +67,7 @@ public final class FilterChains {
         return found;
     }
 
+    /// Reads all rules of the nf_tables table that contains `baseChain`, grouped by chain name.
     private static Map<String, List<Rule>> readTableRules(Netlink netlink, FilterChain.Name baseChain)
             throws IOException {
         NetlinkMessage request = new NetlinkMessage("list rules", Nftables.SUBSYSTEM | GET_RULE, 0);
@@ -74,6 +81,8 @@ public final class FilterChains {
         return chains;
     }
 
+    /// Summarizes an nf_tables rule from netlink attributes: how broadly the rule matches, the verdict and any
+    /// jump target.
     private static Rule parseRule(Attributes rule) {
         Reach reach = Reach.ALL;
         Verdict verdict = Verdict.NONE;
@@ -95,10 +104,13 @@ public final class FilterChains {
         return new Rule(handle, reach, verdict, target, text(rule, 4) + text(rule, 7));
     }
 
+    /// Decodes a netlink attribute's raw bytes as a string, for searching a rule for names and comments.
     private static String text(Attributes rule, int attribute) {
         return new String(rule.bytes(attribute).orElse(new byte[0]), StandardCharsets.UTF_8);
     }
 
+    /// Classifies how broadly an nf_tables expression matches: all packets, IPv4 packets, another broad class, or
+    /// only specific packets.
     private static Reach reach(String expression, Attributes data) {
         return switch (expression) {
             case "counter", "log", "reject", "immediate", "target" -> Reach.ALL;
@@ -110,11 +122,13 @@ public final class FilterChains {
         };
     }
 
+    /// Returns whether a `cmp` expression tests for equality with the IPv4 family number.
     private static boolean equalsIpv4(Attributes comparison) {
         byte[] value = comparison.children(3).flatMap(right -> right.bytes(1)).orElse(new byte[0]);
         return comparison.big32(2).equals(Optional.of(0)) && Arrays.equals(value, new byte[] {Expression.FAMILY_IPV4});
     }
 
+    /// Classifies the action of an nf_tables expression; `NONE` if the expression gives no verdict.
     private static Verdict verdict(String expression, Attributes data) {
         return switch (expression) {
             case "reject" -> Verdict.REJECT;
@@ -131,6 +145,7 @@ public final class FilterChains {
         };
     }
 
+    /// Classifies a numeric netfilter verdict. A goto counts as a jump.
     private static Verdict verdict(int code) {
         return switch (code) {
             case DROP -> Verdict.DROP;
@@ -140,6 +155,7 @@ public final class FilterChains {
         };
     }
 
+    /// Returns the verdict code and target chain nested in an `immediate` expression; empty for plain data.
     private static Optional<Attributes> verdictAttributes(Attributes immediate) {
         return immediate.children(2).flatMap(value -> value.children(2));
     }

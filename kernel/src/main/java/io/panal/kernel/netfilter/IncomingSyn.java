@@ -10,18 +10,29 @@ import java.util.Optional;
 ///
 /// @param device the interface on which the packet arrives
 public record IncomingSyn(Links.Link device, InetAddress destination, int port) {
+    /// The SYN bit in the flags byte of a TCP header.
     static final int SYN_FLAG = 2;
 
+    /// The nf_tables meta key for a frame's EtherType (`NFT_META_PROTOCOL`).
     private static final int META_ETHER_TYPE = 1;
+    /// The nf_tables meta key for the incoming interface's index (`NFT_META_IIF`).
     private static final int META_INTERFACE_INDEX = 4;
+    /// The nf_tables meta key for the incoming interface's name (`NFT_META_IIFNAME`).
     private static final int META_INTERFACE_NAME = 6;
+    /// The nf_tables meta key for the IP version (`NFT_META_NFPROTO`).
     private static final int META_FAMILY = 15;
+    /// The nf_tables meta key for the transport protocol (`NFT_META_L4PROTO`).
     private static final int META_PROTOCOL = 16;
+    /// The nf_tables meta key that distinguishes unicast, broadcast and multicast (`NFT_META_PKTTYPE`).
     private static final int META_PACKET_TYPE = 19;
+    /// The nf_tables payload base for offsets into the IP header.
     private static final int NETWORK_HEADER = 1;
+    /// The nf_tables payload base for offsets into the TCP header.
     private static final int TRANSPORT_HEADER = 2;
+    /// The size of the largest simulated header, the IPv6 header.
     private static final int HEADER_BYTES_MAX = 40;
 
+    /// Returns the nf_tables family of the packet's destination: IPv4 or IPv6.
     Nftables.Family family() {
         return isIpv6() ? Nftables.Family.IPV6 : Nftables.Family.IPV4;
     }
@@ -43,8 +54,8 @@ public record IncomingSyn(Links.Link device, InetAddress destination, int port) 
         };
     }
 
-    /// Returns a range of the packet's network or transport header as cells for [Registers], with negative markers
-    /// for unknown bytes.
+    /// Returns bytes from the IP or TCP header of the simulated SYN packet, for loading into [Registers]. Negative
+    /// values stand for unknown bytes.
     int[] payload(int base, int offset, int length) {
         int[] header = Registers.unknownCells(Math.max(HEADER_BYTES_MAX, offset + length));
         if (base == NETWORK_HEADER) {

@@ -19,15 +19,22 @@ import java.util.stream.Stream;
 ///
 /// Source: `linux/netfilter/nf_tables.h`.
 public final class InputPath {
+    /// The netlink message type that lists nf_tables chains.
     private static final int GET_CHAIN = 4;
+    /// The number of the ingress hook in the nf_tables family `netdev`.
     private static final int NETDEV_INGRESS = 0;
+    /// The number of the ingress hook in the nf_tables family `inet`.
     private static final int INET_INGRESS = 5;
+    /// The priority at which conntrack runs in the prerouting hook; earlier chains see untracked packets.
     private static final int CONNTRACK_PRIORITY = -200;
 
     /// Lists the netfilter hooks that an incoming packet traverses, in order.
     private enum Stage {
+        /// The first netfilter hook, at the receiving interface.
         INGRESS,
+        /// The netfilter hook before the routing decision.
         PREROUTING,
+        /// The netfilter hook for packets delivered to this host.
         INPUT
     }
 
@@ -92,6 +99,8 @@ public final class InputPath {
                 .map(stage -> new BaseChain(name, stage, priority, policy));
     }
 
+    /// Returns the hook at which a chain sees local packets arriving on `device`; empty if the chain is not on
+    /// that path.
     private static Optional<Stage> parseStage(Nftables.Family family, Attributes hook, String device) {
         int number = hook.big32(1).orElse(-1);
         if (family == Nftables.Family.NETDEV || number == INET_INGRESS) {

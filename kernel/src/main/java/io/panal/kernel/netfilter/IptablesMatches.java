@@ -8,8 +8,11 @@ import java.nio.ByteOrder;
 ///
 /// Source: `linux/netfilter/xt_tcpudp.h`, `xt_multiport.h`, `xt_conntrack.h`.
 final class IptablesMatches {
+    /// The mode in which iptables' `multiport` match tests destination ports.
     private static final int DESTINATION_PORTS = 1;
+    /// The flag of iptables' `conntrack` match for a test of the state (`--ctstate`).
     private static final int MATCH_STATE_FLAG = 1;
+    /// The flag that marks a `conntrack` match written as `-m state`; has no effect on matching.
     private static final int STATE_ALIAS = 1 << 13;
 
     private IptablesMatches() {}
@@ -29,6 +32,7 @@ final class IptablesMatches {
         };
     }
 
+    /// Evaluates the binary options of an iptables `tcp` match for a SYN to `port`.
     private static Match matchTcp(ByteBuffer options, int port) {
         int inverted = options.get(11);
         boolean ignoresClient = options.getChar(0) == 0 && options.getChar(2) == 0xffff && options.get(8) == 0;
@@ -40,6 +44,7 @@ final class IptablesMatches {
         return client.and(destination).and(flags);
     }
 
+    /// Returns whether the port list of an iptables `multiport` match selects `port`.
     private static Match matchPorts(ByteBuffer options, int port) {
         int count = options.get(1);
         boolean isListed = false;
@@ -52,6 +57,8 @@ final class IptablesMatches {
         return Match.of(isListed).invertIf(options.get(47) != 0);
     }
 
+    /// Evaluates an iptables `conntrack` match for a packet in `state`. Any criterion besides the state yields
+    /// "maybe".
     private static Match matchConntrack(ByteBuffer options, int state) {
         int criteria = options.getChar(146) & ~STATE_ALIAS;
         boolean isInverted = (options.getChar(148) & MATCH_STATE_FLAG) != 0;

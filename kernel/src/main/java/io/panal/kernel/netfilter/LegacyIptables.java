@@ -31,22 +31,36 @@ import java.util.stream.Stream;
 ///
 /// Source: `linux/netfilter_ipv4/ip_tables.h`, `linux/netfilter_ipv6/ip6_tables.h`.
 public final class LegacyIptables {
+    /// The name of iptables' packet filtering table.
     private static final String FILTER = "filter";
+    /// The socket option that returns an iptables table's size and chain offsets (`IPT_SO_GET_INFO`).
     private static final int GET_INFO = 64;
+    /// The socket option that returns an iptables table's rules (`IPT_SO_GET_ENTRIES`).
     private static final int GET_ENTRIES = 65;
+    /// The size of the table name field that begins each iptables request.
     private static final int NAME_BYTES = 32;
+    /// The size of the kernel's `struct ipt_getinfo`.
     private static final int INFO_BYTES = 84;
+    /// The offset of the first rule in `struct ipt_get_entries`.
     private static final int ENTRIES_OFFSET = 40;
+    /// The offset of the field in `struct ipt_getinfo` that locates the INPUT chain's policy rule.
     private static final int INPUT_POLICY_OFFSET = 60;
+    /// The offset of the field in `struct ipt_getinfo` that locates the FORWARD chain's policy rule.
     private static final int FORWARD_POLICY_OFFSET = 64;
+    /// The offset of the rules' total size in `struct ipt_getinfo`.
     private static final int TABLE_SIZE_OFFSET = 80;
+    /// The size of `struct xt_entry_target`, which precedes a rule's verdict.
     private static final int TARGET_HEADER_BYTES = 32;
 
+    /// Splits a rule line of `iptables -S` into chain, conditions and target.
     private static final Pattern RULE = Pattern.compile("-A (?<chain>\\S+)(?<match>.*?)(?: -[jg] (?<target>\\S+).*)?");
+    /// Matches the comment option in a line of `iptables -S`.
     private static final Pattern COMMENT = Pattern.compile(" -m comment --comment (\"(\\\\.|[^\"])*+\"|\\S+)");
+    /// Matches iptables conditions that test only the protocol or a rate limit.
     private static final Pattern PROTOCOL_OR_RATE_MATCH =
             Pattern.compile("( (-p|-m limit --limit|--limit-burst) \\S+)+");
 
+    /// The handle for getsockopt(2), through which the legacy tables are read.
     private static final MethodHandle GET_OPTION = Bindings.bind(
             "getsockopt", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
 
@@ -54,11 +68,16 @@ public final class LegacyIptables {
 
     /// Holds the constants that differ between the separate legacy tables of IPv4 and IPv6.
     private enum Family {
+        /// The kernel interface constants for the tables of `iptables-legacy`.
         IPV4(Nftables.Family.IPV4, 0, "ip_tables_names", 88),
+        /// The kernel interface constants for the tables of `ip6tables-legacy`.
         IPV6(Nftables.Family.IPV6, 41, "ip6_tables_names", 140);
 
+        /// The corresponding netfilter address family.
         private final Nftables.Family family;
+        /// The `getsockopt` level for reading the tables: `SOL_IP` or `SOL_IPV6`.
         private final int socketOptionLevel;
+        /// The file in `/proc/net` that lists the existing legacy tables.
         private final String tableNamesFile;
         /// The byte position of the field `target_offset` within a rule entry.
         private final int targetOffsetPosition;
@@ -89,6 +108,7 @@ public final class LegacyIptables {
         return shapes;
     }
 
+    /// Reads the filter table's size and the INPUT and FORWARD policies, as a cheap way to detect changes.
     private static TableFingerprint readFingerprint(Family family) throws IOException {
         int descriptor = Sockets.packetSocket(family.family.number());
         try {
@@ -141,6 +161,8 @@ public final class LegacyIptables {
                 .toList();
     }
 
+    /// Classifies how broadly an iptables rule matches: all packets, a broad class such as a whole protocol, or
+    /// only specific packets.
     private static FilterChain.Reach reach(String match) {
         if (match.isEmpty()) {
             return FilterChain.Reach.ALL;

@@ -16,32 +16,55 @@ import java.util.Optional;
 /// The transaction is encoded directly as netlink messages: running `nft` takes two hundred times as long, and the
 /// grammar of `nft` lacks a rule that the routing mesh needs. Source: `linux/netfilter/nf_tables.h`.
 public final class Nftables {
+    /// The nf_tables subsystem's id (`NFNL_SUBSYS_NFTABLES`), in the high byte of a netlink message type.
     static final int SUBSYSTEM = 10 << 8;
+    /// The netlink message type that opens an atomic netfilter transaction.
     private static final int BATCH_BEGIN = 16;
+    /// The netlink message type that commits an atomic netfilter transaction.
     private static final int BATCH_END = 17;
 
+    /// The netlink message type `NFT_MSG_NEWTABLE`.
     private static final int NEW_TABLE = 0;
+    /// The netlink message type `NFT_MSG_DELTABLE`.
     private static final int DELETE_TABLE = 2;
+    /// The netlink message type `NFT_MSG_NEWCHAIN`.
     private static final int NEW_CHAIN = 3;
+    /// The netlink message type `NFT_MSG_DELCHAIN`.
     private static final int DELETE_CHAIN = 5;
+    /// The netlink message type `NFT_MSG_NEWRULE`.
     private static final int NEW_RULE = 6;
+    /// The netlink message type `NFT_MSG_DELRULE`.
     private static final int DELETE_RULE = 8;
+    /// The netlink message type that creates a set or map (`NFT_MSG_NEWSET`).
     private static final int NEW_SET = 9;
+    /// The netlink message type that adds elements to a set or map (`NFT_MSG_NEWSETELEM`).
     private static final int NEW_ELEMENT = 12;
+    /// The netlink message type that removes elements from a set or map (`NFT_MSG_DELSETELEM`).
     private static final int DELETE_ELEMENT = 14;
 
+    /// The netlink message type that reads the ruleset's change counter (`NFT_MSG_GETGEN`).
     private static final int GET_GENERATION = 16;
 
+    /// The netlink flag that creates a missing object (`NLM_F_CREATE`).
     private static final int CREATE = 0x400;
+    /// The netlink flag that adds a rule at the end of the chain (`NLM_F_APPEND`).
     private static final int APPEND = 0x800;
+    /// The flag of a set whose elements have values (`NFT_SET_MAP`).
     private static final int SET_FLAG_MAP = 8;
+    /// The flag of a set whose elements can expire (`NFT_SET_TIMEOUT`).
     private static final int SET_FLAG_TIMEOUT = 16;
+    /// The value type of a verdict map (`NFT_DATA_VERDICT`).
     private static final int TYPE_VERDICT = 0xffffff00;
+    /// The verdict that switches to another chain without returning (`NFT_GOTO`).
     private static final int GOTO = -4;
+    /// Limits the set elements in a netlink message; longer lists are split.
     private static final int ELEMENTS_PER_MESSAGE = 500;
 
+    /// The address family of the table that this transaction changes.
     private final Family family;
+    /// The name of the table that this transaction changes.
     private final String table;
+    /// The transaction's netlink messages, which are sent together on commit.
     private final List<NetlinkMessage> messages = new ArrayList<>();
 
     /// Begins an empty transaction on one table. Nothing reaches the kernel before [#commit].
@@ -55,18 +78,23 @@ public final class Nftables {
 
     /// The address families of nf_tables tables; `INET` covers IPv4 and IPv6.
     public enum Family {
+        /// The family of tables that see both IPv4 and IPv6 packets.
         INET(1),
         IPV4(2),
+        /// The family of tables whose chains attach to an interface's ingress or egress.
         NETDEV(5),
+        /// The family of tables that see frames crossing a bridge.
         BRIDGE(7),
         IPV6(10);
 
+        /// The kernel's `NFPROTO_…` number of this address family.
         private final int number;
 
         Family(int number) {
             this.number = number;
         }
 
+        /// Returns the kernel's `NFPROTO_…` number of this address family.
         int number() {
             return number;
         }
@@ -91,12 +119,14 @@ public final class Nftables {
         OUTPUT(3),
         POSTROUTING(4);
 
+        /// The kernel's `NF_INET_…` number of this hook.
         private final int number;
 
         Hook(int number) {
             this.number = number;
         }
 
+        /// Returns the kernel's `NF_INET_…` number of this hook.
         int number() {
             return number;
         }
@@ -104,16 +134,26 @@ public final class Nftables {
 
     /// The data types of set keys and map values, which `nft list` uses for printing.
     public enum Type {
+        /// An IPv4 address in a set or map (`ipv4_addr`).
         ADDRESS4(7, 4),
+        /// An IPv6 address in a set or map (`ipv6_addr`).
         ADDRESS6(8, 16),
+        /// An Ethernet address in a set or map (`ether_addr`).
         MAC(9, 6),
+        /// A network interface's name in a set or map (`ifname`).
         INTERFACE(41, 16),
+        /// An IP version in a set or map (`nf_proto`).
         FAMILY(2, 1),
+        /// A transport protocol number in a set or map (`inet_proto`).
         PROTOCOL(12, 1),
+        /// A TCP or UDP port in a set or map (`inet_service`).
         PORT(13, 2),
+        /// A plain 32-bit integer in a set or map.
         NUMBER(4, 4);
 
+        /// The id by which the `nft` tool recognizes this data type.
         private final int number;
+        /// The size of a value of this type, without padding.
         private final int bytes;
 
         Type(int number, int bytes) {
@@ -128,6 +168,7 @@ public final class Nftables {
                     .reduce(0, (combined, typeNumber) -> combined << 6 | typeNumber);
         }
 
+        /// Returns the size of a set key or map value. In a concatenation, each part is padded to four bytes.
         private static int bytes(List<Type> types) {
             return types.size() == 1
                     ? types.getFirst().bytes
@@ -138,7 +179,9 @@ public final class Nftables {
     /// An element of an nf_tables set or map: a key and, in a map, a value. Both are in the kernel's format, with
     /// each component padded to four bytes.
     public static final class Element {
+        /// The set or map key, in the kernel's binary format.
         private final byte[] key;
+        /// The map value in the kernel's binary format; empty for a set element.
         private final byte[] value;
 
         /// Creates a map element from copies of the encoded key and value.
@@ -168,6 +211,7 @@ public final class Nftables {
         return this;
     }
 
+    /// Queues the creation or deletion of the table, depending on the message type.
     private void addTableMessage(int type) {
         addMessage((type == NEW_TABLE ? "add table " : "remove table ") + table, type, type == NEW_TABLE ? CREATE : 0)
                 .text(1, table);
@@ -237,10 +281,12 @@ public final class Nftables {
         return this;
     }
 
+    /// Encodes a number as eight big-endian bytes.
     private static byte[] big64(long value) {
         return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
+    /// Queues the message that adds a rule to a chain, and returns the message for further attributes.
     private NetlinkMessage newRule(String chain, int flags, Expression... expressions) {
         return addMessage("add rule to " + chain, NEW_RULE, CREATE | flags)
                 .text(1, table)
@@ -278,8 +324,8 @@ public final class Nftables {
                         set, NEW_ELEMENT, elements, (message, _) -> message.bytes(4, big64(life.toMillis())));
     }
 
-    /// Adds a set of interface names. The user data declare the host's byte order, because `nft` would otherwise
-    /// list the names as empty.
+    /// Adds an nftables set of interface names. The set's metadata declares the host's byte order, because `nft`
+    /// would otherwise list the names as empty.
     public Nftables interfaceSet(String name) {
         newSet(name, List.of(Type.INTERFACE)).bytes(13, Field.entry(0, Expression.host32(1)));
         return this;
@@ -301,6 +347,7 @@ public final class Nftables {
         return this;
     }
 
+    /// Queues the message that creates a set or map, and returns the message for further attributes.
     private NetlinkMessage newSet(String name, List<Type> key) {
         return addMessage("add set " + name, NEW_SET, CREATE)
                 .text(1, table)
@@ -336,6 +383,7 @@ public final class Nftables {
                 set, DELETE_ELEMENT, keys.stream().map(Element::of).toList(), (message, element) -> {});
     }
 
+    /// Queues messages that add or delete set elements, depending on `type`, and splits long lists.
     private Nftables addElementMessages(String set, int type, List<Element> elements, ValueWriter value) {
         for (int from = 0; from < elements.size(); from += ELEMENTS_PER_MESSAGE) {
             List<Element> part = elements.subList(from, Math.min(elements.size(), from + ELEMENTS_PER_MESSAGE));
@@ -395,6 +443,8 @@ public final class Nftables {
         return all;
     }
 
+    /// Appends a new netlink message to the transaction, and returns the message. `what` describes the step in
+    /// errors.
     private NetlinkMessage addMessage(String what, int type, int flags) {
         NetlinkMessage message = new NetlinkMessage("nf_tables: " + what, SUBSYSTEM | type, flags);
         message.fixed8(family.number).fixed8(0).fixed16(0);
@@ -402,6 +452,7 @@ public final class Nftables {
         return message;
     }
 
+    /// Builds the netlink message that begins or ends an atomic transaction.
     private static NetlinkMessage batchDelimiter(int type) {
         NetlinkMessage message = new NetlinkMessage("nf_tables: commit", type, 0);
         int subsystem =

@@ -5,6 +5,7 @@ public enum Protocol {
     TCP(6),
     UDP(17);
 
+    /// The protocol's number in the IP header.
     private final int number;
 
     Protocol(int number) {

@@ -13,11 +13,17 @@ import java.util.Optional;
 ///
 /// Source: `linux/netfilter/nf_tables.h`.
 record RulesetReader(Netlink netlink, Nftables.Family family, String table) {
+    /// The netlink message type that reads an nf_tables table's flags.
     private static final int GET_TABLE = 1;
+    /// The netlink message type that lists nf_tables rules.
     private static final int GET_RULE = 7;
+    /// The netlink message type that reads an nf_tables set's definition.
     private static final int GET_SET = 10;
+    /// The netlink message type that looks up an element in an nf_tables set.
     private static final int GET_ELEMENT = 13;
+    /// The flag of a disabled nf_tables table (`NFT_TABLE_F_DORMANT`).
     private static final int DORMANT = 1;
+    /// The flag of a set's wildcard element `*` (`NFT_SET_ELEM_CATCHALL`).
     private static final int CATCH_ALL = 2;
 
     /// Returns whether the table exists and is not dormant.
@@ -54,10 +60,12 @@ record RulesetReader(Netlink netlink, Nftables.Family family, String table) {
         return found.flatMap(reply -> reply.children(3)).flatMap(list -> list.children(1));
     }
 
+    /// Builds the netlink request that looks up an element in an nf_tables set.
     private NetlinkMessage elementRequest(String set, NetlinkMessage.Part element) {
         return request(GET_ELEMENT).text(2, set).nest(3, list -> list.nest(1, element));
     }
 
+    /// Begins a netlink read request for this nf_tables table. A missing object is no error.
     private NetlinkMessage request(int type) {
         return new NetlinkMessage("read table " + table, Nftables.SUBSYSTEM | type, 0)
                 .fixed8(family.number())
@@ -67,6 +75,7 @@ record RulesetReader(Netlink netlink, Nftables.Family family, String table) {
                 .ignoreErrors(KernelException.ENOENT);
     }
 
+    /// Sends a netlink request, and returns the first reply's attributes; empty if the object is missing.
     private Optional<Attributes> queryFirst(NetlinkMessage request) throws IOException {
         List<NetlinkReply> replies = netlink.query(request);
         return replies.stream().findFirst().map(reply -> reply.attributes(4));

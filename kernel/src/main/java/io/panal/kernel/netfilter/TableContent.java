@@ -23,13 +23,21 @@ import java.util.TreeSet;
 /// @param parts the table's flags, chains, ordered rules, sets and set elements; each key describes the part for
 ///     users
 public record TableContent(Map<String, List<String>> parts) {
+    /// The nf_tables subsystem's id, in the high byte of a netlink message type.
     private static final int SUBSYSTEM = 10 << 8;
+    /// The netlink message type that lists nf_tables tables.
     private static final int GET_TABLE = 1;
+    /// The netlink message type that lists nf_tables chains.
     private static final int GET_CHAIN = 4;
+    /// The netlink message type that lists nf_tables rules.
     private static final int GET_RULE = 7;
+    /// The netlink message type that lists nf_tables sets and maps.
     private static final int GET_SET = 10;
+    /// The netlink message type that lists the elements of an nf_tables set.
     private static final int GET_ELEMENT = 13;
+    /// The size of `struct nfgenmsg`, which precedes a netfilter reply's attributes.
     private static final int HEADER_BYTES = 4;
+    /// The netlink attribute with a base chain's hook and priority (`NFTA_CHAIN_HOOK`).
     private static final int HOOK = 4;
 
     public TableContent {
@@ -79,6 +87,7 @@ public record TableContent(Map<String, List<String>> parts) {
                 .toList();
     }
 
+    /// Reads all elements of an nf_tables set, as sorted hexadecimal strings for comparison.
     private static Set<String> elements(Netlink netlink, Nftables.Family family, String table, String set)
             throws IOException {
         NetlinkMessage message = new NetlinkMessage("list elements of " + set, SUBSYSTEM | GET_ELEMENT, 0);
@@ -99,6 +108,7 @@ public record TableContent(Map<String, List<String>> parts) {
         return elements;
     }
 
+    /// Returns a netlink attribute's value as a hexadecimal string; empty if absent.
     private static String hex(NetlinkReply.Attributes attributes, int type) {
         return attributes.bytes(type).map(HexFormat.of()::formatHex).orElse("");
     }
@@ -125,6 +135,7 @@ public record TableContent(Map<String, List<String>> parts) {
         return differences;
     }
 
+    /// Returns a summary such as "2 missing, 1 added" for two lists of rules or set elements.
     private static String summarizeDifference(List<String> actual, List<String> expected) {
         Set<String> missing = new HashSet<>(expected);
         actual.forEach(missing::remove);

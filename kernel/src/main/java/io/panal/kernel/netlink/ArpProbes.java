@@ -21,16 +21,26 @@ import java.util.Optional;
 ///
 /// Source: RFC 5227, 2.1.1; packet(7).
 public final class ArpProbes implements Closeable {
+    /// The EtherType that marks an Ethernet frame as ARP.
     private static final short ETHER_TYPE_ARP = 0x0806;
+    /// The size of an Ethernet header.
     private static final int ETHERNET_BYTES = 14;
+    /// The size of an ARP packet for IPv4, including the Ethernet header.
     private static final int ARP_FRAME_BYTES = 42;
+    /// The offset of the ARP sender's MAC from the start of the Ethernet frame.
     private static final int SENDER_MAC_OFFSET = 22;
+    /// The offset of the ARP sender's IP address from the start of the Ethernet frame.
     private static final int SENDER_IP_OFFSET = 28;
+    /// Formats MAC addresses as colon-separated hexadecimal bytes.
     private static final HexFormat MAC = HexFormat.ofDelimiter(":");
+    /// The destination `ff:ff:ff:ff:ff:ff` of ARP probes.
     private static final byte[] BROADCAST_MAC = {-1, -1, -1, -1, -1, -1};
 
+    /// The file descriptor of the packet socket that receives ARP replies.
     private final int descriptor;
+    /// The local IP address that is checked for use by another host.
     private final Inet4Address address;
+    /// The network namespace of the probe, whose own MACs do not count as conflicts.
     private final NetworkNamespace namespace;
 
     private ArpProbes(int descriptor, Inet4Address address, NetworkNamespace namespace) {
@@ -107,6 +117,7 @@ public final class ArpProbes implements Closeable {
         return conflicting;
     }
 
+    /// Returns whether an ARP frame's sender has the IP address being checked.
     private boolean claimsProbedAddress(byte[] frame) {
         return Arrays.equals(frame, SENDER_IP_OFFSET, SENDER_IP_OFFSET + 4, address.getAddress(), 0, 4);
     }

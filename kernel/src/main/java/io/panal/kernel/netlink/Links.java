@@ -15,53 +15,91 @@ import java.util.Optional;
 ///
 /// Source: rtnetlink(7), `linux/if_link.h`.
 public final class Links {
+    /// The address family of netlink requests about bridge ports and forwarding databases.
     static final int AF_BRIDGE = 7;
+    /// The netlink flag that creates a missing object (`NLM_F_CREATE`).
     static final int CREATE = 0x400;
+    /// The netlink flag that fails if the object already exists (`NLM_F_EXCL`).
     static final int EXCLUSIVE = 0x200;
+    /// The netlink flag that overwrites an existing object (`NLM_F_REPLACE`).
     static final int REPLACE = 0x100;
 
+    /// The netlink message type that creates or changes a network interface.
     private static final int RTM_NEWLINK = 16;
+    /// The netlink message type that deletes a network interface.
     private static final int RTM_DELLINK = 17;
+    /// The netlink message type that reads or lists network interfaces.
     private static final int RTM_GETLINK = 18;
+    /// The netlink message type that changes an existing network interface.
     private static final int RTM_SETLINK = 19;
 
+    /// The netlink attribute with an interface's MAC.
     private static final int IFLA_ADDRESS = 1;
+    /// The netlink attribute with an interface's name.
     private static final int IFLA_IFNAME = 3;
+    /// The netlink attribute with an interface's MTU.
     private static final int IFLA_MTU = 4;
+    /// The netlink attribute with the index of an interface's bridge.
     private static final int IFLA_MASTER = 10;
+    /// The netlink attribute that nests a bridge port's options.
     private static final int IFLA_PROTINFO = 12;
+    /// The netlink attribute that nests a virtual interface's type and settings.
     private static final int IFLA_LINKINFO = 18;
+    /// The netlink attribute with an interface's free-text description.
     private static final int IFLA_IFALIAS = 20;
+    /// The netlink attribute with an interface's group, for acting on many interfaces at once.
     private static final int IFLA_GROUP = 27;
     /// The link group in which [#removeAll] collects interfaces, to delete all with one request.
     private static final int REMOVAL_GROUP = 0x70616e;
+    /// The netlink attribute that nests an interface's settings per address family.
     private static final int IFLA_AF_SPEC = 26;
     private static final int AF_INET6 = 10;
+    /// The netlink attribute that selects how an IPv6 link-local address is generated.
     private static final int IFLA_INET6_ADDR_GEN_MODE = 8;
+    /// The mode in which an interface gets no IPv6 link-local address.
     private static final int IN6_ADDR_GEN_MODE_NONE = 1;
+    /// The netlink attribute with the file descriptor of an interface's target namespace.
     private static final int IFLA_NET_NS_FD = 28;
+    /// The netlink attribute that selects the details in a listing of interfaces.
     private static final int IFLA_EXT_MASK = 29;
+    /// The flag that omits statistics from a listing of interfaces.
     private static final int RTEXT_FILTER_SKIP_STATS = 8;
+    /// The netlink attribute with an interface's type, such as `veth` (`IFLA_INFO_KIND`).
     private static final int INFO_KIND = 1;
+    /// The netlink attribute that nests an interface's type-specific settings (`IFLA_INFO_DATA`).
     private static final int INFO_DATA = 2;
+    /// The netlink attribute that describes the other end of a veth pair (`VETH_INFO_PEER`).
     private static final int VETH_PEER = 1;
 
+    /// The netlink attribute with the parent's index of a VLAN, macvlan or ipvlan interface.
     private static final int IFLA_LINK = 5;
+    /// The netlink attribute with a VLAN's tag (`IFLA_VLAN_ID`).
     private static final int VLAN_ID = 1;
     /// The attribute for the mode of a macvlan or ipvlan interface.
     private static final int CHILD_MODE = 1;
+    /// The netlink attribute that makes an ipvlan interface private or VEPA (`IFLA_IPVLAN_FLAGS`).
     private static final int IPVLAN_FLAGS = 2;
 
+    /// The netlink attribute for how long a bridge remembers learned MACs (`IFLA_BR_AGEING_TIME`).
     private static final int BRIDGE_AGEING = 4;
+    /// The netlink attribute that switches a bridge's spanning tree protocol (`IFLA_BR_STP_STATE`).
     private static final int BRIDGE_STP = 5;
+    /// The netlink attribute that switches a bridge's multicast snooping (`IFLA_BR_MCAST_SNOOPING`).
     private static final int BRIDGE_SNOOPING = 23;
 
+    /// The netlink attribute with the VXLAN network identifier (`IFLA_VXLAN_ID`).
     private static final int VXLAN_ID = 1;
+    /// The netlink attribute with a VXLAN tunnel's IPv4 source address (`IFLA_VXLAN_LOCAL`).
     private static final int VXLAN_LOCAL = 4;
+    /// The netlink attribute that switches the learning of remote MACs (`IFLA_VXLAN_LEARNING`).
     private static final int VXLAN_LEARNING = 7;
+    /// The netlink attribute with the range of UDP source ports (`IFLA_VXLAN_PORT_RANGE`).
     private static final int VXLAN_SOURCE_PORTS = 10;
+    /// The netlink attribute that makes a VXLAN interface respond to ARP locally (`IFLA_VXLAN_PROXY`).
     private static final int VXLAN_PROXY = 11;
+    /// The netlink attribute with the UDP destination port (`IFLA_VXLAN_PORT`).
     private static final int VXLAN_PORT = 15;
+    /// The netlink attribute with a VXLAN tunnel's IPv6 source address (`IFLA_VXLAN_LOCAL6`).
     private static final int VXLAN_LOCAL6 = 17;
 
     /// The start of the UDP source port range for VXLAN packets; the kernel picks a port by the hash of the inner
@@ -71,18 +109,28 @@ public final class Links {
     /// instead of two for each inner connection. 256 ports are enough to use all queues of a network card.
     private static final int FIRST_SOURCE_PORT = 49_152;
 
+    /// The number of UDP source ports for VXLAN packets; see [#FIRST_SOURCE_PORT].
     private static final int SOURCE_PORT_COUNT = 256;
 
+    /// The netlink attribute with an IPsec interface's underlying device (`IFLA_XFRM_LINK`).
     private static final int XFRM_LOWER = 1;
+    /// The netlink attribute with the id that ties IPsec policies to an interface (`IFLA_XFRM_IF_ID`).
     private static final int XFRM_INTERFACE_ID = 2;
+    /// The interface index of `lo` in every network namespace.
     private static final int LOOPBACK_INDEX = 1;
 
+    /// The netlink attribute that switches a bridge port's hairpin mode (`IFLA_BRPORT_MODE`).
     private static final int PORT_HAIRPIN = 4;
+    /// The netlink attribute that switches a bridge port's MAC learning (`IFLA_BRPORT_LEARNING`).
     private static final int PORT_LEARNING = 8;
+    /// The netlink attribute that lets a bridge port get frames for unknown MACs (`IFLA_BRPORT_UNICAST_FLOOD`).
     private static final int PORT_FLOOD = 9;
+    /// The netlink attribute that blocks traffic between isolated bridge ports (`IFLA_BRPORT_ISOLATED`).
     private static final int PORT_ISOLATED = 33;
 
+    /// The flag of an interface that is administratively up (`IFF_UP`).
     private static final int FLAG_UP = 1;
+    /// The size of `struct ifinfomsg`, which precedes an interface's netlink attributes.
     private static final int HEADER_BYTES = 16;
 
     private Links() {}
@@ -97,6 +145,7 @@ public final class Links {
     ///
     /// @param mac the MAC address, such as `02:42:0a:00:00:02`
     public record NamespaceLink(String name, String mac) {
+        /// Formats and parses MAC addresses as colon-separated hexadecimal bytes.
         private static final HexFormat MAC_FORMAT = HexFormat.ofDelimiter(":");
 
         /// Describes an interface whose MAC is derived from an IP address with [Links#macOf].
@@ -104,6 +153,7 @@ public final class Links {
             return new NamespaceLink(name, MAC_FORMAT.formatHex(macOf(address)));
         }
 
+        /// Returns the interface's MAC as six bytes.
         private byte[] macBytes() {
             return MAC_FORMAT.parseHex(mac);
         }
@@ -156,6 +206,7 @@ public final class Links {
         return netlink.query(request).stream().map(Links::parseLink).findFirst();
     }
 
+    /// Builds the request that looks up an interface by name; a missing interface is no error.
     private static NetlinkMessage findByNameRequest(String name) {
         return header(new NetlinkMessage("find link " + name, RTM_GETLINK, 0), 0, 0, 0)
                 .text(IFLA_IFNAME, name)
@@ -170,6 +221,7 @@ public final class Links {
         return find(netlink, name).orElseThrow(() -> new KernelException("find link " + name, KernelException.ENODEV));
     }
 
+    /// Decodes a network interface from the kernel's netlink reply.
     private static Link parseLink(NetlinkReply reply) {
         NetlinkReply.Attributes attributes = reply.attributes(HEADER_BYTES);
         return new Link(
@@ -236,6 +288,7 @@ public final class Links {
                                         .big16(VXLAN_PORT, desired.port())));
     }
 
+    /// Encodes the UDP source port range for VXLAN as two big-endian 16-bit numbers.
     private static byte[] encodeSourcePortRange() {
         return ByteBuffer.allocate(4)
                 .putShort((short) FIRST_SOURCE_PORT)
@@ -308,7 +361,9 @@ public final class Links {
     /// @param mode the driver's mode, as numbered in `linux/if_link.h`
     /// @param flags the flags of ipvlan: 1 for private, 2 for VEPA
     public record ChildType(String kind, int mode, int flags) {
+        /// The kernel driver for a sub-interface with a separate MAC.
         public static final String MACVLAN = "macvlan";
+        /// The kernel driver for a sub-interface that shares the parent's MAC.
         public static final String IPVLAN = "ipvlan";
     }
 
@@ -422,6 +477,7 @@ public final class Links {
         return enablePortOption("enable hairpin mode of bridge port", index, PORT_HAIRPIN);
     }
 
+    /// Builds the request that turns on a boolean option of a bridge port. `what` describes the request in errors.
     private static NetlinkMessage enablePortOption(String what, int index, int attribute) {
         return header(new NetlinkMessage(what, RTM_SETLINK, 0), AF_BRIDGE, index, 0)
                 .nest(IFLA_PROTINFO, port -> port.number8(attribute, 1));

@@ -15,18 +15,29 @@ import java.util.stream.Stream;
 ///
 /// Source: rtnetlink(7), `linux/neighbour.h`; `bridge fdb` for how the flags combine.
 public final class Neighbours {
+    /// The netlink message type that adds a neighbour or forwarding database entry.
     private static final int RTM_NEWNEIGH = 28;
+    /// The netlink message type that deletes a neighbour or forwarding database entry.
     private static final int RTM_DELNEIGH = 29;
+    /// The netlink message type that lists neighbour or forwarding database entries.
     private static final int RTM_GETNEIGH = 30;
 
+    /// The netlink attribute with the IP address of a neighbour or remote VXLAN host.
     private static final int NDA_DST = 1;
+    /// The netlink attribute with a neighbour's MAC.
     private static final int NDA_LLADDR = 2;
+    /// The size of `struct ndmsg`, which precedes a neighbour entry's attributes.
     private static final int HEADER_BYTES = 12;
 
+    /// The state of a neighbour that has responded recently (`NUD_REACHABLE`).
     private static final int STATE_REACHABLE = 2;
+    /// The state that marks a static entry in a bridge's forwarding database (`NUD_NOARP`).
     private static final int STATE_NO_ARP = 0x40;
+    /// The state of an entry that never expires (`NUD_PERMANENT`).
     private static final int STATE_PERMANENT = 0x80;
+    /// The flag that selects the interface's own forwarding database, as for VXLAN (`NTF_SELF`).
     private static final int FLAG_SELF = 2;
+    /// The flag that selects the forwarding database of the interface's bridge (`NTF_MASTER`).
     private static final int FLAG_MASTER = 4;
 
     private Neighbours() {}
@@ -76,6 +87,7 @@ public final class Neighbours {
                         Collectors.flatMapping(Neighbours::fdbEntry, Collectors.toList())));
     }
 
+    /// Decodes a forwarding database entry; returns nothing for a bridge entry that the kernel has added.
     private static Stream<FdbEntry> fdbEntry(NetlinkReply reply) {
         NetlinkReply.Attributes attributes = reply.attributes(HEADER_BYTES);
         Optional<InetAddress> host = attributes.bytes(NDA_DST).map(Routes::address);
@@ -84,6 +96,7 @@ public final class Neighbours {
         return isRequested ? Stream.of(new FdbEntry(macAsHex(attributes), host)) : Stream.empty();
     }
 
+    /// Lists the kernel's neighbour entries of an address family, or the forwarding databases for `AF_BRIDGE`.
     private static List<NetlinkReply> dump(Netlink netlink, int family) throws IOException {
         NetlinkMessage request = new NetlinkMessage("list neighbours", RTM_GETNEIGH, 0);
         return netlink.dump(
@@ -140,6 +153,8 @@ public final class Neighbours {
                 .ignoreErrors(KernelException.ENOENT);
     }
 
+    /// Begins a request that adds or deletes a neighbour or forwarding entry. `what` describes the request in
+    /// errors.
     private static NetlinkMessage message(String what, int type, int link, int family, int state, int flags) {
         NetlinkMessage message =
                 new NetlinkMessage(what, type, type == RTM_NEWNEIGH ? Links.CREATE | Links.REPLACE : 0);
@@ -152,6 +167,7 @@ public final class Neighbours {
                 .fixed8(0);
     }
 
+    /// Returns an entry's MAC as hexadecimal digits without colons; empty if absent.
     private static String macAsHex(NetlinkReply.Attributes attributes) {
         return attributes.bytes(NDA_LLADDR).map(HexFormat.of()::formatHex).orElse("");
     }

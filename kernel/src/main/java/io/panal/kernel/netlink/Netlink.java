@@ -19,32 +19,53 @@ import java.util.Optional;
 ///
 /// The kernel handles a request before the system call `send` returns, so no method waits for a response.
 public final class Netlink implements Closeable {
+    /// The netlink protocol for interfaces, addresses, routes and neighbours.
     private static final int NETLINK_ROUTE = 0;
+    /// The netlink protocol for inspecting sockets.
     private static final int NETLINK_SOCK_DIAG = 4;
+    /// The netlink protocol for IPsec.
     private static final int NETLINK_XFRM = 6;
+    /// The netlink protocol for nf_tables and conntrack.
     private static final int NETLINK_NETFILTER = 12;
 
+    /// The request flag that makes the kernel acknowledge success.
     private static final int NLM_F_ACK = 4;
+    /// The request flag that lists all matching objects.
     private static final int NLM_F_DUMP = 0x300;
     /// Limits the attempts at a dump that concurrent changes interrupt. A dump takes about a millisecond, so only
     /// continuous changes interrupt that many dumps in a row.
     private static final int DUMP_ATTEMPTS_MAX = 100;
 
+    /// The `setsockopt` level for generic socket options.
     private static final int SOL_SOCKET = 1;
+    /// The socket option that sets the send buffer beyond the system's limit.
     private static final int SO_SNDBUFFORCE = 32;
+    /// The socket option that sets the receive buffer beyond the system's limit.
     private static final int SO_RCVBUFFORCE = 33;
+    /// The `setsockopt` level for netlink options.
     private static final int SOL_NETLINK = 270;
+    /// The socket option that omits the request's body from error replies (`NETLINK_CAP_ACK`).
     private static final int CAP_ACK = 10;
+    /// The socket option that adds an explanatory text to error replies (`NETLINK_EXT_ACK`).
     private static final int EXTENDED_ACK = 11;
+    /// The size of the kernel's send buffer, which must hold a whole batch of requests.
     private static final int SEND_BUFFER_BYTES = 16 << 20;
+    /// The size of the kernel's buffer for unread replies.
     private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
+    /// The size of the buffer into which each reply datagram is read.
     private static final int RECEIVE_BYTES = 64 << 10;
 
+    /// The file descriptor of the netlink socket.
     private final int descriptor;
+    /// The socket's netlink address, by which replies are recognized.
     private final int portId;
+    /// The sequence number of the next request, for matching replies.
     private int sequence = 1;
+    /// The number of netfilter transactions that the kernel has applied for this socket.
     private int batches;
+    /// The number of netlink dumps that were retried because the kernel's data changed during the dump.
     private int interruptedDumps;
+    /// Indicates that the file descriptor was closed, and must not be used again.
     private boolean closed;
 
     private Netlink(int descriptor, int portId) {
@@ -82,6 +103,7 @@ public final class Netlink implements Closeable {
         return open(NETLINK_NETFILTER);
     }
 
+    /// Opens and binds a socket for a `NETLINK_…` protocol in the calling thread's network namespace.
     private static Netlink open(int protocol) throws IOException {
         int descriptor = Sockets.netlinkSocket(protocol);
         try {
@@ -194,6 +216,7 @@ public final class Netlink implements Closeable {
         return response;
     }
 
+    /// Reads all pending replies into `response` without blocking, and throws the kernel's first unexpected error.
     private void receive(NetlinkResponse response) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment memory = arena.allocate(RECEIVE_BYTES, 8);

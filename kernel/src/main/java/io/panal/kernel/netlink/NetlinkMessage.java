@@ -10,15 +10,23 @@ import java.util.Arrays;
 /// Numbers are in the host's byte order, except in methods whose names contain `big`. Source: netlink(7),
 /// `linux/netlink.h`.
 public final class NetlinkMessage {
+    /// The size of `struct nlmsghdr`, which begins every netlink message.
     static final int HEADER_BYTES = 16;
 
+    /// The flag that every netlink request to the kernel must have.
     private static final int NLM_F_REQUEST = 1;
+    /// The flag of an attribute that contains further attributes.
     private static final int NLA_F_NESTED = 0x8000;
 
+    /// The request's purpose for error messages, such as "list links".
     private final String description;
+    /// The netlink message type, such as `RTM_NEWLINK`.
     private final int type;
+    /// The `NLM_F_…` flags, without REQUEST and ACK, which are added when sending.
     private final int flags;
+    /// The message's bytes so far, with room for the netlink header at the start.
     private ByteBuffer buffer = ByteBuffer.allocate(256).order(ByteOrder.nativeOrder());
+    /// The `errno` values that count as success for this request.
     private int[] ignoredErrors = {};
 
     /// Begins a netlink request with an empty body.
@@ -130,14 +138,17 @@ public final class NetlinkMessage {
         return this;
     }
 
+    /// Returns the message's size in bytes, including the netlink header.
     int length() {
         return buffer.position();
     }
 
+    /// Returns the request's purpose for error messages, such as "list links".
     String description() {
         return description;
     }
 
+    /// Returns whether this `errno` counts as success for the request.
     boolean ignoresError(int error) {
         return Arrays.stream(ignoredErrors).anyMatch(ignoredError -> ignoredError == error);
     }
@@ -152,12 +163,14 @@ public final class NetlinkMessage {
         target.put(buffer.array(), 0, buffer.position());
     }
 
+    /// Appends zeros up to netlink's four-byte alignment.
     private void pad() {
         while (buffer.position() % 4 != 0) {
             buffer.put((byte) 0);
         }
     }
 
+    /// Grows the buffer if fewer than `bytes` are free, and returns the buffer.
     private ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
             ByteBuffer larger = ByteBuffer.allocate(Math.max(buffer.capacity() * 2, buffer.position() + bytes))

@@ -12,6 +12,7 @@ import java.util.Optional;
 /// @param type the netlink message type
 /// @param body the bytes after the netlink header, in the host's byte order
 public record NetlinkReply(int type, ByteBuffer body) {
+    /// Removes the nesting and byte order flags from a netlink attribute's type.
     private static final int TYPE_MASK = 0x3fff;
 
     /// Returns the message's attributes, which follow a fixed header of `fixedBytes`.
@@ -23,6 +24,7 @@ public record NetlinkReply(int type, ByteBuffer body) {
     ///
     /// Each lookup scans the raw bytes, because callers need only a few of the about fifty attributes of a link.
     public record Attributes(ByteBuffer all) {
+        /// The size of a netlink attribute's length and type fields.
         private static final int HEADER_BYTES = 4;
 
         /// Wraps the remaining bytes of a buffer as a sequence of netlink attributes, without copying.
@@ -30,6 +32,7 @@ public record NetlinkReply(int type, ByteBuffer body) {
             return new Attributes(bytes.duplicate().order(ByteOrder.nativeOrder()));
         }
 
+        /// Returns the value of the last attribute with this type, without copying; empty if absent.
         private Optional<ByteBuffer> find(int type) {
             Optional<ByteBuffer> found = Optional.empty();
             int end = all.limit();

@@ -12,19 +12,30 @@ import java.util.Optional;
 /// Ignores messages with another port id or sequence number: after a failed receive, the socket's buffer may still
 /// hold responses to earlier requests. Source: netlink(7).
 final class NetlinkResponse {
+    /// The message type of an error or acknowledgement (`NLMSG_ERROR`).
     private static final int TYPE_ERROR = 2;
+    /// The message type that ends a dump (`NLMSG_DONE`).
     private static final int TYPE_DONE = 3;
+    /// The flag of a dump made inconsistent by concurrent changes (`NLM_F_DUMP_INTR`).
     private static final int FLAG_INTERRUPTED = 0x10;
+    /// The attribute with the kernel's explanation of an error (`NLMSGERR_ATTR_MSG`).
     private static final int ERROR_TEXT = 1;
     /// The size of an error message's fixed part: the error number, and the header of the rejected request.
     private static final int ERROR_BYTES = 4 + NetlinkMessage.HEADER_BYTES;
+    /// The size of the error number that begins an `NLMSG_DONE` message.
     private static final int DONE_BYTES = 4;
 
+    /// The requests that were sent together, in the order of the sequence numbers.
     private final List<NetlinkMessage> requests;
+    /// The sequence number of the first request, for matching replies to requests.
     private final int firstSequence;
+    /// The sending socket's netlink port id; messages with another id are ignored.
     private final int port;
+    /// The kernel's data messages so far, without errors and acknowledgements.
     private final List<NetlinkReply> replies = new ArrayList<>();
+    /// The kernel's first error that the failed request does not ignore.
     private Optional<KernelException> failure = Optional.empty();
+    /// Indicates that kernel objects changed during the dump, so that the result may be inconsistent.
     private boolean isInterrupted;
 
     /// Creates an empty response for a group of requests.
@@ -37,6 +48,7 @@ final class NetlinkResponse {
         this.port = port;
     }
 
+    /// Returns the kernel's data messages, without errors and acknowledgements.
     List<NetlinkReply> replies() {
         return List.copyOf(replies);
     }
@@ -70,6 +82,7 @@ final class NetlinkResponse {
         }
     }
 
+    /// Records a message from the kernel as data, as an error or as the end of a dump.
     private void readMessage(ByteBuffer message, NetlinkMessage request) {
         int type = Short.toUnsignedInt(message.getShort(4));
         isInterrupted |= (message.getShort(6) & FLAG_INTERRUPTED) != 0;

@@ -16,46 +16,81 @@ public final class Routes {
     static final int AF_INET = 2;
     static final int AF_INET6 = 10;
 
+    /// The netlink message type that adds an IP address (`RTM_NEWADDR`).
     private static final int NEW_ADDRESS = 20;
+    /// The netlink message type that removes an IP address (`RTM_DELADDR`).
     private static final int DELETE_ADDRESS = 21;
+    /// The netlink message type that lists IP addresses (`RTM_GETADDR`).
     private static final int GET_ADDRESS = 22;
+    /// The netlink message type that adds an IP route (`RTM_NEWROUTE`).
     private static final int NEW_ROUTE = 24;
+    /// The netlink message type that removes an IP route (`RTM_DELROUTE`).
     private static final int DELETE_ROUTE = 25;
+    /// The netlink message type that lists IP routes (`RTM_GETROUTE`).
     private static final int GET_ROUTE = 26;
+    /// The netlink message type that adds a policy routing rule (`RTM_NEWRULE`).
     private static final int NEW_RULE = 32;
+    /// The netlink message type that removes a policy routing rule (`RTM_DELRULE`).
     private static final int DELETE_RULE = 33;
 
+    /// The netlink attribute with an interface's IP address, or the peer's on a point-to-point link.
     private static final int IFA_ADDRESS = 1;
+    /// The netlink attribute with an interface's own IP address.
     private static final int IFA_LOCAL = 2;
+    /// The netlink attribute with a subnet's broadcast address.
     private static final int IFA_BROADCAST = 4;
+    /// The netlink attribute with an IP address's `IFA_F_…` flags.
     private static final int IFA_FLAGS = 8;
+    /// The address flag that skips IPv6 duplicate address detection (`IFA_F_NODAD`).
     private static final int NO_DUPLICATE_DETECTION = 2;
 
+    /// The netlink attribute with a route's destination network (`RTA_DST`).
     private static final int ROUTE_DESTINATION = 1;
+    /// The netlink attribute with the index of a route's outgoing interface (`RTA_OIF`).
     private static final int ROUTE_LINK = 4;
+    /// The netlink attribute with a route's next hop (`RTA_GATEWAY`).
     private static final int ROUTE_GATEWAY = 5;
+    /// The netlink attribute with a route's preferred source address (`RTA_PREFSRC`).
     private static final int ROUTE_SOURCE = 7;
+    /// The netlink attribute with the number of a route's table (`RTA_TABLE`).
     private static final int ROUTE_TABLE = 15;
+    /// The number of the kernel's main routing table.
     private static final int TABLE_MAIN = 254;
+    /// Marks a route as created by the kernel (`RTPROT_KERNEL`).
     private static final int PROTOCOL_KERNEL = 2;
+    /// Marks a route as statically configured (`RTPROT_STATIC`).
     private static final int PROTOCOL_STATIC = 4;
+    /// The scope of a route to a directly attached network (`RT_SCOPE_LINK`).
     private static final int SCOPE_LINK = 253;
+    /// The scope of a route to this host's own addresses (`RT_SCOPE_HOST`).
     private static final int SCOPE_HOST = 254;
+    /// The type of an ordinary direct or gateway route (`RTN_UNICAST`).
     private static final int TYPE_UNICAST = 1;
+    /// The route flag that treats the gateway as directly reachable (`RTNH_F_ONLINK`).
     private static final int ON_LINK = 4;
+    /// The type of a route that delivers packets to this host (`RTN_LOCAL`).
     private static final int TYPE_LOCAL = 2;
+    /// The number of the kernel's routing table for local addresses.
     private static final int TABLE_LOCAL = 255;
+    /// The interface index of `lo` in every network namespace.
     private static final int LOOPBACK_INDEX = 1;
 
+    /// The netlink attribute with a routing rule's priority (`FRA_PRIORITY`).
     private static final int RULE_PRIORITY = 6;
     /// The priority of the routing rule for all marked packets. Lower numbers are evaluated first; the rule for
     /// the main table has 32766.
     private static final int PRIORITY_ANY_MARK = 32765;
+    /// The priority of routing rules for a specific fwmark, which precede the rule for all marked packets.
     private static final int PRIORITY_ONE_MARK = 32764;
+    /// The netlink attribute with the fwmark that a routing rule matches (`FRA_FWMARK`).
     private static final int RULE_MARK = 10;
+    /// The netlink attribute with the table that a routing rule selects (`FRA_TABLE`).
     private static final int RULE_TABLE = 15;
+    /// The netlink attribute with the fwmark bits that a routing rule compares (`FRA_FWMASK`).
     private static final int RULE_MASK = 16;
+    /// The flag that negates a routing rule's condition (`FIB_RULE_INVERT`).
     private static final int RULE_INVERT = 2;
+    /// The routing rule action that looks the packet up in a table (`FR_ACT_TO_TBL`).
     private static final int ACTION_TO_TABLE = 1;
 
     private Routes() {}
@@ -112,6 +147,7 @@ public final class Routes {
         return message.ignoreErrors(KernelException.EADDRNOTAVAIL);
     }
 
+    /// Appends `struct ifaddrmsg` and the address attributes, for the interface with the index `link`.
     private static void appendAddressHeader(NetlinkMessage message, int link, InetAddress address, int prefix) {
         message.fixed8(family(address)).fixed8(prefix).fixed8(0).fixed8(0).fixed32(link);
         message.bytes(IFA_LOCAL, address.getAddress()).bytes(IFA_ADDRESS, address.getAddress());
@@ -136,6 +172,7 @@ public final class Routes {
                 .toList();
     }
 
+    /// Lists the IPv4 routes of the main routing table, as raw netlink replies.
     private static Stream<NetlinkReply> mainTable(Netlink netlink) throws IOException {
         NetlinkMessage request = new NetlinkMessage("list routes", GET_ROUTE, 0);
         appendRouteHeader(request, AF_INET, 0, 0);
@@ -143,6 +180,7 @@ public final class Routes {
                 .filter(reply -> Byte.toUnsignedInt(reply.body().get(4)) == TABLE_MAIN);
     }
 
+    /// Decodes a route's destination network and outgoing interface.
     private static Destination destination(NetlinkReply reply) {
         NetlinkReply.Attributes attributes = reply.attributes(12);
         return new Destination(
@@ -194,6 +232,8 @@ public final class Routes {
         return defaultRoute(gateway, link, table, ON_LINK);
     }
 
+    /// Builds the request that sets a table's default route, through `gateway` on the interface with the index
+    /// `link`.
     private static NetlinkMessage defaultRoute(InetAddress gateway, int link, int table, int flags) {
         NetlinkMessage message = new NetlinkMessage(
                 "add default route via " + gateway.getHostAddress(), NEW_ROUTE, Links.CREATE | Links.REPLACE);
@@ -221,10 +261,12 @@ public final class Routes {
         return table >= 0 && table <= 255 ? table : 0;
     }
 
+    /// Appends a `struct rtmsg` with the prefix length 0 and no flags.
     private static void appendRouteHeader(NetlinkMessage message, int family, int table, int type) {
         appendRouteHeader(message, family, table, type, 0);
     }
 
+    /// Appends a `struct rtmsg` with the prefix length 0, as for a default route.
     private static void appendRouteHeader(NetlinkMessage message, int family, int table, int type, int flags) {
         message.fixed8(family).fixed8(0).fixed8(0).fixed8(0);
         message.fixed8(headerTableNumber(table))
@@ -264,18 +306,22 @@ public final class Routes {
                 .ignoreErrors(KernelException.ENOENT);
     }
 
+    /// Begins the idempotent request that adds a policy routing rule for `table`. `what` describes the request in
+    /// errors.
     private static NetlinkMessage rule(String what, boolean ipv6, int flags, int table) {
         NetlinkMessage message = new NetlinkMessage(what, NEW_RULE, Links.CREATE | Links.EXCLUSIVE);
         // The caller adds a priority; without one the kernel would add the same rule again.
         return appendRuleHeader(message, ipv6, flags, table).ignoreErrors(KernelException.EEXIST);
     }
 
+    /// Appends the `struct fib_rule_hdr` of a routing rule that selects `table`.
     private static NetlinkMessage appendRuleHeader(NetlinkMessage message, boolean ipv6, int flags, int table) {
         message.fixed8(ipv6 ? AF_INET6 : AF_INET).fixed8(0).fixed8(0).fixed8(0);
         message.fixed8(headerTableNumber(table)).fixed8(0).fixed8(0).fixed8(ACTION_TO_TABLE);
         return message.fixed32(flags);
     }
 
+    /// Returns `AF_INET` or `AF_INET6` for an address.
     static int family(InetAddress address) {
         return address instanceof Inet4Address ? AF_INET : AF_INET6;
     }

@@ -20,20 +20,33 @@ import java.util.stream.Collectors;
 ///
 /// Source: sock_diag(7), `linux/inet_diag.h`, `linux/tcp.h`.
 public final class TcpSockets implements Closeable {
+    /// The netlink message type that reads or lists sockets.
     private static final int SOCK_DIAG_BY_FAMILY = 20;
+    /// The netlink message type that forcibly closes a socket.
     private static final int SOCK_DESTROY = 21;
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
+    /// The IP protocol number of TCP.
     private static final int TCP = 6;
+    /// The wildcard with all bits set, for the TCP states and the cookie in a socket query.
     private static final int ANY = -1;
+    /// The kernel's number for the state `TCP_ESTABLISHED`.
     private static final int ESTABLISHED = 1;
+    /// The kernel's number for the state `TCP_SYN_SENT`.
     private static final int CONNECTING = 2;
+    /// The wildcard for a socket's unique kernel id, to search by addresses only (`INET_DIAG_NOCOOKIE`).
     private static final byte[] ANY_COOKIE = {ANY, ANY, ANY, ANY, ANY, ANY, ANY, ANY};
+    /// The kernel's number for the state `TCP_LISTEN`.
     private static final int LISTENING = 10;
+    /// The size of `struct inet_diag_sockid`, with a socket's ports and addresses.
     private static final int SOCKET_ID_BYTES = 48;
+    /// The offset of the local port in the kernel's `inet_diag_msg`.
     private static final int PORT_OFFSET = 4;
+    /// The offset of the local address in the kernel's `inet_diag_msg`; the peer's address follows.
     private static final int ADDRESS_OFFSET = 8;
+    /// The offset of the socket's unique id in the kernel's `inet_diag_msg`.
     private static final int COOKIE_OFFSET = 44;
+    /// The size of an address field in sock_diag messages, for both IPv4 and IPv6.
     private static final int ADDRESS_BYTES = 16;
     /// The size of `inet_diag_msg`, which precedes the attributes of a reply.
     private static final int FIXED_BYTES = 72;
@@ -47,6 +60,7 @@ public final class TcpSockets implements Closeable {
     /// The TCP states in which a socket may wait for the peer: established, SYN sent, FIN wait 1 and FIN wait 2.
     private static final Set<Integer> STATES_AWAITING_PEER = Set.of(1, 2, 4, 5);
 
+    /// The sock_diag socket in the inspected network namespace.
     private final Netlink netlink;
 
     private TcpSockets(Netlink netlink) {
@@ -123,6 +137,7 @@ public final class TcpSockets implements Closeable {
         return count;
     }
 
+    /// Counts the established or opening TCP connections to this port at any of the IPv4 addresses.
     private int connectionsTo(int port, Set<ByteBuffer> addresses) throws IOException {
         // The kernel selects by the port, but not by the address.
         NetlinkMessage query = new NetlinkMessage("list TCP connections", SOCK_DIAG_BY_FAMILY, 0)
@@ -176,12 +191,15 @@ public final class TcpSockets implements Closeable {
                 .findFirst();
     }
 
+    /// Returns the time since data or an acknowledgement last arrived, from a socket's `tcp_info`.
     private static Duration sinceLastSegment(ByteBuffer info) {
         return Duration.ofMillis(Math.min(
                 Integer.toUnsignedLong(info.getInt(LAST_DATA_RECEIVED)),
                 Integer.toUnsignedLong(info.getInt(LAST_ACK_RECEIVED))));
     }
 
+    /// Builds a sock_diag request that reads or destroys a single TCP connection. `what` describes the request in
+    /// errors.
     private static NetlinkMessage request(
             String what, int type, InetSocketAddress local, InetSocketAddress peer, byte[] cookie) {
         boolean isIpv4 = local.getAddress().getAddress().length == 4;

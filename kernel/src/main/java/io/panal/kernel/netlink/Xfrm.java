@@ -18,32 +18,56 @@ public final class Xfrm {
     /// The length of an IPsec key: 32 bytes for AES and 4 bytes of salt.
     public static final int KEY_BYTES = 36;
 
+    /// The netlink message type that adds an IPsec security association (`XFRM_MSG_NEWSA`).
     private static final int NEW_STATE = 0x10;
+    /// The netlink message type that removes an IPsec security association (`XFRM_MSG_DELSA`).
     private static final int DELETE_STATE = 0x11;
+    /// The netlink message type that reads IPsec security associations (`XFRM_MSG_GETSA`).
     private static final int GET_STATE = 0x12;
+    /// The netlink message type that removes an IPsec policy (`XFRM_MSG_DELPOLICY`).
     private static final int DELETE_POLICY = 0x14;
+    /// The netlink message type that lists IPsec policies (`XFRM_MSG_GETPOLICY`).
     private static final int GET_POLICY = 0x15;
+    /// The netlink message type that adds or replaces an IPsec policy (`XFRM_MSG_UPDPOLICY`).
     private static final int UPDATE_POLICY = 0x19;
 
+    /// The netlink attribute that names the tunnel required by an IPsec policy (`XFRMA_TMPL`).
     private static final int TEMPLATE = 5;
+    /// The netlink attribute with an IPsec association's cipher and key (`XFRMA_ALG_AEAD`).
     private static final int AEAD = 18;
+    /// The netlink attribute with an IPsec association's anti-replay settings (`XFRMA_REPLAY_ESN_VAL`).
     private static final int REPLAY_WINDOW = 23;
+    /// The netlink attribute that ties an association or policy to an IPsec interface (`XFRMA_IF_ID`).
     private static final int INTERFACE_ID = 31;
 
+    /// The IP protocol number of IPsec's Encapsulating Security Payload.
     private static final int ESP = 50;
+    /// The IPsec mode that encapsulates whole IP packets (`XFRM_MODE_TUNNEL`).
     private static final int MODE_TUNNEL = 1;
+    /// The direction of an IPsec policy for received packets.
     private static final int POLICY_IN = 0;
+    /// The direction of an IPsec policy for sent packets.
     private static final int POLICY_OUT = 1;
+    /// The flag that gives an IPsec association 64-bit sequence numbers (`XFRM_STATE_ESN`).
     private static final int EXTENDED_SEQUENCE_NUMBERS = 128;
+    /// The size of IPsec's anti-replay window, within which packets may arrive out of order.
     private static final int REPLAY_WINDOW_PACKETS = 4096;
+    /// The length of each IPsec packet's AES-GCM authentication tag.
     private static final int TAG_BITS = 128;
 
+    /// The offset of an IPsec association's packet counter in `struct xfrm_usersa_info`.
     private static final int PACKETS_OFFSET = 168;
+    /// The size of `struct xfrm_selector`, which begins each IPsec association and policy.
     private static final int SELECTOR_BYTES = 56;
+    /// The size of an address field in IPsec messages; IPv4 addresses are padded.
     private static final int ADDRESS_BYTES = 16;
+    /// The size of `struct xfrm_usersa_info`, which precedes an IPsec association's attributes.
     private static final int STATE_BYTES = 224;
+    /// The size of `struct xfrm_userpolicy_info`, which precedes an IPsec policy's attributes.
     private static final int POLICY_BYTES = 168;
+    /// The offset of an IPsec policy's direction in `struct xfrm_userpolicy_info`.
     private static final int DIRECTION_OFFSET = 160;
+    /// The IPv4 wildcard address 0.0.0.0.
     private static final byte[] ANY_ADDRESS = new byte[4];
 
     private Xfrm() {}
@@ -81,7 +105,8 @@ public final class Xfrm {
         return associationRequest("remove IPsec association", DELETE_STATE, association);
     }
 
-    /// Builds a request that identifies an association by destination and SPI, and ignores a missing association.
+    /// Builds a netlink request to read or delete an IPsec security association, identified by destination and
+    /// SPI. A missing association is not an error.
     private static NetlinkMessage associationRequest(String what, int type, Association association) {
         NetlinkMessage message = new NetlinkMessage(what, type, 0);
         appendAddress(message, association.to().getAddress());
@@ -109,14 +134,16 @@ public final class Xfrm {
                 interfaceId);
     }
 
-    /// Builds the request for a policy that accepts the packets that any association with the interface id has
-    /// decrypted.
+    /// Builds the netlink request that installs the inbound IPsec policy. The policy accepts packets decrypted by
+    /// any security association that has this interface id.
     public static NetlinkMessage inboundPolicy(int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("set inbound IPsec policy", UPDATE_POLICY, 0);
         appendSelector(message, ANY_ADDRESS, 0);
         return appendPolicy(message, POLICY_IN, template(ANY_ADDRESS, ANY_ADDRESS, 0), interfaceId);
     }
 
+    /// Completes an IPsec policy request after the selector, with an unlimited lifetime, the direction and the
+    /// tunnel template.
     private static NetlinkMessage appendPolicy(
             NetlinkMessage message, int direction, byte[] template, int interfaceId) {
         appendUnlimitedLifetime(message);
@@ -171,6 +198,7 @@ public final class Xfrm {
         xfrm.send(associations(xfrm, interfaceId).stream().map(Xfrm::remove).toList());
     }
 
+    /// Builds the request that deletes an IPsec policy taken from a kernel dump; a missing policy is no error.
     private static NetlinkMessage removePolicy(ByteBuffer policy, int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("remove IPsec policy", DELETE_POLICY, 0);
         for (int at = 0; at < SELECTOR_BYTES; at++) {
@@ -181,6 +209,8 @@ public final class Xfrm {
         return message.number32(INTERFACE_ID, interfaceId).ignoreErrors(KernelException.ENOENT);
     }
 
+    /// Returns whether a listed association or policy belongs to this IPsec interface. `fixedBytes` is the header
+    /// size before the attributes.
     private static boolean hasInterfaceId(NetlinkReply reply, int fixedBytes, int interfaceId) {
         return reply.attributes(fixedBytes)
                 .number32(INTERFACE_ID)
@@ -188,12 +218,14 @@ public final class Xfrm {
                 .isPresent();
     }
 
+    /// Reads the IPv4 address at an offset in a kernel reply.
     private static Inet4Address address(ByteBuffer body, int offset) {
         byte[] bytes = new byte[4];
         body.get(offset, bytes);
         return (Inet4Address) Routes.address(bytes);
     }
 
+    /// Appends a `struct xfrm_selector` that matches all packets to the IPv4 network `to`/`prefix`.
     private static void appendSelector(NetlinkMessage message, byte[] to, int prefix) {
         appendAddress(message, to);
         appendZeros(message, ADDRESS_BYTES + 8);
@@ -201,6 +233,7 @@ public final class Xfrm {
         appendZeros(message, 13);
     }
 
+    /// Appends the `struct xfrm_id` of an IPsec association: destination, SPI and protocol.
     private static void appendAssociationId(NetlinkMessage message, Association association) {
         appendAddress(message, association.to().getAddress());
         appendSpi(message, association.spi());
@@ -208,10 +241,12 @@ public final class Xfrm {
         appendZeros(message, 3);
     }
 
+    /// Appends an IPsec security parameter index in network byte order.
     private static void appendSpi(NetlinkMessage message, int spi) {
         message.fixed8(spi >> 24).fixed8(spi >> 16).fixed8(spi >> 8).fixed8(spi);
     }
 
+    /// Appends an IP address, padded with zeros to 16 bytes.
     private static void appendAddress(NetlinkMessage message, byte[] address) {
         for (byte addressByte : Arrays.copyOf(address, ADDRESS_BYTES)) {
             message.fixed8(addressByte);
@@ -227,12 +262,14 @@ public final class Xfrm {
         appendZeros(message, 32);
     }
 
+    /// Appends zero bytes for a kernel struct's unused fields or padding.
     private static void appendZeros(NetlinkMessage message, int bytes) {
         for (int i = 0; i < bytes; i++) {
             message.fixed8(0);
         }
     }
 
+    /// Wraps an array in a buffer with the host's byte order.
     private static ByteBuffer nativeOrder(byte[] bytes) {
         return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
     }

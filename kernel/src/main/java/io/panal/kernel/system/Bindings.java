@@ -13,9 +13,13 @@ import java.util.Optional;
 
 /// Binds and calls libc functions through Java's foreign function API, and captures `errno` after each call.
 public final class Bindings {
+    /// Creates the method handles for native C functions.
     private static final Linker LINKER = Linker.nativeLinker();
+    /// Looks up functions in the host's C library.
     private static final SymbolLookup LIBC = LINKER.defaultLookup();
+    /// The layout of the memory in which the JVM saves `errno` after a native call.
     private static final StructLayout CALL_STATE_LAYOUT = Linker.Option.captureStateLayout();
+    /// Reads `errno` from the state saved after a native call.
     private static final VarHandle ERRNO = CALL_STATE_LAYOUT.varHandle(MemoryLayout.PathElement.groupElement("errno"));
 
     private Bindings() {}

@@ -15,8 +15,11 @@ public final class BlockingCall {
         void run() throws IOException;
     }
 
+    /// Measures the time since the possibly hanging call started.
     private final Stopwatch age = Stopwatch.start();
+    /// Runs the blocking operation, and keeps any exception for the caller.
     private final FutureTask<Boolean> task;
+    /// The dedicated daemon thread, which may hang in the system call forever.
     private final Thread thread;
 
     private BlockingCall(String name, BlockingOperation work) {
@@ -27,10 +30,12 @@ public final class BlockingCall {
         thread = Thread.ofPlatform().name(name).daemon().start(task);
     }
 
+    /// Starts an operation that may hang on a new platform thread, and returns at once.
     static BlockingCall start(String threadName, BlockingOperation work) {
         return new BlockingCall(threadName, work);
     }
 
+    /// Returns the time since the call started.
     Duration age() {
         return age.elapsed();
     }

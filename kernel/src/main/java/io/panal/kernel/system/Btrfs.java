@@ -7,15 +7,25 @@ import java.nio.ByteOrder;
 /// Wraps the btrfs ioctls for subvolumes, snapshots and the attribute `C` (no copy-on-write). Source:
 /// `linux/btrfs.h` and `linux/fs.h`.
 public final class Btrfs {
+    /// The ioctl request number `BTRFS_IOC_SUBVOL_CREATE`.
     private static final long SUBVOLUME_CREATE = 0x5000940EL;
+    /// The ioctl that deletes a subvolume or snapshot (`BTRFS_IOC_SNAP_DESTROY`).
     private static final long SUBVOLUME_DESTROY = 0x5000940FL;
+    /// The ioctl that takes a snapshot, with flags (`BTRFS_IOC_SNAP_CREATE_V2`).
     private static final long SNAPSHOT_CREATE_V2 = 0x50009417L;
+    /// The ioctl that reads a file's attributes, like `lsattr` (`FS_IOC_GETFLAGS`).
     private static final long READ_FLAGS = 0x80086601L;
+    /// The ioctl that sets a file's attributes, like `chattr` (`FS_IOC_SETFLAGS`).
     private static final long WRITE_FLAGS = 0x40086602L;
+    /// The flag that makes a new snapshot read-only (`BTRFS_SUBVOL_RDONLY`).
     private static final long READ_ONLY = 2;
+    /// The inode flag that `chattr +C` sets (`FS_NOCOW_FL`).
     private static final int NO_COPY_ON_WRITE = 0x00800000;
+    /// The size of the argument struct of the subvolume and snapshot ioctls.
     private static final int ARGUMENT_BYTES = 4096;
+    /// The inode number that the root directory of every btrfs subvolume has.
     private static final long SUBVOLUME_ROOT_INODE = 256;
+    /// The `errno` for deleting a subvolume that contains another subvolume.
     private static final int ENOTEMPTY = 39;
 
     private Btrfs() {}
@@ -79,12 +89,14 @@ public final class Btrfs {
         file.ioctl("set attributes", WRITE_FLAGS, flags);
     }
 
+    /// Reads a file's `lsattr` flags into the first four bytes of a new buffer.
     private static ByteBuffer readInodeFlags(OpenFile file) throws KernelException {
         ByteBuffer flags = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
         file.ioctl("read attributes", READ_FLAGS, flags);
         return flags;
     }
 
+    /// Returns a zeroed argument struct for a subvolume or snapshot ioctl.
     private static ByteBuffer newIoctlArgument() {
         return ByteBuffer.allocate(ARGUMENT_BYTES).order(ByteOrder.nativeOrder());
     }

@@ -12,11 +12,17 @@ import java.util.OptionalLong;
 /// Reads the kernel's files directly, because the JDK's management beans load two hundred classes for the same
 /// result.
 public final class CgroupLimits {
+    /// The file with the memory limit under cgroup v1.
     private static final Path MEMORY_V1 = Path.of("/sys/fs/cgroup/memory/memory.limit_in_bytes");
+    /// The file with the memory limit under cgroup v2.
     private static final Path MEMORY_V2 = Path.of("/sys/fs/cgroup/memory.max");
+    /// The file with the allowed CPU microseconds per period under cgroup v1.
     private static final Path QUOTA_V1 = Path.of("/sys/fs/cgroup/cpu/cpu.cfs_quota_us");
+    /// The file with the CPU quota's period under cgroup v1.
     private static final Path PERIOD_V1 = Path.of("/sys/fs/cgroup/cpu/cpu.cfs_period_us");
+    /// The file with the CPU quota and period under cgroup v2.
     private static final Path QUOTA_V2 = Path.of("/sys/fs/cgroup/cpu.max");
+    /// A whole core in Docker's CPU unit, billionths of a core.
     private static final long NANO_CPUS_PER_CORE = 1_000_000_000L;
 
     private CgroupLimits() {}
@@ -52,6 +58,7 @@ public final class CgroupLimits {
         return Math.min(total, limit);
     }
 
+    /// Reads a cgroup limit; empty if the file is missing, or has a value such as `max`.
     private static OptionalLong readNumber(Path file) throws IOException {
         return readIfPresent(file)
                 .filter(text -> text.matches("-?[0-9]{1,18}"))
@@ -59,6 +66,7 @@ public final class CgroupLimits {
                 .orElse(OptionalLong.empty());
     }
 
+    /// Returns a file's trimmed text; empty if the file is missing or unreadable.
     private static Optional<String> readIfPresent(Path file) throws IOException {
         return Files.isReadable(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
     }

@@ -9,12 +9,18 @@ import java.io.InputStream;
 ///
 /// Reads all files into one reused buffer, so that measuring hundreds of cgroups creates little garbage.
 public final class CgroupMeter {
+    /// The length of the clock tick (`USER_HZ`) in which `/proc` reports CPU time.
     static final long NANOS_PER_TICK = 10_000_000;
 
+    /// The mount point of the cgroup file system, normally `/sys/fs/cgroup`.
     private final String cgroupRoot;
+    /// The mount point of procfs, normally `/proc`.
     private final String procRoot;
+    /// Indicates that the host uses the unified cgroup hierarchy.
     private final boolean isCgroupV2;
+    /// The content of the cgroup or `/proc` file read last; reused to avoid garbage.
     private final byte[] buffer = new byte[8192];
+    /// The number of valid bytes in `buffer`, from the file read last.
     private int bufferedBytes;
 
     /// One measurement of a cgroup's resource usage.
@@ -102,6 +108,7 @@ public final class CgroupMeter {
         return number;
     }
 
+    /// Loads a file into the reused buffer for parsing, and ignores content beyond the buffer's size.
     private void readIntoBuffer(String file) throws IOException {
         try (InputStream in = new FileInputStream(file)) {
             bufferedBytes = in.readNBytes(buffer, 0, buffer.length);
@@ -130,6 +137,7 @@ public final class CgroupMeter {
         return number;
     }
 
+    /// Returns whether a line of the buffered file starts at the offset `at` with `name`.
     private boolean beginsLine(String name, int at) {
         boolean isEqual = (at == 0 || buffer[at - 1] == '\n') && at + name.length() <= bufferedBytes;
         for (int i = 0; isEqual && i < name.length(); i++) {

@@ -14,9 +14,13 @@ public final class CgroupShares {
     /// `Long.MAX_VALUE`.
     public static final long UNLIMITED = 1L << 62;
 
+    /// The mount point of the cgroup file system, normally `/sys/fs/cgroup`.
     private final String cgroupRoot;
+    /// The mount point of procfs, normally `/proc`.
     private final String procRoot;
+    /// Indicates that the host uses the unified cgroup hierarchy.
     private final boolean isCgroupV2;
+    /// Parses numbers from cgroup and `/proc` files, with a reused buffer.
     private final CgroupMeter fileReader;
 
     /// The usage and the limit of one resource: either bytes of memory, or processes including threads.
@@ -106,8 +110,8 @@ public final class CgroupShares {
                 controlFilePath(cgroup, isCgroupV2 ? "memory.events" : "memory.oom_control"), "oom_kill ");
     }
 
-    /// Returns the number of OOM kills in the whole kernel. While the number is unchanged, no cgroup needs to be
-    /// checked.
+    /// Returns the number of OOM kills on the whole host. Callers need to search the individual cgroups for a new
+    /// kill only after this number has changed.
     public long oomKillsOnHost() throws IOException {
         return fileReader.readNumber(procRoot + "/vmstat", "oom_kill ");
     }
@@ -124,16 +128,19 @@ public final class CgroupShares {
         Files.writeString(Path.of(controlFilePath(cgroup, "pids.max")), Long.toString(count));
     }
 
+    /// Returns the name of the memory limit's control file in the host's cgroup version.
     private String memoryLimitFileName() {
         return isCgroupV2 ? "memory.max" : "memory.limit_in_bytes";
     }
 
+    /// Reads a limit from a control file; [#UNLIMITED] if the file is missing, or has `max` or 0.
     private long readLimit(String file) throws IOException {
         // The word max reads as 0.
         long number = new File(file).exists() ? fileReader.readNumber(file, "") : 0;
         return number == 0 ? UNLIMITED : Math.min(number, UNLIMITED);
     }
 
+    /// Returns the path of a cgroup's control file, such as `pids.max`, under cgroup v1 or v2.
     private String controlFilePath(String cgroup, String name) {
         return cgroupRoot + (isCgroupV2 ? "" : "/" + name.substring(0, name.indexOf('.'))) + cgroup + "/" + name;
     }

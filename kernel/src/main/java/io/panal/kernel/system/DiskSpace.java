@@ -16,6 +16,7 @@ import java.nio.file.Path;
 /// @param freeBytes the free space for users other than root, as `df` reports
 /// @param inodes the total number of inodes; 0 if the file system has no fixed number
 public record DiskSpace(long bytes, long freeBytes, long inodes, long freeInodes, boolean isReadOnly) {
+    /// The handle for statvfs(3), which reports a file system's space and inodes.
     private static final MethodHandle STATVFS =
             Bindings.bind("statvfs", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
 

@@ -21,37 +21,56 @@ public final class Epoll implements AutoCloseable {
     /// The event `EPOLLOUT`: the descriptor accepts output without blocking.
     public static final int WRITABLE = 0x4;
 
+    /// The flag that disables a descriptor after a single event (`EPOLLONESHOT`).
     private static final int ONE_SHOT = 1 << 30;
+    /// The `epoll_ctl` operation that starts watching a descriptor.
     private static final int EPOLL_CTL_ADD = 1;
+    /// The `epoll_ctl` operation that stops watching a descriptor.
     private static final int EPOLL_CTL_DEL = 2;
+    /// The `epoll_ctl` operation that changes a descriptor's awaited events.
     private static final int EPOLL_CTL_MOD = 3;
+    /// The flag that keeps child processes from inheriting a descriptor (`O_CLOEXEC`).
     private static final int CLOSE_ON_EXEC = 0x80000;
+    /// Limits the events that each `epoll_wait` call returns.
     private static final int EVENTS_PER_WAIT_MAX = 128;
 
     /// Indicates that `struct epoll_event` has no padding between the 32 bits of events and the 64 bits of data,
     /// which is the case only on x86-64.
     private static final boolean PACKED = System.getProperty("os.arch").equals("amd64");
 
+    /// The size of `struct epoll_event` on this CPU architecture.
     private static final int EVENT_BYTES = PACKED ? 12 : 16;
+    /// The offset of the field in `struct epoll_event` that holds the watched descriptor.
     private static final int DATA_OFFSET = PACKED ? 4 : 8;
 
+    /// The handle for epoll_create1(2), which opens an epoll instance.
     private static final MethodHandle CREATE =
             Bindings.bind("epoll_create1", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+    /// The handle for epoll_ctl(2), which adds, changes and removes watched descriptors.
     private static final MethodHandle CONTROL =
             Bindings.bind("epoll_ctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
+    /// The handle for epoll_wait(2), which blocks until events arrive.
     private static final MethodHandle WAIT =
             Bindings.bind("epoll_wait", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
+    /// The handle for eventfd(2), which creates the descriptor for waking the waiting thread.
     private static final MethodHandle EVENT_DESCRIPTOR =
             Bindings.bind("eventfd", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
 
+    /// Owns this instance's native buffers until [#close].
     private final Arena arena = Arena.ofShared();
+    /// The native array that `epoll_wait` fills with ready events.
     private final MemorySegment events = arena.allocate((long) EVENT_BYTES * EVENTS_PER_WAIT_MAX, 8);
+    /// The native memory that receives the `errno` of `epoll_wait`.
     private final MemorySegment waitState = Bindings.state(arena);
     /// The value 1, which is written to the eventfd to wake the waiting thread.
     private final MemorySegment wakeIncrement = arena.allocateFrom(JAVA_LONG, 1);
+    /// Receives the eventfd's counter, which is read only to clear a wake-up.
     private final MemorySegment wakeReadBuffer = arena.allocate(JAVA_LONG);
+    /// The file descriptor of the epoll instance.
     private final int epoll;
+    /// The eventfd to which other threads write to end a blocked wait.
     private final int wakeDescriptor;
+    /// Indicates that the descriptors are closed, so that [#wake] must not write.
     private boolean isClosed;
 
     public Epoll() throws KernelException {
@@ -83,6 +102,7 @@ public final class Epoll implements AutoCloseable {
         control(EPOLL_CTL_DEL, descriptor, 0);
     }
 
+    /// Calls `epoll_ctl` with the event mask `interest`. Removing an unwatched descriptor is no error.
     private void control(int operation, int descriptor, int interest) throws KernelException {
         int result = Bindings.attempt((scratch, state) -> {
             var event = scratch.allocate(16, 8);

@@ -22,11 +22,17 @@ public final class ExtendedAttributes {
     /// have thousands of values of the maximum size.
     private static final int TOTAL_BYTES_MAX = 1 << 20;
 
+    /// The `errno` reported when a file's extended attributes exceed the total size limit.
     private static final int E2BIG = 7;
+    /// The `errno` for an extended attribute that does not exist.
     private static final int ENODATA = 61;
+    /// The handle for listxattr(2), which returns a file's attribute names.
     private static final MethodHandle LIST = bind("listxattr");
+    /// The handle for getxattr(2), which returns an attribute's value.
     private static final MethodHandle READ = bind("getxattr");
+    /// The handle for setxattr(2), which creates or replaces an attribute.
     private static final MethodHandle WRITE = bind("setxattr");
+    /// The handle for removexattr(2), which deletes an attribute.
     private static final MethodHandle REMOVE = bind("removexattr");
 
     private ExtendedAttributes() {}

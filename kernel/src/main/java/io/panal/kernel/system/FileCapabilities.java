@@ -13,13 +13,17 @@ import java.lang.invoke.MethodHandle;
 /// Reads and writes the Linux capabilities of an executable, as `setcap` does, in the extended attribute
 /// `security.capability` (capabilities(7)). Java's own API reads only attributes that begin with `user.`.
 public final class FileCapabilities {
+    /// The extended attribute in which Linux stores an executable's capabilities.
     private static final String ATTRIBUTE_NAME = "security.capability";
+    /// The `errno` for a file without the capabilities attribute.
     private static final int ENODATA = 61;
     /// The size of the buffer for the attribute's value. The kernel's newest format has 24 bytes.
     private static final int BUFFER_BYTES = 64;
 
+    /// The handle for lgetxattr(2), which reads an extended attribute without following symlinks.
     private static final MethodHandle READ =
             Bindings.bind("lgetxattr", FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG));
+    /// The handle for lsetxattr(2), which sets an extended attribute without following symlinks.
     private static final MethodHandle WRITE =
             Bindings.bind("lsetxattr", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, JAVA_INT));
 
@@ -57,6 +61,7 @@ public final class FileCapabilities {
                 0));
     }
 
+    /// Copies a path's bytes to native memory, with a terminating NUL.
     private static MemorySegment toCString(Arena arena, byte[] path) {
         MemorySegment text = arena.allocate(path.length + 1L);
         MemorySegment.copy(path, 0, text, JAVA_BYTE, 0, path.length);

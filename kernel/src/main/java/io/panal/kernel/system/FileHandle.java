@@ -31,10 +31,15 @@ public final class FileHandle implements Closeable {
     /// describes the arguments.
     private static final long OPENAT2 = 437;
 
+    /// The openat2(2) flag that forbids crossing a mount point.
     private static final long RESOLVE_NO_XDEV = 1;
+    /// The openat2(2) flag that forbids following links such as `/proc/PID/root`.
     private static final long RESOLVE_NO_MAGICLINKS = 2;
+    /// The openat2(2) flag that forbids following a symlink anywhere in the path.
     private static final long RESOLVE_NO_SYMLINKS = 4;
+    /// The openat2(2) flag that forbids leaving the starting directory.
     private static final long RESOLVE_BENEATH = 8;
+    /// The openat2(2) flag that treats the starting directory as `/`.
     private static final long RESOLVE_IN_ROOT = 0x10;
     private static final long O_RDONLY_CLOEXEC = 0x80000;
     private static final long O_PATH_CLOEXEC = 0x280000;
@@ -47,18 +52,25 @@ public final class FileHandle implements Closeable {
     private static final int STATX_BASIC_STATS = 0x7ff;
     private static final long UTIME_OMIT = (1L << 30) - 2;
     private static final long SECOND_NANOS = 1_000_000_000;
+    /// Limits the retries of openat2(2) after `EAGAIN`, which a concurrent rename or mount causes.
     private static final int OPEN_ATTEMPTS_MAX = 64;
+    /// The size of the buffers for directory entries and symlink targets.
     private static final int PAGE_BYTES = 4096;
+    /// Calls libc's generic syscall(2), to invoke openat2 by number.
     private static final MethodHandle SYSCALL = bind("syscall");
     private static final MethodHandle STATX = bind("statx");
     private static final MethodHandle READ = bind("read");
     private static final MethodHandle READ_LINK = bind("readlinkat");
+    /// Calls getdents64(2), which reads a directory's entries.
     private static final MethodHandle READ_NAMES = bind("getdents64");
     private static final MethodHandle SET_TIMES = bind("utimensat");
     private static final MethodHandle UNLINK = bind("unlinkat");
     private static final MethodHandle RENAME = bind("renameat");
+    /// Calls linkat(2), which creates a hard link.
     private static final MethodHandle LINK = bind("linkat");
+    /// Calls symlinkat(2), which creates a symlink.
     private static final MethodHandle MAKE_LINK = bind("symlinkat");
+    /// Calls mknodat(2), which creates an empty file, FIFO, socket or device.
     private static final MethodHandle MAKE_NODE = bind("mknodat");
     private static final MethodHandle SET_OWNER = bind("fchownat");
     private static final MethodHandle SET_MODE = bind("fchmodat");
@@ -77,8 +89,11 @@ public final class FileHandle implements Closeable {
             OpenDescriptor.class,
             KernelException.class);
 
+    /// The `O_PATH` file descriptor, which refers to the file but allows no I/O.
     private final int descriptor;
+    /// The file's type, owner, size and mtime, as read when the handle was created.
     private final Facts facts;
+    /// The file's inode number, link count and timestamps, as read when the handle was created.
     private final Inode inode;
 
     /// The metadata (stat) of a file at the time when the handle was created.
@@ -148,6 +163,7 @@ public final class FileHandle implements Closeable {
         }
     }
 
+    /// Parses the inode number, link count and timestamps from a `struct statx`.
     private static Inode inode(MemorySegment statx) {
         return new Inode(
                 statx.get(JAVA_LONG, 136),
@@ -366,6 +382,7 @@ public final class FileHandle implements Closeable {
         }
     }
 
+    /// Renames the entry `name` of this directory to `newName` in `directory`.
     void move(byte[] name, FileHandle directory, byte[] newName) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             call(
@@ -386,7 +403,9 @@ public final class FileHandle implements Closeable {
 
     /// Reads a regular file from a descriptor, up to the size that the file had when the handle was created.
     private static final class ContentStream extends BlockInput {
+        /// The read-only file descriptor, which this stream owns.
         private final int descriptor;
+        /// The number of bytes left to read before the stream reports the end of the file.
         private long remainingBytes;
         private boolean isClosed;
 
@@ -432,6 +451,7 @@ public final class FileHandle implements Closeable {
         return open(AT_FDCWD, bytes(path), flags | O_RDONLY_CLOEXEC, 0);
     }
 
+    /// Calls openat2(2) relative to a directory's descriptor, and returns the new descriptor. Retries on `EAGAIN`.
     private static int open(int directory, byte[] path, long flags, long resolve) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             String description = "open " + new String(path, UTF_8);
@@ -477,6 +497,7 @@ public final class FileHandle implements Closeable {
                 name, FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG), 1);
     }
 
+    /// Calls a libc function with five arguments, and throws an exception with `description` if the call fails.
     private static int call(String description, MethodHandle function, long a, long b, long c, long d, long e)
             throws KernelException {
         return Bindings.call(description, (_, state) -> (int) function.invokeExact(state, a, b, c, d, e));

@@ -77,9 +77,13 @@ public final class FileTrees {
 
     /// Performs one recursive traversal of a tree, and sorts names within a memory budget.
     private static final class Walk {
+        /// The estimated heap use of one buffered file name, in addition to the name's bytes.
         private static final int NAME_OVERHEAD_BYTES = 32;
 
+        /// The callback that receives the files, and decides which directories are entered.
         private final Visitor visitor;
+        /// An optional callback that receives the path and inode of each non-directory, in place of the
+        /// visitor.
         private final Optional<BiConsumer<byte[], FileHandle.Inode>> nonDirectoryConsumer;
         /// The remaining memory budget for buffered names.
         private long freeBytes;
@@ -90,6 +94,7 @@ public final class FileTrees {
             this.visitor = visitor;
         }
 
+        /// Passes a file to the visitor, and recurses into a directory unless the visitor declines.
         void visit(FileHandle file, byte[] path, int depth) throws IOException {
             if (!visitor.visit(path, file) || !file.facts().isDirectory()) {
                 return;
@@ -115,6 +120,7 @@ public final class FileTrees {
             }
         }
 
+        /// Visits the entry `name` of a directory, or skips the entry if the file has been deleted meanwhile.
         private void visitEntry(FileHandle directory, byte[] path, byte[] name, int depth) throws IOException {
             FileHandle inner;
             try {
@@ -177,6 +183,7 @@ public final class FileTrees {
         return latest[0];
     }
 
+    /// Counts the components of a relative path.
     private static int depth(byte[] path) {
         int depth = 1;
         for (byte pathByte : path) {
@@ -221,6 +228,7 @@ public final class FileTrees {
         delete(FileHandle.bytes(path), new Deletion(true));
     }
 
+    /// Deletes a file or directory tree, and returns the total size of the deleted regular files in bytes.
     private static long delete(byte[] tree, Deletion deletion) throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
             deletion.deletedBytes = addFileSize(0, top);
@@ -241,14 +249,19 @@ public final class FileTrees {
     /// Deletes the content of a directory tree with bounded recursion. Directories beyond the depth limit are
     /// moved to the tree's root, for the next pass.
     private static final class Deletion {
+        /// Enables deleting each btrfs subvolume in one step, instead of file by file.
         private final boolean deletesSubvolumes;
         private long deletedBytes;
+        /// Indicates that a too deeply nested directory was moved to the tree's root, and must still be
+        /// deleted.
         private boolean needsAnotherPass;
 
         Deletion(boolean deletesSubvolumes) {
             this.deletesSubvolumes = deletesSubvolumes;
         }
 
+        /// Empties `directory` recursively. Moves subdirectories beyond the depth limit to the tree's root,
+        /// `top`.
         void deleteEntries(FileHandle top, FileHandle directory, int depth) throws IOException {
             directory.list(name -> {
                 try (FileHandle file = directory.resolveInSameMount(name)) {

@@ -2,7 +2,7 @@ package io.panal.kernel.system;
 
 import java.util.concurrent.locks.Lock;
 
-/// Holds a lock until the end of a block: `try (var _ = Held.lock(lock))`.
+/// Holds a lock until the end of a block: `try (var _ = HeldLock.lock(lock))`.
 ///
 /// The statement's `catch` and `finally` clauses run without the lock.
 public final class HeldLock implements AutoCloseable {

@@ -13,12 +13,18 @@ import java.util.stream.Stream;
 /// Mounts and unmounts file systems in this process's mount namespace.
 public final class HostMounts {
     private static final Path MOUNTINFO = Path.of("/proc/self/mountinfo");
+    /// The index of the mount point among the fields of a `mountinfo` line.
     private static final int MOUNT_POINT_FIELD = 4;
+    /// The interval at which the mount table is checked while an unmount call blocks.
     private static final Duration DETACH_POLL_INTERVAL = Duration.ofMillis(200);
 
+    /// The mount(2) flag `MS_RDONLY`.
     private static final long READ_ONLY = 1;
+    /// The mount(2) flag `MS_REMOUNT`, which changes the flags of an existing mount.
     private static final long REMOUNT = 32;
+    /// The mount(2) flag `MS_BIND`, which creates a bind mount.
     private static final long BIND = 4096;
+    /// The mount(2) flag `MS_REC`, which includes submounts.
     private static final long RECURSIVE = 16384;
 
     /// The options of mount(8) that the kernel takes as flag bits. Options that only disable such a flag are in
@@ -157,6 +163,7 @@ public final class HostMounts {
         return countMounts(target) > 0;
     }
 
+    /// Counts the mounts that are stacked on exactly the path `target`.
     private static long countMounts(Path target) throws IOException {
         // The kernel's table has blanks and backslashes as octal numbers.
         String place = target.toString()

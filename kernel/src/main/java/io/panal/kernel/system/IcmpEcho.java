@@ -18,13 +18,17 @@ import java.util.Set;
 /// Source: RFC 792, RFC 4443 (4.1, 4.2); icmp(7), raw(7); RFC 3542 (3.1, 3.2) for the content and filters of IPv6
 /// sockets.
 public final class IcmpEcho implements Closeable {
+    /// The IP protocol number of ICMP.
     private static final int ICMP = 1;
     private static final int SOL_RAW = 255;
+    /// The socket option that selects the ICMP message types to discard.
     private static final int ICMP_FILTER = 1;
     private static final byte ECHO_REPLY = 0;
     private static final byte ECHO_REQUEST = 8;
 
+    /// The IP protocol number of ICMPv6.
     private static final int ICMPV6 = 58;
+    /// The socket option that selects the ICMPv6 message types to discard.
     private static final int ICMPV6_FILTER = 1;
     private static final byte ECHO_REPLY6 = (byte) 129;
     private static final byte ECHO_REQUEST6 = (byte) 128;
@@ -33,18 +37,30 @@ public final class IcmpEcho implements Closeable {
 
     private static final int HEADER_BYTES = 8;
     private static final int IPV6_BYTES = 16;
+    /// The position of the sender's address in an IPv4 header, in bytes.
     private static final int SOURCE_ADDRESS_OFFSET = 12;
+    /// The size of the buffer for one received packet.
     private static final int RECEIVE_BYTES = 2048;
 
+    /// The file descriptor of the raw ICMP socket for IPv4.
     private final int descriptor;
+    /// The file descriptor of the raw ICMPv6 socket; empty if the kernel has no IPv6.
     private final Optional<Integer> descriptor6;
+    /// The random echo identifier, which separates replies to this instance from replies to other programs.
     private final byte[] identifier = new byte[2];
+    /// Owns the native packet buffers until the sockets are closed.
     private final Arena arena = Arena.ofConfined();
+    /// The prebuilt ping packet for IPv4 hosts.
     private final MemorySegment echoRequest = arena.allocate(HEADER_BYTES);
+    /// The ping packet for IPv6 hosts, whose payload is the destination address.
     private final MemorySegment echoRequest6 = arena.allocate(HEADER_BYTES + IPV6_BYTES);
+    /// The buffer that holds the last received packet.
     private final MemorySegment response = arena.allocate(RECEIVE_BYTES);
+    /// The reusable `sockaddr_in` for the destination of an IPv4 ping.
     private final MemorySegment target = Sockets.ipv4Target(arena);
+    /// The reusable `sockaddr_in6` for the destination of an IPv6 ping.
     private final MemorySegment target6 = Sockets.ipv6Target(arena);
+    /// The native memory that captures `errno` after each socket call.
     private final MemorySegment callState = Bindings.state(arena);
 
     private IcmpEcho(int descriptor, Optional<Integer> descriptor6) {
@@ -121,6 +137,7 @@ public final class IcmpEcho implements Closeable {
         return responders;
     }
 
+    /// Reads an IP address from the last received packet.
     private InetAddress responseAddressAt(int offset, int length) throws IOException {
         return InetAddress.getByAddress(response.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
     }

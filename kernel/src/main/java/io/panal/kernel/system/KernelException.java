@@ -29,6 +29,7 @@ public final class KernelException extends IOException {
     public static final int ENOBUFS = 105;
     public static final int EDQUOT = 122;
 
+    /// The positive `errno` of the failed call.
     private final int error;
 
     /// Creates an exception for a failed kernel operation.

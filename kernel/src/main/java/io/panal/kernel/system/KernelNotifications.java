@@ -19,11 +19,14 @@ public final class KernelNotifications implements Closeable {
     private static final int RTMGRP_IPV4_RULE = 0x80;
     private static final int RTMGRP_IPV6_IFADDR = 0x100;
     private static final int NETLINK_XFRM = 6;
+    /// The netlink multicast group for changes of IPsec security associations.
     private static final int XFRMGRP_SA = 4;
+    /// The netlink multicast group for changes of IPsec policies.
     private static final int XFRMGRP_POLICY = 8;
     /// The size of the receive buffer. The kernel truncates longer notifications, whose content is not needed.
     private static final int RECEIVE_BYTES = 16;
 
+    /// The file descriptor of the subscribed netlink socket.
     private final int descriptor;
     private boolean closed;
 
@@ -48,6 +51,7 @@ public final class KernelNotifications implements Closeable {
         return open(NETLINK_XFRM, XFRMGRP_SA | XFRMGRP_POLICY);
     }
 
+    /// Opens a netlink socket, and subscribes to the multicast groups in the bit mask `groups`.
     private static KernelNotifications open(int protocol, int groups) throws IOException {
         int descriptor = Sockets.netlinkSocket(protocol);
         try {

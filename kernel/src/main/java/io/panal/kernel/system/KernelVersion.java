@@ -9,7 +9,7 @@ import java.util.Optional;
 ///     count
 public record KernelVersion(String release) {
     /// The oldest kernel on which the daemon runs. Older kernels ignore the mount flag `nosymfollow`, which
-    /// confines backups and moves to a volume.
+    /// prevents symlinks from leading out of a volume during a backup or move.
     private static final String OLDEST_SUPPORTED = "5.10";
     /// The oldest kernel that the test suite `./test kernels` covers.
     private static final String OLDEST_TESTED = "6.1";
@@ -45,6 +45,7 @@ public record KernelVersion(String release) {
         return toNumber(release) >= toNumber(version);
     }
 
+    /// Combines a version's major and minor numbers into one number, for comparisons.
     private static long toNumber(String version) {
         String[] parts = version.split("[^0-9]+", 3);
         return Long.parseLong(parts[0]) * 100_000 + Long.parseLong(parts[1]);

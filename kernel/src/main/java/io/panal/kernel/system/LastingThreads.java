@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 public final class LastingThreads {
     private static final System.Logger LOG = System.getLogger(LastingThreads.class.getName());
 
+    /// The callback that terminates the daemon when a critical thread fails; receives the reason.
     private static volatile Consumer<String> fatalErrorHandler = _ -> {};
 
     private LastingThreads() {}
@@ -50,6 +51,7 @@ public final class LastingThreads {
         };
     }
 
+    /// Logs a critical thread's failure, and terminates the daemon unless the thread was stopped deliberately.
     private static void onUncaughtException(Thread thread, Throwable thrown) {
         LOG.log(ERROR, "thread ended name=" + thread.getName(), thrown);
         if (Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)

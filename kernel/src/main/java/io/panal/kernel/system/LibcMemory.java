@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /// Returns this process's freed native memory to the kernel.
 public final class LibcMemory {
+    /// Calls malloc_trim(3), which releases free heap pages; empty if the C library lacks the function.
     private static final Optional<MethodHandle> TRIM = Linker.nativeLinker()
             .defaultLookup()
             .find("malloc_trim")

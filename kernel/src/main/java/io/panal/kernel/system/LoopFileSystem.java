@@ -13,14 +13,17 @@ import java.util.Collection;
 /// The same ioctl on the host's own disk would stop the host. An instance therefore exists only for a descriptor
 /// whose device has been verified, and the ioctl uses exactly that descriptor.
 public final class LoopFileSystem implements Closeable {
+    /// The major device number of Linux loop devices.
     private static final long LOOP_MAJOR = 7;
 
     /// The ioctl that shuts a file system down. ext4 (since Linux 4.11) and XFS share the request and the flag.
     /// Source: ioctl_xfs_goingdown(2).
     private static final long FS_IOC_SHUTDOWN = 0x8004587DL;
 
+    /// The flag of the shutdown ioctl that flushes neither data nor journal, as in a power failure.
     private static final int NOLOGFLUSH = 2;
 
+    /// An open directory on the verified loop device, as the target of the shutdown ioctl.
     private final OpenFile directory;
 
     private LoopFileSystem(OpenFile directory) {

@@ -17,7 +17,9 @@ public final class MountProbes {
     /// The longest wait for a probe or a mount, which is enough for an automount or a disk that must spin up.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    /// The statfs(2) calls that have not yet returned, by probed path.
     private static final Map<Path, BlockingCall> PENDING_PROBES = new ConcurrentHashMap<>();
+    /// The mount calls that have not yet returned, by mount point.
     private static final Map<Path, BlockingCall> PENDING_MOUNTS = new ConcurrentHashMap<>();
 
     private MountProbes() {}
@@ -56,6 +58,8 @@ public final class MountProbes {
                 .toList();
     }
 
+    /// Runs a file system operation that may hang, on a separate thread with a timeout. If an earlier operation on
+    /// `path` is still pending, waits for that operation instead.
     private static void runOrJoin(Map<Path, BlockingCall> pending, Path path, BlockingCall.BlockingOperation work)
             throws IOException {
         BlockingCall call = pending.computeIfAbsent(

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 /// A snapshot of a process's mounts, from `mountinfo` in proc(5). Reading the table accesses none of the mounted
 /// file systems.
 public record MountTable(List<Mount> mounts) {
+    /// The kernel's list of this process's mounts.
     private static final Path FILE = Path.of("/proc/self/mountinfo");
 
     public MountTable {

@@ -20,6 +20,7 @@ public final class NamedPipes {
     private static final int O_NONBLOCK = 0x800;
     private static final int O_CLOEXEC = 0x80000;
     private static final int F_SETPIPE_SZ = 1031;
+    /// The ioctl that returns the number of unread bytes in a pipe.
     private static final long FIONREAD = 0x541B;
 
     private static final MethodHandle MKFIFO =
@@ -64,6 +65,7 @@ public final class NamedPipes {
         return open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC);
     }
 
+    /// Calls open(2), and returns a descriptor that the caller must close.
     static int open(Path path, int flags) throws KernelException {
         return Bindings.call("open " + path, (arena, state) ->
                 (int) OPEN.invokeExact(state, arena.allocateFrom(path.toString()), flags, 0));
@@ -83,6 +85,7 @@ public final class NamedPipes {
         return transfer(WRITE, "write", descriptor, buffer);
     }
 
+    /// Calls read(2) or write(2) with retries on `EINTR`, and returns the number of bytes or [#WOULD_BLOCK].
     private static int transfer(MethodHandle call, String name, int descriptor, MemorySegment buffer)
             throws KernelException {
         int moved;

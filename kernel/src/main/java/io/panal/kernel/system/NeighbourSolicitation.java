@@ -18,21 +18,36 @@ import java.util.TreeSet;
 /// Unlike duplicate address detection, the solicitation gets unicast responses, which change no other host's
 /// neighbour cache. Source: RFC 4861, sections 4.3 and 4.4; ipv6(7).
 public final class NeighbourSolicitation implements Closeable {
+    /// The socket option level `IPPROTO_IPV6`.
     private static final int IPV6 = 41;
+    /// The IP protocol number of ICMPv6.
     private static final int ICMPV6 = 58;
+    /// The socket option that selects the ICMPv6 message types to discard.
     private static final int ICMPV6_FILTER = 1;
+    /// The socket option `IPV6_MULTICAST_IF`, which selects the outgoing interface.
     private static final int MULTICAST_INTERFACE = 17;
+    /// The socket option `IPV6_MULTICAST_HOPS`, which sets the hop limit.
     private static final int MULTICAST_HOPS = 18;
+    /// The socket option `IPV6_MULTICAST_LOOP`, which delivers sent packets to this host too.
     private static final int MULTICAST_LOOP = 19;
+    /// The ICMPv6 message type of a neighbour solicitation.
     private static final int SOLICITATION = 135;
+    /// The ICMPv6 message type of a neighbour advertisement.
     private static final int ADVERTISEMENT = 136;
+    /// The byte position of the queried IPv6 address in a neighbour discovery message.
     private static final int TARGET_OFFSET = 8;
+    /// The byte position of the first option in a neighbour discovery message.
     private static final int OPTION_OFFSET = 24;
+    /// The size of a neighbour discovery message with one MAC address option.
     private static final int MESSAGE_BYTES = 32;
+    /// The type of the option that contains the responder's MAC address.
     private static final int TARGET_MAC_OPTION = 2;
+    /// Limits the neighbour advertisements that one call of [#readMacs] reads.
     private static final int RESPONSES_MAX = 256;
 
+    /// The file descriptor of the raw ICMPv6 socket that receives the advertisements.
     private final int descriptor;
+    /// The IPv6 address whose owners are queried.
     private final InetAddress target;
 
     private NeighbourSolicitation(int descriptor, InetAddress target) {

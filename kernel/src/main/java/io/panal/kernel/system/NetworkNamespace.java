@@ -5,11 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Runs code inside a Linux network namespace, which a file identifies and keeps alive.
+/// Runs code inside a Linux network namespace. A file identifies the namespace, and keeps the namespace alive.
 ///
-/// The code runs on a platform thread that ends afterwards, so that no other code runs in the wrong namespace.
-/// Sockets that the code opens stay in the namespace. A new thread would stay there too, including a carrier that
-/// is started for a woken virtual thread; the code is therefore prevented from starting threads and programs.
+/// The code runs on a single-use platform thread, so that no other code runs in the wrong namespace. Sockets that
+/// the code opens stay in the namespace. The code cannot start threads or programs, because a new thread would
+/// inherit the namespace. Even waking a virtual thread could start a new carrier thread.
 ///
 /// @param path a bind mount of the namespace, or a file below `/proc`
 public record NetworkNamespace(Path path) {

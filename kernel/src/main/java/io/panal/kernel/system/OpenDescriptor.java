@@ -8,6 +8,7 @@ import java.nio.file.Path;
 ///
 /// @param number the descriptor's number, 0 or more
 public record OpenDescriptor(int number) implements Closeable {
+    /// Opens a file, and returns a descriptor that the caller must close.
     static OpenDescriptor of(Path path) throws KernelException {
         return new OpenDescriptor(SystemCalls.open(path));
     }

@@ -20,6 +20,7 @@ public final class OpenFile implements Closeable {
     private static final long O_NOATIME = 0x40000;
     private static final int SEEK_DATA = 3;
     private static final int ENXIO = 6;
+    /// The fallocate(2) mode that deallocates a range without changing the file's size.
     private static final int PUNCH_HOLE_KEEP_SIZE = 3;
     private static final int SYNC_FILE_RANGE_WRITE = 2;
     private static final int SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
@@ -27,10 +28,15 @@ public final class OpenFile implements Closeable {
     private static final MethodHandle WRITE_AT = bind("pwrite");
     private static final MethodHandle SEEK = bind("lseek");
     private static final MethodHandle RESIZE = bind("ftruncate");
+    /// Calls fallocate(2), to punch holes into a file.
     private static final MethodHandle ALLOCATE = bind("fallocate");
+    /// Calls sync_file_range(2), which writes dirty pages to the disk.
     private static final MethodHandle WRITE_BACK = bind("sync_file_range");
+    /// Calls syncfs(2), which flushes a whole file system.
     private static final MethodHandle SYNC_ALL = bind("syncfs");
+    /// Calls fstatfs(2), to find the type of a file system.
     private static final MethodHandle FILE_SYSTEM = bind("fstatfs");
+    /// Calls ioctl(2).
     private static final MethodHandle CONTROL = bind("ioctl");
     private static final MethodHandle MAKE_DIRECTORY = bind("mkdirat");
     private static final MethodHandle MAKE_FILE = bind("mknodat");
@@ -42,6 +48,7 @@ public final class OpenFile implements Closeable {
         EXT4,
         XFS,
         BTRFS,
+        /// Any file system except ext4, XFS and btrfs.
         OTHER
     }
 
@@ -114,8 +121,8 @@ public final class OpenFile implements Closeable {
         call("write back", WRITE_BACK, 0, 0, SYNC_FILE_RANGE_WRITE);
     }
 
-    /// Writes the file's dirty pages to the disk, and waits. The kernel then notices the next write to each page
-    /// through `mmap`.
+    /// Writes the file's dirty pages to the disk, and waits. The pages are then clean, so the kernel can detect
+    /// the next write through `mmap`.
     public void writeBack() throws KernelException {
         call("write back", WRITE_BACK, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT);
     }
@@ -171,13 +178,14 @@ public final class OpenFile implements Closeable {
         SystemCalls.close(descriptor);
     }
 
-    /// Binds a libc function with one generic signature of four integer arguments, for the same reason as in
-    /// [FileHandle].
+    /// Binds a libc function with one generic signature of four integer arguments, so that Java generates only one
+    /// stub, as in [FileHandle].
     private static MethodHandle bind(String name) {
         return Bindings.bindVariadic(
                 name, FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG), 1);
     }
 
+    /// Calls a libc function with this file's descriptor and three more arguments, and throws on failure.
     private int call(String description, MethodHandle function, long a, long b, long c) throws KernelException {
         return Bindings.call(
                 description, (_, state) -> (int) (long) function.invokeExact(state, (long) descriptor, a, b, c));

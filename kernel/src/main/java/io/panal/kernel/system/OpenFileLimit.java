@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 
 /// Reads this process's limit of open files and sockets.
 public final class OpenFileLimit {
+    /// The kernel's table of this process's resource limits.
     private static final Path LIMITS = Path.of("/proc/self/limits");
+    /// The label of the row for `RLIMIT_NOFILE` in `/proc/self/limits`.
     private static final String OPEN_FILES_ROW = "Max open files";
 
     private OpenFileLimit() {}

@@ -13,9 +13,9 @@ import java.util.function.Function;
 public final class ParallelQueries {
     private ParallelQueries() {}
 
-    /// Runs a query for each party on a separate virtual thread, and waits at most `timeout`.
+    /// Queries all targets concurrently, each on a virtual thread, and waits at most `timeout`.
     ///
-    /// @return the futures in the order of the parties; late queries are cancelled and not awaited
+    /// @return the futures in the order of `parties`; late queries are cancelled and not awaited
     public static <P, R> List<Future<R>> queryAll(List<P> parties, Function<P, Callable<R>> query, Duration timeout)
             throws InterruptedException {
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();

@@ -21,9 +21,13 @@ public record PortOwners(Path processes, Path tables) {
     /// Looks up the ports of the calling thread's network namespace.
     public static final PortOwners HERE = new PortOwners(Path.of("/proc"), Path.of("/proc/thread-self/net"));
 
+    /// The index of the column with a socket's address and port in `/proc/net/tcp`.
     private static final int LOCAL_ADDRESS_COLUMN = 1;
+    /// The index of the column with a socket's state in `/proc/net/tcp`.
     private static final int STATE_COLUMN = 3;
+    /// The index of the column with a socket's inode number in `/proc/net/tcp`.
     private static final int INODE_COLUMN = 9;
+    /// The state code of a listening socket in `/proc/net/tcp`.
     private static final String STATE_LISTEN = "0A";
 
     /// The holder of a listening socket: a visible process, or an unidentified holder such as the kernel.
@@ -111,6 +115,7 @@ public record PortOwners(Path processes, Path tables) {
         }
     }
 
+    /// Searches `/proc/PID/fd` for the process that holds each socket. The keys of both maps are port numbers.
     private Map<Integer, Owner> owners(String protocol, Map<Integer, String> sockets) {
         Map<Integer, Owner> owners = new TreeMap<>();
         Map<String, Integer> open = new HashMap<>();

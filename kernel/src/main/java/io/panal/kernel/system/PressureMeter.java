@@ -24,7 +24,9 @@ public final class PressureMeter {
     private final String cgroupRoot;
     private final String procRoot;
     private final boolean isCgroupV2;
+    /// Indicates that the root cgroup has PSI files; otherwise the host's values are read from `/proc/pressure`.
     private final boolean hasRootCgroupPressure;
+    /// Parses the numbers in cgroup and `/proc` files.
     private final CgroupMeter fileReader;
 
     /// The resources for which the kernel reports pressure stall information.
@@ -98,6 +100,7 @@ public final class PressureMeter {
         }
     }
 
+    /// Returns the total time that a thread has waited for a CPU; zero if the thread has exited.
     private long queuedNanosOfThread(String id) {
         try {
             long _ = fileReader.readNumber(procRoot + "/" + id + "/schedstat", "");
@@ -135,6 +138,7 @@ public final class PressureMeter {
                 Long.parseLong(load.substring(load.lastIndexOf(' ', slash) + 1, slash)));
     }
 
+    /// Returns the path of a cgroup's PSI file, such as `cpu.pressure`.
     private String pressureFile(String cgroup, Resource resource) {
         return cgroupRoot + (isCgroupV2 ? "" : "/unified") + cgroup + "/" + resource.word() + ".pressure";
     }

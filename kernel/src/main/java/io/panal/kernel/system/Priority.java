@@ -9,19 +9,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Gives the daemon a higher CPU priority than containers. Otherwise DNS, heartbeats and the leader's orders would
-/// wait for busy containers, and a leader without heartbeats would lose the leadership.
+/// Gives the daemon a higher CPU priority than containers. Otherwise busy containers would delay DNS, heartbeats
+/// and the leader's messages to nodes, and a leader with late heartbeats would lose the leadership.
 ///
 /// Threads and processes inherit the priority of the starting thread.
 public final class Priority {
+    /// The nice value of the daemon's threads, which favours the daemon over containers.
     private static final int RAISED_NICE = -10;
     /// The OOM score adjustment that protects the daemon, as in the systemd units of Docker and of Panal's
     /// package.
     private static final int DAEMON_OOM_SCORE_ADJUSTMENT = -500;
 
+    /// The file that adjusts how early the OOM killer picks this process.
     private static final Path OOM_SCORE = Path.of("/proc/self/oom_score_adj");
+    /// The directory with one entry for each thread of this process.
     private static final Path THREADS_DIRECTORY = Path.of("/proc/self/task");
+    /// The index of the session id in `/proc/thread-self/stat`, counted after the thread's name.
     private static final int SESSION_FIELD = 3;
+    /// The index of the nice value in `/proc/thread-self/stat`, counted after the thread's name.
     private static final int NICE_FIELD = 16;
     /// The file that sets the nice value of this process's session. Kernels with SCHED_AUTOGROUP first divide CPU
     /// time between sessions, and then by priority inside each session.
@@ -77,6 +82,7 @@ public final class Priority {
         }
     }
 
+    /// Sets one thread's nice value to -10, and ignores a thread that has exited.
     private static void raise(int thread) throws IOException {
         try {
             SystemCalls.setPriority(thread, RAISED_NICE);

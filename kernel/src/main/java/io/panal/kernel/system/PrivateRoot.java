@@ -10,9 +10,13 @@ import java.util.Optional;
 /// The operation runs on a separate thread, in a mount namespace that ends with the thread. The operation cannot
 /// start threads, and should not wake virtual threads, which may then be delayed by 100 ms.
 public final class PrivateRoot {
+    /// The mount(2) flags `MS_PRIVATE` and `MS_REC`, which stop mounts from propagating to the host.
     private static final long PRIVATE_RECURSIVE = 16384 | 262144;
+    /// The mount(2) flag `MS_RDONLY`.
     private static final long READ_ONLY = 1;
+    /// The mount(2) flags for a bind mount that includes submounts.
     private static final long BIND_RECURSIVE = 4096 | 16384;
+    /// The mount(2) flags that change the options of an existing bind mount.
     private static final long BIND_REMOUNT = 4096 | 32;
 
     /// A mount that is visible only inside the private root.

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 /// @param cpuSteps the CPU time in quarters of a second
 /// @param diskSteps the bytes read from and written to disks, in MiB
 public record ProcessActivity(long cpuSteps, long diskSteps) {
+    /// The unit to which a process's CPU time is rounded down, so that an idle process shows no change.
     private static final Duration CPU_STEP = Duration.ofMillis(250);
 
     /// Measures a process's CPU time and disk I/O so far; zeros for a process that has exited.

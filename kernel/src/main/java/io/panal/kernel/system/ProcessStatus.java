@@ -38,6 +38,7 @@ public record ProcessStatus(int pid, int parent, boolean isHeld, boolean hasEnde
         SystemCalls.kill(pid, signal);
     }
 
+    /// Reads the first 4 KiB of a file in `/proc/PID`; empty if the process is gone.
     private static Optional<String> read(int pid, String file) {
         try (InputStream in = new FileInputStream("/proc/" + pid + "/" + file)) {
             return Optional.of(new String(in.readNBytes(4096), StandardCharsets.ISO_8859_1))

@@ -20,12 +20,17 @@ public final class PseudoTerminal implements Closeable {
     /// The ioctl that sets a terminal's window size. Source of the ioctl numbers: Linux's `asm-generic/ioctls.h`.
     private static final long TIOCSWINSZ = 0x5414;
 
+    /// The ioctl that returns a pseudo terminal's number in `/dev/pts`.
     private static final long TIOCGPTN = 0x80045430L;
+    /// The ioctl that unlocks a new pseudo terminal, so that programs can open the device.
     private static final long TIOCSPTLCK = 0x40045431L;
     private static final int EIO = 5;
+    /// The maximum size of one read of terminal output.
     private static final int BUFFER_BYTES = 1 << 16;
 
+    /// The master side of the terminal, opened from `/dev/ptmx`.
     private final OpenDescriptor descriptor;
+    /// The file in `/dev/pts` that programs open as the terminal.
     private final Path device;
 
     private PseudoTerminal(OpenDescriptor descriptor, Path device) {

@@ -13,11 +13,14 @@ public enum SocketFailure {
     REFUSED("connection refused"),
     /// The remote host did not respond before the connect timeout.
     UNANSWERED("connect timed out"),
+    /// Another socket is already bound to the address and port (`EADDRINUSE`).
     ADDRESS_IN_USE("address already in use"),
     /// The address to bind does not belong to this host (`EADDRNOTAVAIL`).
     NO_SUCH_ADDRESS("assign requested address"),
+    /// Any socket error whose message is not recognized.
     OTHER("");
 
+    /// The lower-case part of an exception's message that identifies this kind of failure.
     private final String messageFragment;
 
     SocketFailure(String messageFragment) {

@@ -27,6 +27,7 @@ public final class Sockets {
     private static final int UNIX_SOCKET_ADDRESS_BYTES = 110;
     private static final int AF_PACKET = 17;
     private static final int NETLINK_ADDRESS_BYTES = 12;
+    /// The size of `struct sockaddr_ll`, the address of an `AF_PACKET` socket.
     private static final int LINK_ADDRESS_BYTES = 20;
     private static final int IPV4_SOCKET_ADDRESS_BYTES = 16;
     private static final int IPV6_SOCKET_ADDRESS_BYTES = 28;
@@ -37,6 +38,7 @@ public final class Sockets {
             "setsockopt", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle BIND =
             Bindings.bind("bind", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+    /// Calls getsockname(2), which returns a socket's local address.
     private static final MethodHandle GET_NAME =
             Bindings.bind("getsockname", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
     private static final MethodHandle SEND =
@@ -70,6 +72,7 @@ public final class Sockets {
         }
     }
 
+    /// Binds a socket to a native `sockaddr`. `socketName` appears only in the error message.
     static void bind(String socketName, int descriptor, MemorySegment address) throws KernelException {
         Bindings.call("bind " + socketName, (_, state) ->
                 (int) BIND.invokeExact(state, descriptor, address, (int) address.byteSize()));
@@ -111,6 +114,7 @@ public final class Sockets {
         }
     }
 
+    /// Opens an unbound IPv4 UDP socket, and returns the descriptor.
     static int udpSocket() throws KernelException {
         return socket("UDP", AF_INET, SOCK_DGRAM_CLOEXEC, 0);
     }
@@ -159,10 +163,12 @@ public final class Sockets {
         }
     }
 
+    /// Opens a `SOCK_RAW` socket, and returns the descriptor. `socketName` appears only in the error message.
     private static int rawSocket(String socketName, int family, int protocol) throws KernelException {
         return socket(socketName, family, SOCK_RAW_CLOEXEC, protocol);
     }
 
+    /// Calls socket(2), and returns the descriptor. `socketName` appears only in the error message.
     private static int socket(String socketName, int family, int type, int protocol) throws KernelException {
         return Bindings.call("open %s socket".formatted(socketName), (_, state) ->
                 (int) SOCKET.invokeExact(state, family, type, protocol));

@@ -11,22 +11,23 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 public final class SpareCarriers {
     private static final System.Logger LOG = System.getLogger(SpareCarriers.class.getName());
 
-    /// The time between two checks for blocked carriers. Shorter than the three missed heartbeats after which a
-    /// node counts as down.
+    /// The time between two checks for blocked carrier threads, which would starve virtual threads. Shorter than
+    /// the three missed heartbeats after which a node counts as down.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /// The time within which a new virtual thread must run; otherwise all carriers count as blocked.
     private static final Duration START_TIMEOUT = Duration.ofSeconds(1);
+    /// Limits the carrier threads that are added to the virtual thread scheduler's default number.
     private static final int CARRIERS_MAX = 512;
 
-    /// Limits the empty virtual threads that are started to make the scheduler use a raised parallelism. About 512
-    /// are needed the first time.
+    /// Limits the no-op virtual threads that are started to make the JDK's scheduler add carrier threads after the
+    /// parallelism was raised. About 512 are needed the first time.
     private static final int FILLER_THREADS_MAX = 8192;
 
     private SpareCarriers() {}
 
-    /// Checks periodically whether a new virtual thread can run, adds carriers while none can, and restores the
-    /// default afterwards.
+    /// Keeps virtual threads running by adding carrier threads while all carriers are blocked. Checks
+    /// periodically, and restores the default number afterwards.
     ///
     /// Must be called on a platform thread, and returns only when that thread is interrupted.
     public static void monitor() {
@@ -43,6 +44,8 @@ public final class SpareCarriers {
         }
     }
 
+    /// Raises the virtual thread scheduler's parallelism while all carrier threads are blocked, and restores the
+    /// default afterwards.
     private static void addCarriersWhileBlocked(VirtualThreadSchedulerMXBean scheduler) throws InterruptedException {
         int defaultParallelism = scheduler.getParallelism();
         do {
@@ -74,6 +77,8 @@ public final class SpareCarriers {
         }
     }
 
+    /// Returns whether all carrier threads of the virtual thread scheduler are blocked. Starts a no-op virtual
+    /// thread as a probe, which must finish within a second.
     private static boolean areAllCarriersBlocked() throws InterruptedException {
         return !Thread.startVirtualThread(() -> {}).join(START_TIMEOUT);
     }

@@ -59,6 +59,7 @@ public final class SystemCalls {
         enter(descriptor, CLONE_NEWNS);
     }
 
+    /// Moves the calling thread into a namespace with setns(2); `kind` is a flag such as `CLONE_NEWNET`.
     private static void enter(int descriptor, int kind) throws KernelException {
         Bindings.call("setns", (_, state) -> (int) SETNS.invokeExact(state, descriptor, kind));
     }
@@ -73,16 +74,19 @@ public final class SystemCalls {
         unshare("mount", CLONE_NEWNS);
     }
 
-    /// Permanently prevents the calling thread from starting threads, which would inherit the root directory and
-    /// the namespaces.
+    /// Permanently prevents the calling thread from starting threads, which would inherit this thread's root
+    /// directory and namespaces.
     ///
-    /// Java starts a carrier from whichever thread wakes a virtual thread, and then uses the carrier for all
-    /// requests. If that start fails, Java retries 100 ms later. The method unshares the PID namespace, because
-    /// clone(2) refuses `CLONE_THREAD` to a thread whose children would have another PID namespace.
+    /// The danger is that any thread that wakes a virtual thread may start a carrier thread, which then serves all
+    /// requests. If that start fails, Java retries 100 ms later.
+    ///
+    /// Works by unsharing the PID namespace, because clone(2) refuses `CLONE_THREAD` to a thread whose children
+    /// would have another PID namespace.
     static void forbidNewThreads() throws KernelException {
         unshare("PID", CLONE_NEWPID);
     }
 
+    /// Creates a namespace with unshare(2). `namespaceName` appears only in the error message.
     private static void unshare(String namespaceName, int flag) throws KernelException {
         Bindings.call(
                 "unshare %s namespace".formatted(namespaceName), (_, state) -> (int) UNSHARE.invokeExact(state, flag));
@@ -108,6 +112,7 @@ public final class SystemCalls {
                 arena.allocateFrom(data)));
     }
 
+    /// Unmounts the topmost mount at `target` lazily (`MNT_DETACH`).
     static void unmount(Path target) throws KernelException {
         Bindings.call("unmount " + target, (arena, state) ->
                 (int) UNMOUNT.invokeExact(state, arena.allocateFrom(target.toString()), MNT_DETACH));

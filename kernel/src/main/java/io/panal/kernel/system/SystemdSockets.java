@@ -17,9 +17,12 @@ import java.util.stream.Stream;
 ///
 /// Source: sd_listen_fds(3).
 public final class SystemdSockets {
+    /// The file descriptor of the first socket that systemd passes (`SD_LISTEN_FDS_START`).
     private static final int FIRST_DESCRIPTOR = 3;
     private static final int F_SETFL = 4;
+    /// The file status flags `O_RDWR` and `O_NONBLOCK`, for inherited sockets.
     private static final int READ_WRITE_NONBLOCK = 2 | 0x800;
+    /// The index of the column with a socket's inode number in `/proc/net/unix`.
     private static final int INODE_FIELD = 6;
     private static final MethodHandle FCNTL =
             Bindings.bindVariadic("fcntl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT), 2);

@@ -15,13 +15,20 @@ import java.nio.file.Path;
 /// Source: `Documentation/networking/tuntap.rst` of Linux.
 public final class TapDevice implements Closeable {
     private static final Path TUN_DEVICE = Path.of("/dev/net/tun");
+    /// The ioctl that creates a TUN or TAP interface.
     private static final long TUNSETIFF = 0x400454caL;
+    /// The interface flags for plain Ethernet frames, without a packet information header.
     private static final short IFF_TAP_NO_PI = 0x0002 | 0x1000;
+    /// The size of `struct ifreq`, the argument of the ioctl that creates the interface.
     private static final int REQUEST_BYTES = 40;
+    /// The byte position of the interface flags in `struct ifreq`.
     private static final int FLAGS_OFFSET = 16;
 
+    /// The file descriptor of `/dev/net/tun` through which frames are read and written.
     private final int descriptor;
+    /// Owns the native memory for system calls until the device is closed.
     private final Arena arena = Arena.ofShared();
+    /// The native memory that captures `errno` after each read or write.
     private final MemorySegment state = Bindings.state(arena);
 
     private TapDevice(int descriptor) {

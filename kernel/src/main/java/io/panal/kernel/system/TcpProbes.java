@@ -7,30 +7,41 @@ import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/// Sends forged TCP segments that make a client notice a dead connection on which the client only waits for data.
-/// Not thread-safe.
+/// Sends forged TCP segments, so that an idle client notices a dead connection. Not thread-safe.
 ///
-/// If no host has the connection any more, the client's response triggers a reset, which ends the connection. This
-/// host cannot send a valid reset directly, because the sequence number is unknown. But a client responds to a
-/// SYN-ACK with any numbers (RFC 5961, section 4), and NAT devices forward a SYN-ACK, unlike a data segment
-/// outside the window.
+/// The client responds to the segment. If no host has the connection any more, the response triggers a reset. This
+/// host cannot send a valid reset directly, because the sequence number is unknown.
+///
+/// The segment is a SYN-ACK, to which a client responds whatever the sequence numbers are (RFC 5961, section 4).
+/// NAT devices forward a SYN-ACK, unlike a data segment outside the window.
 public final class TcpProbes implements Closeable {
     private static final int IPV4_HEADER_BYTES = 20;
     private static final int IPV6_HEADER_BYTES = 40;
     private static final int TCP_HEADER_BYTES = 20;
+    /// The IP protocol number of TCP.
     private static final byte TCP = 6;
+    /// The TTL in the IP header of a probe packet.
     private static final byte HOP_LIMIT = 64;
+    /// The TCP header's flag byte with SYN and ACK set.
     private static final byte SYN_ACK = 0x12;
     /// The placeholder for the IPv6 socket's descriptor if the kernel has no IPv6.
     private static final int NO_SOCKET = -1;
 
+    /// The file descriptor of the raw socket for IPv4 probes.
     private final int ipv4;
+    /// The file descriptor of the raw socket for IPv6 probes, or [#NO_SOCKET].
     private final int ipv6;
+    /// Owns the native packet buffers until the sockets are closed.
     private final Arena arena = Arena.ofConfined();
+    /// The reusable buffer for an outgoing IPv4 probe.
     private final MemorySegment packet4 = arena.allocate(IPV4_HEADER_BYTES + TCP_HEADER_BYTES);
+    /// The reusable buffer for an outgoing IPv6 probe.
     private final MemorySegment packet6 = arena.allocate(IPV6_HEADER_BYTES + TCP_HEADER_BYTES);
+    /// The reusable `sockaddr_in` for the destination of an IPv4 probe.
     private final MemorySegment target4 = Sockets.ipv4Target(arena);
+    /// The reusable `sockaddr_in6` for the destination of an IPv6 probe.
     private final MemorySegment target6 = Sockets.ipv6Target(arena);
+    /// The native memory that captures `errno` after each send.
     private final MemorySegment state = Bindings.state(arena);
 
     private TcpProbes(int ipv4, int ipv6) {
@@ -50,6 +61,7 @@ public final class TcpProbes implements Closeable {
         }
     }
 
+    /// Opens a raw IPv6 socket, and returns the descriptor; [#NO_SOCKET] if the kernel has no IPv6.
     private static int openIpv6IfSupported() throws KernelException {
         try {
             return Sockets.packetSocket(Sockets.AF_INET6);

@@ -22,8 +22,11 @@ public final class UdpSocket implements Closeable {
     /// The largest datagram that this class sends and receives, in bytes.
     public static final int DATAGRAM_BYTES_MAX = 9216;
 
+    /// The maximum number of datagrams in one system call.
     private static final int BATCH_SIZE = 64;
+    /// The size of `struct mmsghdr`, which describes one datagram for sendmmsg(2) or recvmmsg(2).
     private static final int HEADER_BYTES = 64;
+    /// The byte position of a received datagram's length in `struct mmsghdr`.
     private static final int LENGTH_OFFSET = 56;
     private static final int SOCKET_ADDRESS_BYTES = 16;
     private static final int IOVEC_BYTES = 16;
@@ -31,18 +34,26 @@ public final class UdpSocket implements Closeable {
     private static final int SOL_SOCKET = 1;
     private static final int SO_SNDBUFFORCE = 32;
     private static final int SO_RCVBUFFORCE = 33;
+    /// The size of each of the socket's send and receive buffers in the kernel.
     private static final int BUFFER_BYTES = 4 << 20;
 
+    /// Calls sendmmsg(2), which sends several datagrams at once.
     private static final MethodHandle SEND_MANY =
             Bindings.bind("sendmmsg", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
+    /// Calls recvmmsg(2), which receives several datagrams at once.
     private static final MethodHandle RECEIVE_MANY =
             Bindings.bind("recvmmsg", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
 
     private final int descriptor;
+    /// Owns the native datagram buffers until the socket is closed.
     private final Arena arena = Arena.ofShared();
+    /// The native memory that captures `errno` after each system call.
     private final MemorySegment state = Bindings.state(arena);
+    /// Holds the outgoing datagrams until [#flush].
     private final Batch sendBatch = new Batch(arena);
+    /// Holds the datagrams of the last [#receive].
     private final Batch receiveBatch = new Batch(arena);
+    /// The number of outgoing datagrams that wait for [#flush].
     private int queuedDatagrams;
 
     /// The native memory for one call of sendmmsg(2) or recvmmsg(2). Each message header points to a socket
@@ -83,6 +94,7 @@ public final class UdpSocket implements Closeable {
         return namespace.enter(() -> openHere(address, port));
     }
 
+    /// Opens and binds a UDP socket in the calling thread's network namespace.
     private static UdpSocket openHere(Inet4Address address, int port) throws KernelException {
         int descriptor = Sockets.udpSocket();
         try (Arena scratch = Arena.ofConfined()) {
@@ -98,6 +110,7 @@ public final class UdpSocket implements Closeable {
         }
     }
 
+    /// Writes an IPv4 address and a port into native memory as a `sockaddr_in`.
     private static void writeSocketAddress(MemorySegment names, long offset, byte[] address, int port) {
         names.set(JAVA_SHORT, offset, AF_INET);
         names.set(JAVA_SHORT.withOrder(ByteOrder.BIG_ENDIAN), offset + 2, (short) port);

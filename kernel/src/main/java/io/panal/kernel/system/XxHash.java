@@ -20,7 +20,9 @@ public final class XxHash {
     /// The length of an XXH3 checksum in bytes.
     public static final int BYTES = 16;
 
+    /// The address of the native 128-bit XXH3 function; empty if libxxhash is not installed.
     private static final Optional<MemorySegment> FUNCTION = lookUpFunction();
+    /// Invokes the native XXH3 function, whose address is the first argument.
     private static final MethodHandle CALL = Linker.nativeLinker()
             .downcallHandle(FunctionDescriptor.of(
                     MemoryLayout.structLayout(JAVA_LONG, JAVA_LONG), JAVA_LONG, JAVA_LONG, JAVA_LONG));
@@ -49,6 +51,7 @@ public final class XxHash {
         }
     }
 
+    /// Loads libxxhash, and returns the address of the 128-bit XXH3 function; empty if either is missing.
     private static Optional<MemorySegment> lookUpFunction() {
         try {
             SymbolLookup library = SymbolLookup.libraryLookup("libxxhash.so.0", Arena.global());

@@ -6,6 +6,7 @@ import java.util.Map;
 
 /// Keeps a histogram of durations for each of a fixed set of named actions.
 public final class ActionTimes {
+    /// The histograms of durations, by action name.
     private final Map<String, Histogram> byAction = new LinkedHashMap<>();
 
     /// Creates an empty histogram for each action.

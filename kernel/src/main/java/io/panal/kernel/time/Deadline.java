@@ -8,6 +8,7 @@ public final class Deadline {
     /// nanoseconds.
     private static final Duration LONGEST_WAIT = Duration.ofDays(10_000);
 
+    /// The value of `System.nanoTime()` at which the deadline expires.
     private final long expiryNanos;
 
     private Deadline(long expiryNanos) {

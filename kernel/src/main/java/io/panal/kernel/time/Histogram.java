@@ -16,6 +16,7 @@ public final class Histogram {
     /// The non-cumulative count of each bucket, followed by the count of durations above the last bound.
     private final List<LongAdder> counts = new ArrayList<>();
 
+    /// The sum of all recorded durations.
     private final LongAdder totalNanos = new LongAdder();
     private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
 

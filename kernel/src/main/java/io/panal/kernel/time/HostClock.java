@@ -15,8 +15,12 @@ public final class HostClock {
 
     private final InstantSource wallClock;
     private final LongSupplier monotonicNanos;
+    /// The wall clock's time at the previous reading.
     private Instant lastWallTime;
+    /// The monotonic clock's value at the previous reading.
     private long lastNanos;
+    /// The accumulated difference between wall clock and monotonic clock, still too small to be reported as a
+    /// jump.
     private Duration unreportedDrift = Duration.ZERO;
     /// One reading of the wall clock.
     ///

@@ -5,9 +5,13 @@ import java.util.function.LongSupplier;
 
 /// A timeout for work of unknown size, which restarts whenever the work makes progress.
 public final class StallDeadline {
+    /// The time without progress after which the deadline expires.
     private final Duration timeout;
+    /// Supplies a measure of the work done; each new maximum restarts the timeout.
     private final LongSupplier progress;
+    /// The largest progress value so far, which must be exceeded to restart the timeout.
     private long highestProgress;
+    /// The time at which the work counts as stalled, unless there is progress first.
     private Deadline deadline;
 
     /// Starts a deadline that expires after `timeout` without progress.

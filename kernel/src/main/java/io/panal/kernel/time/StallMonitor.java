@@ -12,18 +12,19 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// Tracks this process's running operations that other operations wait for, and reports operations that exceed a
-/// time limit.
+/// Reports operations in this process that exceed a time limit, and thereby hold up other work.
 ///
 /// A stalled thread cannot report its own stall, so another thread polls this class.
 public final class StallMonitor {
     private static final System.Logger LOG = System.getLogger(StallMonitor.class.getName());
 
-    /// The time for which a slow operation is still reported after finishing, because the worker's next operation
-    /// may be just as slow.
+    /// The time for which a slow operation is still reported after finishing, because the same thread's next
+    /// operation may be just as slow.
     private static final Duration RETENTION = Duration.ofSeconds(15);
 
+    /// The unfinished operations whose time limits are being monitored.
     private static final Set<TrackedOperation> RUNNING_OPERATIONS = ConcurrentHashMap.newKeySet();
+    /// The current and recent violations of time limits, by the name of the thread or actor.
     private static final Map<String, Stall> STALLS_BY_WORKER = new ConcurrentHashMap<>();
 
     private StallMonitor() {}
@@ -71,11 +72,17 @@ public final class StallMonitor {
 
     /// A running operation whose duration is monitored until [#close].
     public static final class TrackedOperation implements AutoCloseable {
+        /// The name of the thread or actor under which a stall is reported.
         private final String worker;
+        /// The description of the monitored work, for the stall report.
         private final String operation;
+        /// The queue time plus running time at which the operation counts as stalled.
         private final Duration limit;
+        /// The time that the operation waited before starting, which counts towards the time limit.
         private final Duration queueTime;
+        /// Measures the time since the operation started.
         private final Stopwatch running = Stopwatch.start();
+        /// The thread whose stack trace is logged if the operation stalls.
         private final Thread thread;
 
         private TrackedOperation(String worker, String operation, Duration limit, Duration queueTime, Thread thread) {
@@ -86,13 +93,14 @@ public final class StallMonitor {
             this.queueTime = queueTime;
         }
 
+        /// Adds this operation to the set that is checked for stalls, and returns `this`.
         private TrackedOperation register() {
             RUNNING_OPERATIONS.add(this);
             return this;
         }
 
-        /// Records a stall if the operation has exceeded the limit, and logs a stack trace at the worker's
-        /// first stall.
+        /// Records this operation as stalled if the time limit is exceeded. Logs a stack trace unless a stall
+        /// of the same worker is already recorded.
         private void recordIfStalled() {
             Duration took = running.elapsed();
             if (took.plus(queueTime).compareTo(limit) < 0) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /// Measures elapsed time by the monotonic clock.
 public final class Stopwatch {
+    /// The value of `System.nanoTime()` when the stopwatch was started.
     private final long startNanos = System.nanoTime();
 
     private Stopwatch() {}

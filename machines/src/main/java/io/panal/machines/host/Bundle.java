@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 final class Bundle {
     /// The path of the init script inside the machine.
     private static final String INIT_SCRIPT_PATH = "/run/panal-init";
+    /// The default `PATH` of the processes inside a machine.
     private static final String SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     /// The directory of the daemon's TLS certificates inside the machine; docker-machine uses `/etc/docker` for
     /// the same files.
@@ -50,8 +51,11 @@ final class Bundle {
             "/sys/module",
             "/sys/power");
 
+    /// The settings that all machines share, such as the daemon's command and environment.
     private final MachineSite site;
+    /// The local machine for which the OCI bundle is written.
     private final Machine machine;
+    /// The machine's directory on the host, which receives the OCI bundle.
     private final MachineFolder folder;
 
     Bundle(MachineSite site, Machine machine, MachineFolder folder) {
@@ -65,6 +69,7 @@ final class Bundle {
         return "/%s/%s".formatted(site.key(), name);
     }
 
+    /// Writes the machine's init script and the `config.json` for runc.
     void write() throws IOException {
         Files.createDirectories(folder.bundle());
         MachineStorage.writeAtomically(folder.bundle().resolve("init"), InitScript.text());
@@ -72,6 +77,7 @@ final class Bundle {
                 folder.bundle().resolve("config.json"), StoreJson.pretty(configuration()) + "\n");
     }
 
+    /// Builds the machine's OCI runtime spec, the content of `config.json`.
     private Map<String, Object> configuration() throws IOException {
         var capabilities = OwnCapabilities.ofProcess().stream()
                 .filter(name -> !DROPPED_CAPABILITIES.contains(name))
@@ -117,6 +123,7 @@ final class Bundle {
         return Stream.concat(ofHost, READ_ONLY_HOST_PATHS.stream()).toList();
     }
 
+    /// Returns the command line of the machine's PID 1: the init script, followed by the daemon's command.
     private List<String> command() {
         var command = new ArrayList<>(List.of("/bin/sh", INIT_SCRIPT_PATH));
         command.addAll(site.daemon());
@@ -140,6 +147,7 @@ final class Bundle {
         return command;
     }
 
+    /// Returns the environment variables of the machine's init process, each as `NAME=value`.
     private List<String> environment() {
         var variables = new LinkedHashMap<String, String>();
         variables.put("PATH", SEARCH_PATH);
@@ -153,6 +161,7 @@ final class Bundle {
         return environment;
     }
 
+    /// Builds the `mounts` list of the machine's OCI runtime spec.
     private List<Object> mounts() throws IOException {
         var mounts = new ArrayList<>();
         mounts.add(mount("/proc", "proc", "proc", List.of()));
@@ -181,14 +190,17 @@ final class Bundle {
         return mounts;
     }
 
+    /// Builds an OCI spec entry for a recursive bind mount; `access` is `ro` or `rw`.
     private static Map<String, Object> bind(Path source, String destination, String access) {
         return mount(destination, "bind", source.toString(), List.of("rbind", access));
     }
 
+    /// Builds one entry of the OCI runtime spec's `mounts` list.
     private static Map<String, Object> mount(String destination, String type, String source, List<String> options) {
         return object("destination", destination, "type", type, "source", source, "options", options);
     }
 
+    /// Builds the OCI runtime spec's cgroup limits for the machine's memory, CPU and processes.
     private Map<String, Object> resources(MachineLimits limits) throws IOException {
         var resources = object("devices", List.of(object("allow", true, "access", "rwm")));
         if (limits.memoryBytes() > 0) {
@@ -220,6 +232,7 @@ final class Bundle {
         return devices;
     }
 
+    /// Builds an OCI spec entry for a character device that only root may use.
     private static Map<String, Object> device(String path, int major, int minor) {
         return object("path", path, "type", "c", "major", major, "minor", minor, "fileMode", 0600, "uid", 0, "gid", 0);
     }

@@ -107,6 +107,7 @@ public final class CgroupPaths {
         }
     }
 
+    /// Returns the PIDs in a cgroup directory's `cgroup.procs`; empty if the cgroup is gone.
     private static List<Long> processes(Path directory) throws IOException {
         try {
             return Files.readAllLines(directory.resolve("cgroup.procs")).stream()
@@ -147,6 +148,7 @@ public final class CgroupPaths {
         }
     }
 
+    /// Writes a value to a cgroup's control file, such as `memory.max`.
     private static void writeSetting(String cgroup, String setting, String value) throws IOException {
         var hierarchy = isCgroupV2() ? CGROUP_ROOT : CGROUP_ROOT.resolve(setting.substring(0, setting.indexOf('.')));
         Files.writeString(hierarchy.resolve(cgroup.substring(1)).resolve(setting), value);
@@ -176,6 +178,7 @@ public final class CgroupPaths {
         }
     }
 
+    /// Removes a cgroup directory and all descendants; returns false if any is still in use.
     private static boolean tryRemoveTree(Path directory) throws IOException {
         return listDirectoriesBottomUp(directory).stream().allMatch(CgroupPaths::removeIfEmpty);
     }
@@ -207,6 +210,7 @@ public final class CgroupPaths {
         }
     }
 
+    /// Returns the root directories of the cgroup hierarchies: a single root in v2, several in v1.
     private static List<Path> hierarchies() throws IOException {
         var hierarchies = new ArrayList<Path>();
         if (Files.exists(CGROUP_ROOT.resolve("cgroup.controllers"))) {

@@ -12,7 +12,9 @@ import java.util.List;
 /// The disk image file of a machine that has a separate disk. The image is attached to a loop device while the
 /// machine runs.
 record DiskImage(Path file) {
+    /// The longest wait for the kernel to release the image's loop device.
     private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(60);
+    /// The time between checks whether the image is still attached to a loop device.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     boolean exists() {

@@ -13,12 +13,14 @@ import java.util.UUID;
 /// Generates the files in `/etc` that hold a machine's host name and name servers. The files are rewritten at each
 /// start, because the host may have moved to another network.
 public final class EtcFiles {
+    /// The files in `/etc` that are generated for each machine and bind-mounted inside.
     static final List<String> NAMES = List.of("hostname", "hosts", "resolv.conf", "machine-id");
     /// The fallback name servers if all of the host's resolvers are on loopback, as in Docker.
     private static final List<String> PUBLIC_RESOLVERS = List.of("nameserver 8.8.8.8", "nameserver 8.8.4.4");
 
     private EtcFiles() {}
 
+    /// Writes a machine's `hostname`, `hosts` and `resolv.conf`, and a `machine-id` if missing.
     static void write(Machine machine, MachineFolder folder) throws IOException {
         var etcDirectory = folder.injectedFiles();
         Files.createDirectories(etcDirectory);

@@ -10,7 +10,9 @@ import java.util.List;
 
 /// Injects faults into a running local machine, and undoes the faults, with idempotent shell scripts.
 public final class FaultScript {
+    /// The machines' shared settings, which locate the storage and runc's state.
     private final MachineSite site;
+    /// The running local machine into which faults are injected.
     private final Machine machine;
 
     /// Creates a fault injector for one machine.
@@ -94,10 +96,12 @@ public final class FaultScript {
                 });
     }
 
+    /// Wraps a shell script, so that the script runs inside the machine instead of on the host.
     private static String wrapInRuncExec(String script) {
         return "runc --root {RUNC} exec {NAME} /bin/sh -e <<'INSIDE'\n" + script + "INSIDE\n";
     }
 
+    /// Fills the machine's name, PID and veth interface into a shell script, and runs the script on the host.
     private void run(String script) throws IOException {
         var host = new LocalHost(site, machine.name(), new MachineStorage(site.storage()).folder(machine.name()));
         var process = host.initPid()

@@ -27,6 +27,7 @@ public final class HostCommand {
                 arguments, builder(arguments).redirectInput(input.toFile()).start(), "");
     }
 
+    /// Prepares a child process whose `PATH` includes the system directories, such as `/usr/sbin`.
     private static ProcessBuilder builder(List<String> arguments) {
         var builder = new ProcessBuilder(new ArrayList<>(arguments));
         builder.command().set(0, resolveProgram(arguments.getFirst()));
@@ -34,6 +35,7 @@ public final class HostCommand {
         return builder;
     }
 
+    /// Writes `input` to a process's stdin, and waits for the exit status, stdout and stderr.
     private static CommandResult awaitResult(List<String> arguments, Process process, String input) throws IOException {
         try (var readers = Executors.newVirtualThreadPerTaskExecutor()) {
             var output = readers.submit(() -> readUtf8(process.getInputStream()));

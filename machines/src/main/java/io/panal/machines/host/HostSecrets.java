@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Hides the host's files that are not world-readable from a new machine: password hashes, keys and the data of
-/// services.
+/// Hides the host's secrets from a new machine: password hashes, keys and the data of services. Any file that is
+/// not world-readable counts as a secret.
 ///
 /// Searching the whole disk would take minutes, so only configuration directories are searched to any depth.
 final class HostSecrets {

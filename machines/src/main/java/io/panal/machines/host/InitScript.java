@@ -16,6 +16,7 @@ public final class InitScript {
     /// host.
     public static final String DAEMON_ENDED = "the daemon ended";
 
+    /// Returns the shell script that runs as a machine's PID 1 and keeps the daemon running.
     static String text() {
         return """
                 #!/bin/sh

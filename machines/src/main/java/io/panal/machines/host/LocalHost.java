@@ -31,12 +31,16 @@ public final class LocalHost {
     /// The longest wait for a graceful shutdown: the daemon's stop timeout plus docker's timeout for containers,
     /// with a margin for a busy host.
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(40);
+    /// The longest wait for a machine's processes and cgroup to disappear after SIGKILL.
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int SIGSTOP = 19;
 
+    /// The directories, daemon command and limits that all machines share.
     private final MachineSite site;
+    /// The machine's name, from which the cgroup and the run directory are derived.
     private final MachineName name;
+    /// The directory with the machine's disk, log and OCI bundle.
     private final MachineFolder folder;
 
     /// Creates a handle for a local machine, which need not be running or exist.
@@ -125,7 +129,8 @@ public final class LocalHost {
         }
     }
 
-    /// Sends SIGSTOP to all processes of the machine, so that no process reacts to the disk errors.
+    /// Stops all processes of the machine with SIGSTOP before a simulated power cut, so that no process reacts to
+    /// the resulting disk errors.
     private void suspendProcesses() throws IOException {
         for (long member : CgroupPaths.members(cgroupPath())) {
             try {
@@ -160,11 +165,11 @@ public final class LocalHost {
         });
     }
 
-    /// Returns the lock file that guards the removal of the storage's parent cgroup.
+    /// Returns the lock file that prevents the machines' parent cgroup from being removed while a machine starts.
     ///
-    /// runc creates the storage's cgroup before the machine's, and fails if the parent is removed in between. The
-    /// parent therefore stays while any machine has a run directory; the lock covers that check and the creation
-    /// of such a directory.
+    /// runc creates the parent before the machine's cgroup, and fails if the parent is removed in between. The
+    /// parent therefore stays while any machine has a run directory. The lock covers that check and the creation
+    /// of a run directory.
     private Path cgroupLock() {
         return site.runDirectory().resolve("group.lock");
     }
@@ -226,6 +231,7 @@ public final class LocalHost {
         }
     }
 
+    /// Waits until the machine's process with this PID has exited. Returns normally after a timeout too.
     private void awaitEnd(long process, Duration timeout) throws IOException {
         var deadline = System.nanoTime() + timeout.toNanos();
         while (CgroupPaths.containsProcess(cgroupPath(), process) && System.nanoTime() < deadline) {
@@ -233,6 +239,7 @@ public final class LocalHost {
         }
     }
 
+    /// Returns the path of this machine's cgroup, relative to the cgroup root.
     private String cgroupPath() {
         return Bundle.cgroupPath(site, name);
     }
@@ -253,13 +260,13 @@ public final class LocalHost {
         return MachineBridge.hostVethName(machine.address());
     }
 
-    /// Removes the storage's bridges and NAT rules, except for the subnets in `used`. The caller must hold the
-    /// storage's lock.
+    /// Removes the unused bridges and NAT rules that were created for the machines of one storage directory. Keeps
+    /// the subnets in `used`. The caller must hold the storage directory's lock.
     public static void removeNetworks(MachineSite site, Set<MachineSubnet> used) throws IOException {
         MachineBridge.removeUnused(site, used);
     }
 
-    /// Removes the storage's directory for temporary state.
+    /// Deletes the runtime directory that holds the local machines' temporary state.
     public static void removeRunDirectory(MachineSite site) throws IOException {
         DirectoryTrees.delete(site.runDirectory());
     }

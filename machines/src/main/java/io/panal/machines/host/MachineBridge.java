@@ -20,9 +20,13 @@ import java.util.stream.Collectors;
 ///
 /// The bridge's name contains the network address, and the interface alias names the owning storage.
 final class MachineBridge {
+    /// The sysfs directory that lists the host's network interfaces.
     private static final Path INTERFACES = Path.of("/sys/class/net");
 
+    /// The settings that all machines share. The storage path in these settings identifies which set of machines
+    /// owns a bridge.
     private final MachineSite site;
+    /// The IP range of the machines on this bridge.
     private final MachineSubnet subnet;
 
     MachineBridge(MachineSite site, MachineSubnet subnet) {
@@ -86,11 +90,13 @@ final class MachineBridge {
         }
     }
 
+    /// Returns the interface alias that marks a bridge as owned by this storage directory.
     private static String alias(MachineSite site) {
         return "panal machines in " + site.storage();
     }
 
-    /// Returns the alias of an interface, which names the owning storage; empty if the interface does not exist.
+    /// Returns a bridge's interface alias, which identifies the machine storage directory that owns the bridge;
+    /// empty if the interface does not exist.
     private static Optional<String> readOwnerAlias(String name) throws IOException {
         try {
             return Optional.of(Files.readString(INTERFACES.resolve(name).resolve("ifalias"))
@@ -100,6 +106,7 @@ final class MachineBridge {
         }
     }
 
+    /// Fails if the machines' subnet overlaps the network of any interface of the host.
     private void requireNoOverlap() throws IOException {
         for (var networkInterface : NetworkInterface.networkInterfaces().toList()) {
             for (var address : networkInterface.getInterfaceAddresses()) {
@@ -143,6 +150,7 @@ final class MachineBridge {
                 """);
     }
 
+    /// Returns the shell lines that enable IP forwarding, and create the bridge with the gateway address.
     private String bridgeScript() {
         return Forwarding.enableScript() + fillPlaceholders("""
                 # Another engine may have the host drop what is forwarded (Docker does): let the machines' packets through.
@@ -166,6 +174,7 @@ final class MachineBridge {
                 """);
     }
 
+    /// Replaces words such as `BRIDGE` and `GATEWAY` in a shell script with this subnet's values.
     private String fillPlaceholders(String script) {
         return script.replace("TABLE", tableName(name()))
                 .replace("NETWORK", subnet.cidr())
@@ -196,6 +205,7 @@ final class MachineBridge {
                 + Forwarding.restoreScript();
     }
 
+    /// Returns the name of the nftables table that belongs to a bridge.
     private static String tableName(String name) {
         return name.replace('-', '_');
     }

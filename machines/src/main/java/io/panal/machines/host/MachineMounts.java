@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 ///
 /// An overlay's lower layer does not include other mounted file systems.
 final class MachineMounts {
+    /// The host's root directory, the lower layer of each machine's overlay.
     private static final Path ROOT = Path.of("/");
     /// The directories of programs and libraries, which are bind-mounted if the host keeps the directories on
     /// separate file systems.
@@ -52,12 +53,14 @@ final class MachineMounts {
     private static final List<Path> PRIVATE_MOUNT_POINTS =
             Stream.of("/run", "/tmp", "/dev", "/proc", "/sys").map(Path::of).toList();
 
+    /// The host's mount points, deepest first.
     private final List<Path> mountPoints;
 
     private MachineMounts(List<Path> mountPoints) {
         this.mountPoints = mountPoints;
     }
 
+    /// Reads the host's mount points from `/proc/self/mountinfo`.
     static MachineMounts current() throws IOException {
         return parse(Files.readAllLines(Path.of("/proc/self/mountinfo")));
     }
@@ -72,8 +75,8 @@ final class MachineMounts {
                 .toList());
     }
 
-    /// Returns the host's directories that appear empty in a new machine, relative to the root. Adds the machine
-    /// storage, unless the storage is invisible anyway.
+    /// Returns the host directories to hide from a new local machine, relative to the root. These directories
+    /// appear empty in the machine. Includes the machines' storage directory, unless already hidden.
     static Set<String> hiddenDirectories(Path storage) throws IOException {
         var hidden = new TreeSet<>(HIDDEN);
         var isHidden = HIDDEN.stream().map(ROOT::resolve).anyMatch(storage::startsWith)
@@ -84,8 +87,9 @@ final class MachineMounts {
         return hidden;
     }
 
-    /// Returns the outermost ancestor of the storage that is not world-readable, or else the storage itself. Such
-    /// a directory may hold other storages and their keys.
+    /// Returns the host directory to hide from a machine, so that the machine cannot read the keys in machine
+    /// storage directories. The result is the outermost private (not world-readable) ancestor of `storage`, which
+    /// may hold other storage directories, or else `storage` itself.
     private static Path outermostPrivate(Path storage) throws IOException {
         var path = ROOT;
         for (var name : storage) {
@@ -97,8 +101,9 @@ final class MachineMounts {
         return path;
     }
 
-    /// Returns the host paths to bind-mount read-only at the same location: desired paths that the overlay does
-    /// not show, and system directories that are separate mounts. Paths inside other returned paths are omitted.
+    /// Returns the host paths that a local machine needs as read-only bind mounts at the same location. These are
+    /// the desired paths that the machine's overlayfs root does not show, and the system directories that are
+    /// separate mounts. Paths inside other returned paths are omitted.
     List<Path> pathsToBindMount(List<Path> desired, Path storage) throws IOException {
         var bind = new TreeSet<Path>();
         for (var path : desired) {
@@ -117,6 +122,8 @@ final class MachineMounts {
                 .toList();
     }
 
+    /// Returns whether a machine sees a host path without a bind mount. The path must be on the root file system
+    /// and not hidden.
     private boolean isVisibleThroughOverlay(Path path, Path storage) throws IOException {
         var hides =
                 Stream.concat(hiddenDirectories(storage).stream().map(ROOT::resolve), PRIVATE_MOUNT_POINTS.stream());

@@ -54,6 +54,7 @@ final class OwnCapabilities {
 
     private OwnCapabilities() {}
 
+    /// Returns the names of this process's effective Linux capabilities, such as `CAP_CHOWN`.
     static List<String> ofProcess() throws IOException {
         for (var line : Files.readAllLines(Path.of("/proc/self/status"))) {
             if (line.startsWith("CapEff:")) {

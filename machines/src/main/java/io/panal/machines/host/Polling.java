@@ -7,6 +7,7 @@ import java.time.Duration;
 
 /// Sleeps between the checks of a polling loop, for state changes about which the kernel sends no notification.
 public final class Polling {
+    /// The pause between checks of local state, such as a process's exit.
     private static final Duration SHORT_INTERVAL = Duration.ofMillis(5);
 
     private Polling() {}

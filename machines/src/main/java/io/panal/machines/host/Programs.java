@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /// Locates executables on the host, even if root's `PATH` lacks the system directories, as after a plain `su`.
 final class Programs {
+    /// The directories that are searched for executables even if missing from `PATH`.
     private static final List<String> SYSTEM_DIRECTORIES =
             List.of("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin");
 
@@ -28,6 +29,7 @@ final class Programs {
         return String.join(":", searchDirectories());
     }
 
+    /// Returns the absolute directories of `PATH`, followed by the system directories.
     private static List<String> searchDirectories() {
         var directories = new ArrayList<String>();
         for (var directory : System.getenv().getOrDefault("PATH", "").split(":", -1)) {

@@ -31,6 +31,7 @@ public final class Requirements {
 
     private Requirements() {}
 
+    /// Returns the Debian packages that must be installed, given a map from required program to package.
     private static List<String> missingPackages(Map<String, String> programs) {
         var packages = new TreeSet<String>();
         programs.forEach((program, debianPackage) -> {

@@ -21,8 +21,11 @@ final class StartScript {
     /// The path where `setup/host.sh` unpacks the `docker` CLI from Debian's package.
     private static final Path PACKAGED_CLIENT = Path.of("/var/cache/panal/docker-client/usr/bin/docker");
 
+    /// The directories and settings that all machines share.
     private final MachineSite site;
+    /// The local machine that the script starts.
     private final Machine machine;
+    /// The directory with the machine's disk, log and OCI bundle.
     private final MachineFolder folder;
 
     StartScript(MachineSite site, Machine machine, MachineFolder folder) {
@@ -31,6 +34,7 @@ final class StartScript {
         this.folder = folder;
     }
 
+    /// Returns the directory under `/run` with a machine's PID file, start lock and runc state.
     static Path runDirectory(MachineSite site, MachineName name) {
         return site.runDirectory().resolve("machines").resolve(name.text());
     }
@@ -39,6 +43,7 @@ final class StartScript {
         return runDirectory(site, name).resolve("runc");
     }
 
+    /// Returns the file in which runc stores the PID of a machine's init process.
     static Path pidFile(MachineSite site, MachineName name) {
         return runDirectory(site, name).resolve("pid");
     }

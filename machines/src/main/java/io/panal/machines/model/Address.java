@@ -34,6 +34,7 @@ public record Address(long bits) implements Comparable<Address> {
         return "02:70:%02x:%02x:%02x:%02x".formatted(octet(24), octet(16), octet(8), octet(0));
     }
 
+    /// Returns one byte of the IPv4 address; `shift` is 24 for the first byte and 0 for the last.
     private long octet(int shift) {
         return (bits >> shift) & 0xff;
     }

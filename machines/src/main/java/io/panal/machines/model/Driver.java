@@ -8,6 +8,7 @@ public sealed interface Driver {
 
     /// The driver for a machine that consists of Linux namespaces on this host.
     record Local(MachineSubnet subnet, MachineLimits limits) implements Driver {
+        /// The `--driver` value for a machine made of local namespaces.
         public static final String NAME = "local";
 
         @Override
@@ -21,6 +22,7 @@ public sealed interface Driver {
     /// @param software the path of the Debian package to install on the server; empty to use the Panal already
     ///     installed there, or else a package found on this host
     record Generic(Address address, SshLogin login, String software) implements Driver {
+        /// The `--driver` value for an existing server that is reached by SSH.
         public static final String NAME = "generic";
 
         @Override
@@ -35,7 +37,9 @@ public sealed interface Driver {
     /// @param software the path of the Debian package to install, as in [Generic]
     record Virtual(Hypervisor hypervisor, MachineSubnet subnet, MachineLimits limits, String image, String software)
             implements Driver {
+        /// The memory of a virtual machine that is created without `--memory`.
         private static final long DEFAULT_MEMORY_MEGABYTES = 2_048;
+        /// The disk size of a virtual machine that is created without `--disk-size`.
         private static final long DEFAULT_DISK_BYTES = 20_000L << 20;
 
         @Override

@@ -5,7 +5,9 @@ import java.util.regex.Pattern;
 
 /// The validated name of a machine, which is also the host name: a single DNS label of at most 63 characters.
 public record MachineName(String text) implements Comparable<MachineName> {
+    /// Matches names that consist only of the characters allowed in host names.
     private static final Pattern HOST_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9\\-.]*");
+    /// Matches a valid machine name: at most 63 letters, digits and inner hyphens.
     private static final Pattern DNS_LABEL = Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
 
     public MachineName {

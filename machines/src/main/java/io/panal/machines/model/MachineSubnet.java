@@ -91,6 +91,7 @@ public record MachineSubnet(Address gateway, int prefix) {
         return new Address(mask()).toString();
     }
 
+    /// Returns the subnet mask as an unsigned 32-bit number.
     private long mask() {
         return 0xffff_ffffL << (32 - prefix) & 0xffff_ffffL;
     }

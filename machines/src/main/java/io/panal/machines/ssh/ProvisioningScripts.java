@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 /// As with docker-machine, the server's host name is set to the machine's name, and the daemon also listens with
 /// TLS.
 record ProvisioningScripts(Machine machine, MachineFolder folder) {
+    /// The directory on the server that receives the daemon's TLS files.
     private static final String CERTIFICATE_DIRECTORY = "/etc/panal/machine";
+    /// The systemd override file on the server, which adds TLS and engine options to the daemon's command.
     private static final String SYSTEMD_DROP_IN = "/etc/systemd/system/panal.service.d/10-machine.conf";
 
     /// Returns the script that sets the host name, writes the TLS certificates and the systemd drop-in, installs
@@ -42,6 +44,7 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
         return "set -eu\n" + certificateCommands() + "systemctl restart panal.service\n";
     }
 
+    /// Returns the shell commands that set the server's host name to the machine's name.
     private String hostNameCommands() {
         return """
                 if [ "$(uname -n)" != {NAME} ]; then

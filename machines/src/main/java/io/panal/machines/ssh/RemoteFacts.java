@@ -24,6 +24,7 @@ record RemoteFacts(String system, String architecture, boolean hasSystemd, boole
                 ii*) echo "panal:panal=$(dpkg-query -W -f '${Version}' panal)" ;;
             esac
             """;
+    /// Marks the probe script's output lines, as opposed to messages of the SSH login.
     private static final String LINE_PREFIX = "panal:";
 
     /// Parses the output of the probe script, ignoring lines without the `panal:` prefix.

@@ -16,14 +16,17 @@ import java.util.function.Consumer;
 ///
 /// @param machine the machine's stored configuration
 public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
+    /// The remote command that runs a script from stdin as root, with sudo if needed.
     private static final List<String> ROOT_SHELL_COMMAND =
             List.of("sh", "-c", "if [ \"$(id -u)\" -eq 0 ]; then exec sh -s; else exec sudo -n sh -s; fi");
     /// The remote script that saves stdin as `panal.deb` in a new temporary directory, and prints the directory's
     /// path.
     private static final String RECEIVE_PACKAGE_SCRIPT =
             "set -e; d=$(mktemp -d /var/tmp/panal.XXXXXX); chmod 755 \"$d\"; cat >\"$d/panal.deb\"; echo \"panal:$d\"";
+    /// Limits the output lines of a failed remote command that appear in the error message.
     private static final int ERROR_OUTPUT_LINES_MAX = 10;
     private static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(5);
+    /// The pause between SSH login attempts while the server boots.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /// Installs Panal on the server if needed, and configures the daemon to listen with TLS.

@@ -29,6 +29,7 @@ record SshLoginErrors(Ssh ssh) {
                 .formatted(ssh.address(), stderr.isEmpty() ? "it closed the connection without a message" : stderr);
     }
 
+    /// Builds the error message for a changed SSH host key, with the command that removes the old key.
     private String changedHostKeyMessage(String stderr) {
         var offending = OFFENDING_KEY_LINE.matcher(stderr);
         var file = offending.find() ? offending.group(1) : ssh.knownHosts().toString();
@@ -39,6 +40,7 @@ record SshLoginErrors(Ssh ssh) {
                 .formatted(ssh.address(), file, host);
     }
 
+    /// Builds the error message for a server that rejects the user's SSH keys, with an `ssh-copy-id` hint.
     private String rejectedKeyMessage(String stderr) {
         var key = ssh.login().key();
         return """
@@ -55,6 +57,7 @@ record SshLoginErrors(Ssh ssh) {
                         ssh.address());
     }
 
+    /// Returns the SSH port of the server on which the login failed.
     private int port() {
         return ssh.login().port();
     }

@@ -19,6 +19,7 @@ import java.util.Map;
 final class DriverConfigJson {
     private DriverConfigJson() {}
 
+    /// Builds the `Driver` section of a machine's `config.json`.
     static Map<String, Object> write(Machine machine, MachineStorage storage) {
         var record = object(
                 "IPAddress", machine.address().toString(),
@@ -53,6 +54,7 @@ final class DriverConfigJson {
         return record;
     }
 
+    /// Converts a machine's CPU, memory and disk limits to fields of `config.json`.
     private static Map<String, Object> writeLimits(MachineLimits limits) {
         return object(
                 "NanoCPUs", limits.nanoCpus(),
@@ -63,6 +65,7 @@ final class DriverConfigJson {
                 "DiskBytes", limits.diskBytes());
     }
 
+    /// Parses the `Driver` section of a machine's `config.json`; `name` is the driver's name.
     static Driver read(String name, Map<String, Object> record) throws JsonUnreadable, MachineFailure {
         return switch (name) {
             case Driver.Local.NAME ->
@@ -85,6 +88,7 @@ final class DriverConfigJson {
         };
     }
 
+    /// Parses a machine's CPU, memory and disk limits from the `Driver` section of `config.json`.
     private static MachineLimits readLimits(Map<String, Object> record) throws JsonUnreadable {
         return new MachineLimits(
                 numberField(record, "NanoCPUs"), numberField(record, "MemoryBytes"), numberField(record, "DiskBytes"));

@@ -25,11 +25,16 @@ import org.jspecify.annotations.Nullable;
 public final class ExclusiveFileLock implements AutoCloseable {
     /// Maps each lock file to the semaphore that excludes other threads of this process.
     private static final Map<Path, Semaphore> THREAD_LOCKS = new ConcurrentHashMap<>();
+    /// The longest wait for another thread or process to release the lock.
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    /// The pause between attempts to lock the file.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+    /// Excludes the other threads of this process, which a POSIX file lock does not.
     private final Semaphore threadLock;
+    /// The path of the lock file.
     private final Path file;
+    /// The open lock file. Closing the channel releases the kernel's lock.
     private final FileChannel channel;
     private boolean deletesFileOnClose;
 
@@ -71,6 +76,8 @@ public final class ExclusiveFileLock implements AutoCloseable {
         }
     }
 
+    /// Locks a file exclusively, against both other threads and other processes. Waits up to two minutes for the
+    /// threads, and then up to two minutes for the processes.
     private static ExclusiveFileLock acquire(Path file) throws IOException {
         var threads = THREAD_LOCKS.computeIfAbsent(file, _ -> new Semaphore(1));
         try {
@@ -187,6 +194,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
         throw timeoutFailure(file);
     }
 
+    /// Releases the file lock by closing the channel, and then the lock between threads.
     private static void release(Semaphore threadLock, @Nullable FileChannel channel) throws IOException {
         try {
             if (channel != null) {

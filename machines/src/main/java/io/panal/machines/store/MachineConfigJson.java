@@ -17,6 +17,7 @@ import java.util.Objects;
 /// Serializes and parses a machine's `config.json`. Uses docker-machine's format (ConfigVersion 3), so that
 /// existing scripts can read the file.
 public final class MachineConfigJson {
+    /// The version of docker-machine's `config.json` format that is written.
     private static final long CONFIG_VERSION = 3;
 
     private MachineConfigJson() {}
@@ -61,6 +62,7 @@ public final class MachineConfigJson {
                 "TlsVerify", true);
     }
 
+    /// Builds the `AuthOptions` section of `config.json`, with the paths of the TLS certificates and keys.
     private static Map<String, Object> writeAuthOptions(Machine machine, MachineStorage storage) {
         var shared = storage.certificates();
         var folder = storage.folder(machine.name()).path();
@@ -76,6 +78,7 @@ public final class MachineConfigJson {
                 "ClientCertPath", shared.resolve("cert.pem").toString());
     }
 
+    /// Parses the content of a machine's `config.json`.
     static Machine read(String text) throws JsonUnreadable {
         try {
             var root = StoreJson.read(text);
@@ -103,6 +106,7 @@ public final class MachineConfigJson {
         }
     }
 
+    /// Returns a required field that holds a nested JSON object.
     private static Map<String, Object> objectField(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof Map<?, ?> map) {
             return StoreJson.nonNullFields(map);
@@ -110,6 +114,7 @@ public final class MachineConfigJson {
         throw new JsonUnreadable("no object " + name, null);
     }
 
+    /// Returns a required string field of a JSON object.
     static String stringField(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof String text) {
             return text;
@@ -117,6 +122,7 @@ public final class MachineConfigJson {
         throw new JsonUnreadable("no text " + name, null);
     }
 
+    /// Returns a required numeric field of a JSON object.
     static long numberField(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof Number number) {
             return number.longValue();
@@ -124,6 +130,7 @@ public final class MachineConfigJson {
         throw new JsonUnreadable("no number " + name, null);
     }
 
+    /// Returns a required JSON array as strings, without null elements.
     private static List<String> stringListField(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof List<?> list) {
             return list.stream().filter(Objects::nonNull).map(Object::toString).toList();

@@ -21,11 +21,14 @@ import java.util.TreeSet;
 
 /// Reads and writes the machine storage directory, which has a folder with a `config.json` for each machine.
 public final class MachineStorage {
+    /// The options that create or truncate the temporary file of an atomic write.
     private static final Set<StandardOpenOption> WRITE_OPTIONS =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+    /// The file mode 0600 for new files, which may contain private keys.
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
+    /// The root directory of all machines' files, such as `/var/lib/panal-machines`.
     private final Path path;
 
     /// Wraps the given storage directory, without accessing the disk.

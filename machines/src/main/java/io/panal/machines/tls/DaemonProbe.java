@@ -16,6 +16,7 @@ import javax.net.ssl.SSLContext;
 public final class DaemonProbe {
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
+    /// Holds the client certificate and the trusted CA for mutual TLS with the daemon.
     private final SSLContext context;
 
     private DaemonProbe(SSLContext context) {
@@ -49,6 +50,7 @@ public final class DaemonProbe {
         }
     }
 
+    /// Returns the body of a raw HTTP response, and fails unless the status is 200.
     private static String parseBody(String response) throws IOException {
         var end = response.indexOf("\r\n\r\n");
         if (end < 0 || !response.startsWith("HTTP/1.")) {

@@ -37,13 +37,17 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /// The CA (EC P-256) that issues the client and server certificates of a machine storage, under docker-machine's
 /// file names.
 public final class MachineCa {
+    /// The lifetime of the CA certificate and of all issued certificates.
     private static final Duration VALIDITY = Duration.ofDays(3650);
     /// The time by which new certificates are backdated, to tolerate slow clocks.
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /// The directory with the PEM files of the CA and of the shared client certificate.
     private final Path directory;
+    /// The CA's self-signed root certificate.
     private final X509Certificate certificate;
+    /// The CA's private key, which signs the client and server certificates.
     private final PrivateKey key;
 
     private MachineCa(Path directory, X509Certificate certificate, PrivateKey key) {
@@ -139,6 +143,7 @@ public final class MachineCa {
         writePem(directory.resolve("ca.pem"), "CERTIFICATE", sign(builder, pair.getPrivate()));
     }
 
+    /// Prepares an unsigned certificate with a random serial number and ten years of validity.
     private static X509v3CertificateBuilder certificateBuilder(X500Name issuer, String commonName, KeyPair pair) {
         var now = Instant.now();
         return new X509v3CertificateBuilder(
@@ -157,6 +162,7 @@ public final class MachineCa {
                 .getEncoded();
     }
 
+    /// Generates an EC P-256 key pair.
     private static KeyPair newKeys() throws GeneralSecurityException {
         var generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);

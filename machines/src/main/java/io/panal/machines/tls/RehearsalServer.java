@@ -13,7 +13,9 @@ import javax.net.ssl.SSLServerSocketFactory;
 /// A stub engine that serves a single TLS connection on the loopback interface, with a machine's certificates.
 /// Used by rehearsals, the training runs that fill the JVM's class cache.
 public final class RehearsalServer implements AutoCloseable {
+    /// The TLS listener of the stub Docker engine, on a loopback port.
     private final SSLServerSocket socket;
+    /// The callback that serves the only accepted connection.
     private final ConnectionHandler handler;
 
     private RehearsalServer(SSLServerSocket socket, ConnectionHandler handler) {
@@ -58,6 +60,7 @@ public final class RehearsalServer implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
     }
 
+    /// Accepts a single TLS client, and passes the connection's streams to the handler.
     private void serveOneConnection() {
         try (var client = socket.accept()) {
             handler.handle(client.getInputStream(), client.getOutputStream());

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 /// The image has no boot loader. The hypervisor boots the kernel with a command line that contains the machine's
 /// settings.
 public record BaseImage(Path directory) {
+    /// The cache directory with the Debian disk image, kernel and initrd for virtual machines.
     private static final Path DEFAULT_DIRECTORY = Path.of("/var/cache/panal/machines/debian-12");
 
     /// Returns the image in the host's cache directory, without checking that the files exist.
@@ -41,6 +42,7 @@ public record BaseImage(Path directory) {
         return image;
     }
 
+    /// Reads the bundled `image.sh`, which builds the Debian disk image for virtual machines.
     private static String loadBuildScript() throws IOException {
         try (var script = BaseImage.class.getResourceAsStream("image.sh")) {
             if (script == null) {

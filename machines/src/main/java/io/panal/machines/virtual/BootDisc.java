@@ -26,6 +26,7 @@ final class BootDisc {
 
     private BootDisc() {}
 
+    /// Creates an ISO file that boots the base image's kernel with the given kernel command line.
     static void write(Path disc, BaseImage base, String commandLine) throws IOException {
         if (!Files.exists(Path.of("/usr/lib/ISOLINUX/isolinux.bin"))) {
             throw new MachineFailure(

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 
 /// Reads the serial console logs of virtual machines.
 final class Consoles {
+    /// The number of lines of a virtual machine's console log that appear in an error message.
     private static final int TAIL_LINES = 10;
+    /// Limits how much is read from the end of a virtual machine's console log.
     private static final int TAIL_BYTES_MAX = 64 << 10;
 
     private Consoles() {}

@@ -25,6 +25,7 @@ public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubn
                 SshLogin.ROOT, SshLogin.DEFAULT_PORT, privateKeyFile().toString());
     }
 
+    /// Returns the path of the SSH key with which this host logs in to the virtual machine.
     private Path privateKeyFile() {
         return folder.path().resolve("id");
     }
@@ -39,6 +40,7 @@ public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubn
         }
     }
 
+    /// Reads the OpenSSH public key that the virtual machine authorizes for root.
     private String publicKey() throws IOException {
         return Files.readString(privateKeyFile().resolveSibling("id.pub")).strip();
     }

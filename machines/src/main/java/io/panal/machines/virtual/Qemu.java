@@ -32,10 +32,12 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
                 && Files.readString(Path.of("/proc/cpuinfo")).matches("(?s).*\\b(vmx|svm)\\b.*");
     }
 
+    /// Returns the directory with the virtual machine's disk, PID file and console log.
     private MachineFolder folder() {
         return identity.folder();
     }
 
+    /// Returns a handle that finds or kills this machine's QEMU process.
     private QemuProcess process() {
         return new QemuProcess(folder());
     }
@@ -73,6 +75,7 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
         }
     }
 
+    /// Detects a disk image's format, such as `qcow2`, with `qemu-img info`.
     private static String formatOf(Path disk) throws IOException {
         var result = HostCommand.run(List.of("qemu-img", "info", disk.toString()), "");
         return result.output()

@@ -11,13 +11,16 @@ import java.util.Optional;
 
 /// Finds and kills a machine's QEMU process using only the machine's folder, without the stored configuration.
 public record QemuProcess(MachineFolder folder) {
+    /// The longest wait for QEMU to exit after SIGKILL.
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+    /// The pause between checks whether QEMU has exited.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     Path pidFile() {
         return folder.path().resolve("qemu.pid");
     }
 
+    /// Returns the path of the virtual machine's qcow2 disk.
     Path disk() {
         return folder.path().resolve("disk.qcow2");
     }

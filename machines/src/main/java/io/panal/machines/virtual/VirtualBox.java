@@ -24,18 +24,23 @@ import java.util.function.Consumer;
 /// @param program the name or path of the VBoxManage executable
 public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentity identity, String program)
         implements VirtualHardware {
+    /// The name of VirtualBox's command-line tool.
     public static final String PROGRAM = "VBoxManage";
 
     /// The address of the DNS server that VirtualBox provides in a NAT network.
     private static final List<String> RESOLVERS = List.of("10.0.2.3");
 
+    /// The longest wait for the virtual machine to stop after a forced power-off.
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
+    /// The pause between checks whether the virtual machine has stopped.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+    /// Returns the name under which the machine is registered in VirtualBox.
     private String name() {
         return identity.machine().name().text();
     }
 
+    /// Resolves a file name in the virtual machine's directory on the host.
     private Path file(String name) {
         return identity.folder().path().resolve(name);
     }
@@ -81,6 +86,7 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
         attachMedium("1", "hdd", disk);
     }
 
+    /// Attaches a disk or DVD image to a port of the virtual machine's SATA controller.
     private void attachMedium(String port, String type, String medium) throws IOException {
         run(
                 "storageattach",

@@ -41,9 +41,13 @@ import java.util.stream.Stream;
 /// compromised.
 public record LogSearch(LogHolders holders, Link link) {
     private static final System.Logger LOG = System.getLogger(LogSearch.class.getName());
+    /// Limits the nodes that are queried for retained logs at the same time.
     private static final int CONCURRENT_NODES_MAX = 100;
+    /// The longest wait for a node to report which logs the node retains.
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(2);
+    /// The time without data after which reading a node's logs is abandoned.
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
+    /// Drops the log lines that must not reach the client.
     private static final LogReceiver DISCARDING_RECEIVER = (_, _, _) -> {};
 
     /// The transport by which a manager queries a node's `KeptLogs`.
@@ -99,8 +103,8 @@ public record LogSearch(LogHolders holders, Link link) {
         return view.nodes().all().stream().filter(node -> !node.isDown()).map(Node::id);
     }
 
-    /// Queries nodes in parallel for one sample task of each service with retained logs, and records the nodes
-    /// that time out.
+    /// Discovers which nodes retain logs of removed tasks, and for which services. Queries the nodes in parallel
+    /// for one sample task per service, and records the nodes that time out.
     private void survey(List<Id<Node>> nodes, List<String> names, BiConsumer<Id<Node>, List<KeptTask>> onResponse)
             throws InterruptedException {
         var query = new KeptQuery(names, List.of(), Optional.empty());
@@ -124,6 +128,7 @@ public record LogSearch(LogHolders holders, Link link) {
         }
     }
 
+    /// Finds out for which services a node still has logs of removed tasks. Returns one such task per service.
     private List<KeptTask> fetchSampleTasks(Id<Node> node, KeptQuery query) throws IOException, InterruptedException {
         List<KeptTask> tasks = new ArrayList<>();
         link.query(node, query, new TaskDemultiplexer(task -> {
@@ -156,7 +161,8 @@ public record LogSearch(LogHolders holders, Link link) {
         boolean _ = done.await(1, TimeUnit.SECONDS);
     }
 
-    /// Streams one node's retained logs that the user may see, and reports an expected node that fails or stalls.
+    /// Streams the logs that one node keeps of removed tasks, limited to the tasks that the user may see. Reports
+    /// a node that should have logs, but fails or stalls.
     private void read(Holder holder, LogQuery lines, View view, Output output) throws InterruptedException {
         List<Id<Task>> listed = view.tasksOn(holder.node()).stream()
                 .filter(task -> holder.ids().contains(task.serviceId().value()) && isListed(task.id(), view))
@@ -203,15 +209,20 @@ public record LogSearch(LogHolders holders, Link link) {
                 .isPresent();
     }
 
-    /// Routes a node's log lines to the receiver of the most recently announced task.
+    /// Splits a node's combined log stream by task. The node names a task before sending that task's lines, and
+    /// the lines go to the receiver for that task.
     private static final class TaskDemultiplexer implements LogReceiver {
+        /// Indicates that the node has sent log data since the last timeout check.
         final AtomicBoolean hasProgressed = new AtomicBoolean();
         /// Indicates a write to the client in progress, so that a slow client is not mistaken for an
         /// unresponsive node.
         volatile boolean isWritingToClient;
 
+        /// Supplies the destination for the log lines of each task that the node announces.
         private final Function<KeptTask, LogReceiver> receivers;
+        /// The destination for the log lines of the most recently announced task.
         private LogReceiver current = DISCARDING_RECEIVER;
+        /// The number of tasks that the node has announced in this log stream, counted to enforce a limit.
         private int tasks;
 
         TaskDemultiplexer(Function<KeptTask, LogReceiver> receivers) {

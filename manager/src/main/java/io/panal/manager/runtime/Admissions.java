@@ -24,17 +24,26 @@ import java.util.function.Supplier;
 
 /// Admits nodes that present a valid join token into the swarm, and approves the renewal of node certificates.
 final class Admissions implements Enrollment {
+    /// The longest wait for the command that adds a joining node to the cluster state.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /// Limits the concurrent signing requests to an external CA.
     private static final int EXTERNAL_CALLS_MAX = 8;
+    /// The error message for a node that tries to join with an invalid token.
     private static final String WRONG_TOKEN = "A valid join token is necessary to join this cluster";
+    /// The reason given to a node that must retry a join or renewal after the election.
     private static final String NO_LEADER = "the swarm has no leader at the moment";
 
+    /// The replicated state, which supplies the join tokens, the CA and the known nodes.
     private final ClusterState state;
+    /// Supplies the swarm's root CA certificate for joining nodes.
     private final RootCaCache root;
+    /// Executes the command that adds a joining node, while this manager leads.
     private final ManagerRuntime runtime;
+    /// Supplies the leader's address for redirecting nodes; empty unless another manager leads.
     private final Supplier<Optional<String>> leaderAddress;
+    /// The client certificate that this manager presents to an external CA.
     private final Optional<Identity> identity;
+    /// Limits the concurrent signing requests to an external CA.
     private final Semaphore externalCalls = new Semaphore(EXTERNAL_CALLS_MAX);
 
     /// Creates the handler of join and certificate renewal requests.
@@ -140,12 +149,14 @@ final class Admissions implements Enrollment {
                 : certifyExistingNode(node.get(), cluster);
     }
 
+    /// Parses a joining node's self-description, such as the address and used UDP ports; empty if none was sent.
     private static Optional<Node.JoinInfo> parseArrival(Applicant applicant) {
         return Optional.of(applicant.arrival())
                 .filter(json -> !json.isEmpty())
                 .map(json -> Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), Node.JoinInfo.class));
     }
 
+    /// Returns the role that a join token grants; empty if the token is invalid.
     private static Optional<NodeRole> roleOfToken(String token, Cluster.JoinTokens tokens) {
         Optional<JoinToken> presented = JoinToken.parse(token);
         if (presented.isEmpty()) {
@@ -159,6 +170,7 @@ final class Admissions implements Enrollment {
         return isManager ? Optional.of(NodeRole.MANAGER) : isWorker ? Optional.of(NodeRole.WORKER) : Optional.empty();
     }
 
+    /// Converts the role in a node's certificate to the cluster state's role type.
     private static Node.Role toModelRole(NodeRole role) {
         return switch (role) {
             case MANAGER -> Node.Role.MANAGER;
@@ -182,6 +194,7 @@ final class Admissions implements Enrollment {
         return certifyExistingNode(node.get(), cluster.get());
     }
 
+    /// Approves a new certificate for a node of the swarm, with the node's current role.
     private Verdict certifyExistingNode(Node node, Cluster cluster) {
         String id = node.id().value();
         NodeRole role = node.actsAsManager() ? NodeRole.MANAGER : NodeRole.WORKER;
@@ -191,7 +204,8 @@ final class Admissions implements Enrollment {
                 new NodeName(id, role, cluster.id().value()));
     }
 
-    /// Runs a node's admission, and returns the verdict that grants the node's certificate.
+    /// Admits a node to the swarm by calling `admission`, and returns the decision on the node's certificate
+    /// request.
     ///
     /// An external CA signs before the admission, so that a failure of the CA leaves no node in the cluster state.
     private Verdict admitAndCertify(Supplier<Response> admission, Cluster cluster, NodeName name) {
@@ -220,6 +234,7 @@ final class Admissions implements Enrollment {
         });
     }
 
+    /// Converts the result of adding a node into the join response: `granted`, a refusal, or "retry later".
     private static Verdict toVerdict(Response response, Verdict granted) {
         return switch (response) {
             case Response.Done _ -> granted;
@@ -234,6 +249,7 @@ final class Admissions implements Enrollment {
         };
     }
 
+    /// Returns a redirect to the leader for a joining or renewing node, or "retry later" without a leader.
     private Verdict redirectToLeader() {
         return leaderAddress
                 .get()
@@ -241,6 +257,7 @@ final class Admissions implements Enrollment {
                 .orElseGet(() -> new Verdict.RetryLater(NO_LEADER));
     }
 
+    /// Executes a command on this manager as the leader, and waits up to ten seconds for the result.
     private Response submit(Command command) {
         try {
             return runtime.execute(command, TIMEOUT);

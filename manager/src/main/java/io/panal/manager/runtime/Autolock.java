@@ -20,15 +20,24 @@ import java.util.concurrent.Semaphore;
 /// is off.
 public final class Autolock implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Autolock.class.getName());
+    /// The longest wait to catch up with the leader's state before reading the unlock key.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// The pause after a failure to reach the leader or to re-encrypt the key files.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+    /// The local manager, which supplies the unlock key and the Raft log to encrypt.
     private final ManagerRole manager;
+    /// The key files on disk that the unlock key encrypts.
     private final CertificateFiles files;
+    /// This node's TLS certificate and key, which are rewritten when the unlock key changes.
     private final Identity identity;
+    /// Requests a new certificate and key when autolock is enabled, because the old key was stored unencrypted.
     private final Runnable renew;
+    /// Wakes the re-encryption thread when the swarm's unlock key changes.
     private final Semaphore changes = new Semaphore(1);
+    /// Cancels the subscription to changes of the cluster state.
     private final Runnable unwatch;
+    /// Re-encrypts the keys on disk in the background.
     private final Thread thread = LastingThreads.virtual("key-lock").unstarted(this::run);
 
     /// Starts a thread that re-encrypts the keys whenever the swarm's unlock key changes.
@@ -47,10 +56,12 @@ public final class Autolock implements AutoCloseable {
         thread.start();
     }
 
+    /// Returns the key for `docker swarm unlock`; empty while autolock is off.
     private static Optional<String> unlockKey(View view) {
         return view.cluster().flatMap(Cluster::unlockKey);
     }
 
+    /// Re-encrypts the keys on disk after each change of the unlock key, with retries, until interrupted.
     private void run() {
         try {
             while (true) {
@@ -104,7 +115,8 @@ public final class Autolock implements AutoCloseable {
         return ByteBuffer.wrap(digest).getLong();
     }
 
-    /// Stops following the unlock key. Waits for a running change of the key files; no change follows.
+    /// Stops re-encrypting the manager's key files when the swarm's unlock key changes. Waits for a rewrite in
+    /// progress, so the files do not change afterwards.
     @Override
     public synchronized void close() {
         unwatch.run();

@@ -9,8 +9,11 @@ import java.util.concurrent.locks.ReentrantLock;
 ///
 /// Read the count, then check the state, then wait: a signal in between is not lost.
 public final class ChangeSignal {
+    /// Guards the number of signals.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes the waiting threads at each signal.
     private final Condition changed = lock.newCondition();
+    /// The number of signals so far, by which a waiting thread detects a new signal.
     private long count;
 
     /// Returns the number of signals so far, to pass to [#await].
@@ -20,7 +23,7 @@ public final class ChangeSignal {
         }
     }
 
-    /// Increments the count and wakes all waiting threads.
+    /// Announces a state change: wakes all waiting threads, and increments the notification counter.
     public void signal() {
         try (var _ = HeldLock.lock(lock)) {
             count++;
@@ -28,8 +31,9 @@ public final class ChangeSignal {
         }
     }
 
-    /// Waits until the number of signals exceeds `seen`.
+    /// Waits for a change notification that the caller has not seen yet.
     ///
+    /// @param seen the number of notifications already seen
     /// @param timeout the longest wait; a negative value means no wait
     /// @return false on timeout
     public boolean await(long seen, Duration timeout) throws InterruptedException {

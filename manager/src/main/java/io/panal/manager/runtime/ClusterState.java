@@ -31,20 +31,27 @@ import tools.jackson.core.exc.JacksonIOException;
 /// Holds this manager's copy of the cluster state, applies committed Raft entries, and notifies watchers of
 /// changes.
 public final class ClusterState implements ReplicatedState {
-    /// The size of the chunks in which a restored swarm's state is written at the beginning of the new log. The
-    /// chunks are far fewer than the entries between two snapshots.
+    /// The size of the chunks in which a restored cluster state is written to a new Raft log. The size keeps the
+    /// number of chunks far below the snapshot interval.
     static final int PART_BYTES = 1 << 20;
 
-    /// The first byte of a log entry that holds a chunk of a restored state. A batch begins with the colon of
-    /// Smile's header instead.
+    /// The first byte of a Raft entry that holds a chunk of a restored cluster state. This byte distinguishes such
+    /// an entry from an ordinary batch of changes, which begins with the colon of the Smile format's header.
     private static final byte PART_MARKER = 'p';
+    /// The first byte of the Raft entry that holds the final chunk of a restored cluster state.
     private static final byte LAST_PART_MARKER = 'l';
 
+    /// The chunks of a restored cluster state, collected from the Raft log until the last chunk arrives.
     private final List<InputStream> parts = new ArrayList<>();
+    /// The callbacks that run after each applied change of the cluster state.
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+    /// Wakes the threads that wait for a newer cluster state.
     private final ChangeSignal viewChanged = new ChangeSignal();
+    /// The index of the nodes that keep the logs of removed tasks.
     private final LogHolders logHolders = new LogHolders();
+    /// The immutable cluster state after the last applied Raft entry.
     private volatile View view = View.EMPTY;
+    /// This manager's last Raft proposal, cached to skip decoding when the entry commits.
     private volatile Optional<Proposed> proposed = Optional.empty();
 
     /// The batch that this manager proposed last, with the serialized log entry, cached to avoid decoding on
@@ -96,10 +103,10 @@ public final class ClusterState implements ReplicatedState {
         return condition.test(view);
     }
 
-    /// Serializes a batch that this manager proposes. A batch that writes only tasks is cached, to skip decoding
+    /// Serializes a batch of changes as a Raft entry. A batch that writes only tasks is cached, to skip decoding
     /// on commit.
     ///
-    /// Other objects may contain a client's string with invalid Unicode, which the encoding changes.
+    /// Other batches must be decoded, because serialization alters invalid Unicode in a client's strings.
     byte[] encodeProposal(Batch batch) {
         byte[] entry = Codec.BINARY.write(batch);
         boolean isOfTasks = batch.changes().stream()
@@ -117,6 +124,7 @@ public final class ClusterState implements ReplicatedState {
                 .array();
     }
 
+    /// Collects one chunk of a restored cluster state from the Raft log, and loads the state after the last chunk.
     private void applyPart(long index, byte[] entry) {
         parts.add(new ByteArrayInputStream(entry, 1, entry.length - 1));
         if (entry[0] == LAST_PART_MARKER) {
@@ -159,6 +167,7 @@ public final class ClusterState implements ReplicatedState {
         };
     }
 
+    /// Deserializes the cluster state from a Raft snapshot.
     private static View read(InputStream from) throws IOException {
         try (JsonParser parser = Codec.BINARY.reader().createParser(from)) {
             return Snapshot.read(parser);
@@ -179,6 +188,7 @@ public final class ClusterState implements ReplicatedState {
         }
     }
 
+    /// Makes `next` the current cluster state, and wakes the waiting threads.
     private void publishView(View next) {
         view = next;
         viewChanged.signal();

@@ -30,6 +30,7 @@ public record Halt(Cause cause, String reason, boolean alone) {
         };
     }
 
+    /// Builds the message that explains to an operator how to recover from a corrupt Raft log.
     private static String repairInstructions(String damage) {
         return """
             This manager's copy of the swarm is unusable: %s. Containers keep running. If the other managers have a \

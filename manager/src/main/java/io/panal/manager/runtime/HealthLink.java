@@ -10,7 +10,7 @@ public interface HealthLink {
     /// Returns the current faults and warnings of this host.
     List<Condition> conditions();
 
-    /// Returns this node's report on moving (VRRP) addresses, for the leader.
+    /// Returns this node's report on floating (VRRP) IP addresses, for the leader.
     default AddressReport addresses() {
         return AddressReport.NONE;
     }
@@ -21,6 +21,6 @@ public interface HealthLink {
     /// Handles new information about the rest of the swarm, such as peers and the clock offset to the leader.
     default void onSurroundingsChanged(Surroundings surroundings) {}
 
-    /// Handles the start of this node's manager role.
+    /// Notifies the health monitoring that this node has started running as a manager.
     default void onManagerStarted(ManagerRole role) {}
 }

@@ -27,16 +27,25 @@ import java.util.function.Consumer;
 /// count.
 final class HostLiveness implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HostLiveness.class.getName());
+    /// The time between checks of the nodes' TCP connections while all hosts respond.
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    /// The time without TCP traffic after which a host counts as silent; longer than two unanswered TCP probes.
+    /// The time without TCP traffic after which a node's host is suspected to be dead; longer than two unanswered
+    /// TCP probes.
     private static final Duration SILENCE_LIMIT = Duration.ofMillis(2_500);
+    /// The wait for ICMP replies after pinging the silent hosts.
     private static final Duration ECHO_WAIT = Duration.ofMillis(250);
 
+    /// This manager's node ID, which is excluded from monitoring.
     private final Id<Node> self;
+    /// The nodes' TCP connections to this manager, whose traffic shows that a host is alive.
     private final NodeConnections connections;
+    /// Receives the time since each node's host last responded; must not block.
     private final Consumer<Map<Id<Node>, Duration>> listener;
+    /// Monitors the nodes' hosts; started when this manager first becomes leader.
     private final Thread thread = LastingThreads.platform("kernels").unstarted(this::monitor);
+    /// Indicates that this manager is the leader; otherwise the monitoring pauses.
     private volatile boolean leads;
+    /// Makes the monitoring thread exit.
     private volatile boolean closed;
 
     /// Creates a monitor that stays idle until this manager leads.
@@ -48,6 +57,7 @@ final class HostLiveness implements AutoCloseable {
         this.listener = listener;
     }
 
+    /// Starts or resumes monitoring the nodes' hosts.
     void onLeadershipGained() {
         leads = true;
         if (thread.getState() == Thread.State.NEW) {
@@ -56,10 +66,13 @@ final class HostLiveness implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
+    /// Pauses monitoring the nodes' hosts.
     void onLeadershipLost() {
         leads = false;
     }
 
+    /// Checks the nodes' TCP connections every second while this manager leads, and pings silent hosts. Runs until
+    /// closed.
     private void monitor() {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             while (!closed) {
@@ -78,22 +91,26 @@ final class HostLiveness implements AutoCloseable {
         }
     }
 
+    /// Returns the other connected nodes, each with the time since the last TCP segment.
     private List<NodeConnections.Peer> peers(TcpSockets sockets) throws IOException {
         return connections.peers(sockets).stream()
                 .filter(peer -> !peer.nodeId().equals(self.value()))
                 .toList();
     }
 
+    /// Returns whether any node's host has sent no TCP segment for 2.5 seconds.
     private static boolean isAnySilent(List<NodeConnections.Peer> peers) {
         return peers.stream().anyMatch(HostLiveness::isSilent);
     }
 
+    /// Returns whether a node's host has sent no TCP segment for 2.5 seconds.
     private static boolean isSilent(NodeConnections.Peer peer) {
         return peer.sinceLastSegment().compareTo(SILENCE_LIMIT) >= 0;
     }
 
-    /// Pings the silent hosts and reports to the listener, until all hosts respond over TCP again or the
-    /// connections are closed.
+    /// Pings the nodes whose TCP connections have gone silent, to detect dead hosts. Reports each host's time
+    /// since the last response to the listener. Repeats until all hosts respond over TCP again, or the connections
+    /// are closed.
     private void probeSilentHosts(TcpSockets sockets) throws IOException {
         Map<InetAddress, Stopwatch> echoes = new HashMap<>();
         Map<Id<Node>, Duration> longest = new TreeMap<>();

@@ -8,8 +8,11 @@ import java.security.SecureRandom;
 /// Generates object IDs in swarmkit's format: 128 random bits in base 36, 25 characters.
 public final class Ids {
     private static final SecureRandom RANDOM = new SecureRandom();
+    /// The number of characters in an object ID.
     private static final int LENGTH = 25;
+    /// The number of random or hashed bits in an object ID.
     private static final int BITS = 128;
+    /// The radix of an object ID, which uses digits and lower-case letters.
     private static final int BASE = 36;
 
     private Ids() {}
@@ -25,6 +28,7 @@ public final class Ids {
         return format(new BigInteger(1, digest, 0, BITS / Byte.SIZE));
     }
 
+    /// Formats a number as an ID: base 36, padded with zeros to 25 characters.
     private static String format(BigInteger number) {
         String digits = number.toString(BASE);
         return "0".repeat(Math.max(0, LENGTH - digits.length())) + digits;

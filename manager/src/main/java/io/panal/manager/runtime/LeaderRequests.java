@@ -21,9 +21,13 @@ import java.util.function.UnaryOperator;
 /// Sends this manager's requests to the leader, which may be this manager, and retries when the leader changes.
 final class LeaderRequests {
     private static final System.Logger LOG = System.getLogger(LeaderRequests.class.getName());
+    /// The local manager, which supplies the cluster state and the leader's address.
     private final ManagerRole manager;
+    /// Executes commands locally when this manager is the leader.
     private final ManagerRuntime runtime;
+    /// The connections to other managers, over which requests are forwarded to the leader.
     private final ManagerLinks links;
+    /// Fires whenever the leader may have changed, to wake requests that wait for a retry.
     private final ChangeSignal leadership;
 
     /// Creates the request sender of one manager.
@@ -52,8 +56,8 @@ final class LeaderRequests {
                 : execute(LeaderRequest.forCommand(sent, virtualDeadline(deadline)), deadline);
     }
 
-    /// Converts a deadline to an instant on a private timeline that starts at the epoch. Only the remaining time
-    /// is used, because the wall clock may be changed later.
+    /// Converts a deadline to the time scale of a request's retry logic, which is independent of the wall clock.
+    /// The result is the Unix epoch plus the remaining time.
     private static Instant virtualDeadline(Deadline deadline) {
         return Instant.EPOCH.plus(deadline.remaining());
     }
@@ -106,6 +110,8 @@ final class LeaderRequests {
         }
     }
 
+    /// Executes a command on this manager as the leader. Without a command, confirms the leadership and reports
+    /// the state's version.
     private LeaderRequest.Event attemptLocally(Optional<Command> command, Deadline deadline)
             throws InterruptedException {
         if (command.isPresent()) {
@@ -116,15 +122,18 @@ final class LeaderRequests {
                 : new LeaderRequest.LeaderNotReached(manager.leader().isPresent());
     }
 
+    /// Serializes a command for the leader; without a command, a query for the version of the leader's state.
     private static byte[] encodeRequest(Optional<Command> command) {
         return command.map(content -> encodeRequest(ManagerCalls.COMMAND_REQUEST, Codec.BINARY.write(content)))
                 .orElse(new byte[] {ManagerCalls.VERSION_REQUEST});
     }
 
+    /// Builds a request to the leader: one byte for the kind, followed by the content.
     private static byte[] encodeRequest(byte kind, byte[] content) {
         return ByteBuffer.allocate(1 + content.length).put(kind).put(content).array();
     }
 
+    /// Parses the leader's response: the command's result, or the state's version if no command was sent.
     private static LeaderRequest.Event decodeResponse(Optional<Command> command, byte[] response) {
         return command.isPresent()
                 ? new LeaderRequest.Responded(Codec.BINARY.read(response, Response.class))
@@ -147,7 +156,8 @@ final class LeaderRequests {
     /// leader may have received.
     ///
     /// @param locally the handler to use if this manager leads
-    /// @return the response; empty on timeout, or if this manager has halted
+    /// @return the response; empty on timeout, or if this manager has stopped making changes because of a full
+    ///     disk
     Optional<byte[]> queryHealth(byte[] payload, UnaryOperator<byte[]> locally, Deadline deadline)
             throws IOException, InterruptedException {
         byte[] request = encodeRequest(ManagerCalls.HEALTH_REQUEST, payload);

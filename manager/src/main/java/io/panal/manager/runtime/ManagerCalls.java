@@ -21,14 +21,21 @@ import java.util.function.Supplier;
 /// A forwarded request has one byte for the kind, followed by the content: a command, a query for the version of
 /// the leader's state, a health request, or a request to relay a node's stream.
 final class ManagerCalls implements ManagerServices {
+    /// The first byte of a forwarded request that has the leader execute a command.
     static final byte COMMAND_REQUEST = 1;
+    /// The first byte of a follower's query for the version of the leader's cluster state.
     static final byte VERSION_REQUEST = 2;
+    /// The first byte of a request that has the leader relay a node's stream to another manager.
     static final byte RELAY_REQUEST = 3;
+    /// The first byte of a forwarded request to the leader's health monitoring.
     static final byte HEALTH_REQUEST = 4;
 
     private final ClusterState state;
+    /// Executes forwarded commands, and handles the nodes' sessions.
     private final ManagerRuntime runtime;
+    /// Supplies the leader's address for redirecting nodes; empty unless another manager leads.
     private final Supplier<Optional<String>> leaderAddress;
+    /// Confirms this manager's Raft leadership, announces commits, and responds to health requests.
     private final LeaderOperations lead;
 
     /// The operations that forwarded requests need from this manager as the Raft leader.
@@ -134,6 +141,8 @@ final class ManagerCalls implements ManagerServices {
         return new byte[1];
     }
 
+    /// Executes a follower's forwarded command within the time `left`, and announces the commit to the followers
+    /// at once.
     private Response execute(Command command, Duration left) {
         try {
             Response response = runtime.execute(command, left);

@@ -52,31 +52,47 @@ import java.util.function.UnaryOperator;
 public final class ManagerRole implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRole.class.getName());
 
+    /// The longest wait for a leader before this manager announces its address to the other managers.
     private static final Duration ELECTION_WAIT = Duration.ofMillis(1500);
+    /// The time between checks whether a demoted manager has lost the Raft vote.
     private static final Duration DEMOTION_POLL_INTERVAL = Duration.ofMillis(50);
 
+    /// This manager's node ID.
     private final Id<Node> self;
     private final ClusterState state = new ClusterState();
+    /// Runs the leader's control loop, which handles commands and the nodes' messages.
     private final ManagerRuntime runtime;
+    /// The outgoing connections to the other managers.
     private final ManagerLinks links;
+    /// Caches the swarm's root CA from the cluster state.
     private final RootCaCache root = new RootCaCache(state);
+    /// Detects that the swarm was recreated without this manager, as by `--force-new-cluster`.
     private final Generations generations;
+    /// Serves other nodes' joins, sessions and forwarded requests.
     private final LinkServer server;
+    /// Detects dead hosts by TCP traffic and pings, while this manager leads.
     private final HostLiveness liveness;
+    /// Sends commands to the current leader, and retries when the leader changes.
     private final LeaderRequests requests;
+    /// Obtains the TLS certificates of HTTPS routes, while this manager leads.
     private final CertificateIssuer issuer;
+    /// Wakes waiting threads whenever the leader may have changed.
     private final ChangeSignal leadership = new ChangeSignal();
+    /// The callbacks that run whenever the leader may have changed.
     private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
     /// The reason why this manager has closed the log and makes no changes; empty normally. The role's owner
     /// restarts a halted manager later.
     private volatile Optional<Halt> halt = Optional.empty();
+    /// Indicates that this manager has lost the Raft vote, which completes its own demotion.
     private volatile boolean isDismissed;
+    /// Maps a serialized health request to the response, while this manager leads.
     private volatile UnaryOperator<byte[]> healthResponder = _ -> new byte[1];
 
     /// This manager's Raft member; empty until created. Events that arrive earlier are queued and handled
     /// afterwards.
     private final AtomicReference<Optional<Consensus>> member = new AtomicReference<>(Optional.empty());
 
+    /// The handlers of Raft events that arrived before the log finished opening, to be run afterwards.
     private final List<Runnable> earlyEvents = new ArrayList<>();
 
     /// Selects how a manager gets the Raft log: by creating, reopening or joining a log.
@@ -149,6 +165,8 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
+    /// Starts this manager's Raft member from the log on disk. On failure, records the error and leaves the
+    /// manager out of service (halted) instead of throwing.
     private void restart(ConsensusSettings settings, StateAndListener hosted, SecurePort port) throws IOException {
         try {
             onLogOpened(Consensus.restart(settings, hosted, port));
@@ -157,6 +175,7 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
+    /// Starts serving other nodes with the opened Raft log, and handles the events that were queued meanwhile.
     private synchronized void onLogOpened(Consensus consensus) {
         server.serve(consensus);
         member.set(Optional.of(consensus));
@@ -165,6 +184,7 @@ public final class ManagerRole implements AutoCloseable {
         leadership.signal();
     }
 
+    /// Runs an action now, or queues the action until the Raft log is open.
     private synchronized void runWhenLogOpen(Runnable action) {
         if (member.get().isPresent()) {
             action.run();
@@ -173,6 +193,7 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
+    /// Passes the swarm's snapshot and log retention settings to Raft, if the settings have changed.
     private void applyRetention(View before, View after) {
         Optional<Cluster.Raft> desired =
                 after.cluster().map(cluster -> cluster.spec().raft());
@@ -191,6 +212,8 @@ public final class ManagerRole implements AutoCloseable {
                 orDefault(desired.logEntriesForSlowFollowers(), Retention.DEFAULT.entriesForSlowFollowers()));
     }
 
+    /// Returns a Raft setting, or `otherwise` for zero. A negative value is a large unsigned number, and becomes
+    /// `Long.MAX_VALUE`.
     private static long orDefault(long desired, long otherwise) {
         return desired == 0 ? otherwise : desired < 0 ? Long.MAX_VALUE : desired;
     }
@@ -223,7 +246,8 @@ public final class ManagerRole implements AutoCloseable {
         return halt;
     }
 
-    /// Returns the message that explains why this manager has halted; empty in normal operation.
+    /// Returns the message that explains why this node has stopped working as a manager; empty in normal
+    /// operation.
     public Optional<String> haltReason() {
         return halt.map(Halt::reason);
     }
@@ -282,8 +306,8 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Sends this manager's address to the other managers, in the background.
     ///
-    /// Waits briefly for an election first: when all managers start together, votes have priority, and a
-    /// connection costs more than a vote.
+    /// Waits briefly for a leader first, so that the costly new connections do not delay the election when all
+    /// managers start together.
     public void announceAddress() {
         Thread _ = Thread.ofVirtual().name("announce-soon").start(() -> {
             try {
@@ -295,7 +319,7 @@ public final class ManagerRole implements AutoCloseable {
         });
     }
 
-    /// Returns this manager's member of the Raft log.
+    /// Returns the local Raft member, through which this manager accesses the replicated log.
     ///
     /// @throws IllegalStateException if the log is not open yet
     public Consensus consensus() {
@@ -371,7 +395,8 @@ public final class ManagerRole implements AutoCloseable {
         return member.get().filter(consensus -> !consensus.isClosed()).isPresent() ? runtime.term() : 0;
     }
 
-    /// Closes this role after the manager has lost the Raft vote, and completes a pending wait for that demotion.
+    /// Shuts down the manager role after this node has been demoted from Raft voter, and completes any pending
+    /// wait for the demotion.
     public void dismiss() {
         isDismissed = true;
         close();
@@ -422,6 +447,7 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
+    /// Waits for a condition, which is rechecked at each change of leadership. Returns false on timeout.
     private boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         boolean mayStillCome = true;
@@ -443,6 +469,7 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Gives the [CertificateIssuer] access to the cluster state and to the leader's commands.
     private final class IssuersLog implements CertificateIssuer.Log {
+        /// The longest wait for the leader to execute a command of the certificate issuer.
         private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
         @Override
@@ -499,6 +526,7 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Passes the Raft log's leadership, membership and failure events to this role's components.
     private final class RaftListener implements ConsensusListener {
+        /// The callbacks for when this manager halts, fails, or is removed from Raft.
         private final ExitCallbacks endings;
 
         RaftListener(ExitCallbacks endings) {

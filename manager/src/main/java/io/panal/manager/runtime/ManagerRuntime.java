@@ -68,12 +68,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Runs the manager's actor: feeds the actor with commands and node messages, and executes the actor's effects.
+/// Runs the leader's event loop: passes commands and node messages to the manager's decision logic (the actor),
+/// and performs the resulting actions.
 ///
 /// Every manager has a runtime, which is active only while the node leads.
 public final class ManagerRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
-    /// The name of the leader's actor as a worker in [StallMonitor].
+    /// The name under which [StallMonitor] watches the leader's event loop for hangs.
     public static final String ACTOR_WORKER = "manager";
 
     /// The name under which the leader's pending Raft commit appears in [StallMonitor].
@@ -81,12 +82,15 @@ public final class ManagerRuntime implements AutoCloseable {
 
     /// The duration after which a pending commit is reported as a problem.
     private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
+    /// The size of the random seed from which a new leader derives keys.
     private static final int KEY_SEED_BYTES = 32;
+    /// The longest wait for a command that the leader executes on behalf of a node.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// The longest wait for each step of adding a joining manager as a Raft voter.
     private static final Duration VOTE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// The time after a proposal during which the commit counts as recent. So short that a leader hardly ever
-    /// loses the quorum within that time.
+    /// The time after a committed Raft proposal during which the leader assumes that the quorum still exists. A
+    /// quorum is hardly ever lost so quickly.
     private static final Duration RECENT_COMMIT_WINDOW = Duration.ofMillis(100);
 
     // All of these count memory, as Codec.measure does.
@@ -95,22 +99,23 @@ public final class ManagerRuntime implements AutoCloseable {
     /// message.
     private static final int DECODED_BYTES_MAX = Codec.MEMORY_BYTES_MAX * 3 / 2;
 
-    /// Limits the memory of a session's first message. The description of a host may list thousands of routes.
+    /// The maximum size of the message with which a node opens a session. The limit is generous, because the
+    /// node's description may list thousands of routes.
     private static final int HELLO_BYTES_MAX = 1 << 20;
 
-    /// Limits the memory of a request to attach a container to a swarm network, because the record stays in the
-    /// state as long as the container exists.
+    /// Limits the size of a request to attach a container to a swarm network. The attachment occupies memory in
+    /// the cluster state for as long as the container exists.
     private static final int ATTACHMENT_BYTES_MAX = 16 << 10;
 
     /// Limits the memory of a node's volume report; enough for ten thousand volumes.
     private static final int VOLUMES_BYTES_MAX = 12 << 20;
 
-    /// Limits the memory of a node's image sharing message. An image has some dozens of layers, and a node queries
-    /// some hundreds of images at a time.
+    /// Limits the memory of one message from a node about peer-to-peer image distribution. The limit allows for an
+    /// image with dozens of layers, or a query about hundreds of images.
     private static final int IMAGES_BYTES_MAX = 1 << 20;
 
-    /// The message size up to which a node with fenced tasks is exempt from [#DECODED_BYTES_MAX], and so never
-    /// waits for other nodes; enough for a lease request.
+    /// Keeps lease renewals from waiting behind other nodes' messages. A message up to this size bypasses the
+    /// shared memory limit [#DECODED_BYTES_MAX], if the sender has tasks that stop without lease renewals.
     private static final int LEASES_BYTES_MAX = 256 << 10;
     /// Limits the memory of a node's load report; enough for all routes of a swarm.
     private static final int LOAD_BYTES_MAX = 1 << 20;
@@ -118,56 +123,88 @@ public final class ManagerRuntime implements AutoCloseable {
     /// Limits one node's open requests, so that a single node cannot fill the leader's queue.
     private static final int REQUESTS_PER_NODE = 200;
 
-    /// Limits the network attachments that one request removes, because a queued request stays in memory. The node
-    /// requests the rest again.
+    /// The maximum number of network attachments that one request of a node may remove. Bounds the memory of
+    /// queued requests. The node requests the remaining removals again.
     private static final int DETACHMENTS_MAX = 200;
 
+    /// Limits the length of a network attachment's ID in a node's detach request.
     private static final int ID_CHARACTERS_MAX = 64;
+    /// Limits the length of the IP address that a node advertises.
     private static final int ADDRESS_CHARACTERS_MAX = 64;
 
+    /// The reason for closing nodes' sessions and abandoning proposals after the leadership is lost.
     private static final String NOT_LEADER = "this manager is no longer the leader";
 
+    /// The error message for a command or node message that does not fit into the leader's queue.
     static final String OVERLOADED = "the leader has more waiting than it can handle: try again later";
 
     /// The longest time that a node's message waits for space in a mailbox. The session then ends, and the next
     /// session begins with the node's full state.
     public static final Duration MAILBOX_TIMEOUT = Duration.ofMinutes(1);
 
+    /// This manager's node ID.
     private final Id<Node> self;
     private final ClusterState state;
+    /// The Raft log to which the leader proposes changes.
     private final Log log;
+    /// The event loop that runs the leader's state machine, with the queue of pending events.
     private final ActorLoop<ManagerEvent, ManagerEffect> loop;
+    /// Coordinates the distribution of images between nodes.
     private final SharingRuntime sharing;
+    /// Adds and removes Raft voters, and reports which voters are reachable.
     private final RaftMembership members;
+    /// Tracks the nodes' heartbeats and lease requests, even while the leader's event loop is busy.
     private final SharedLiveness liveness;
+    /// Blocks or drops nodes' messages while the leader is overloaded.
     private final Backpressure backpressure;
+    /// Detects a stuck reconciliation pass, and then transfers the leadership.
     private final TurnWatchdog watchdog;
+    /// Rejects a second host that connects with the identity of a live node.
     private final SessionAdmission admission;
+    /// The monotonic clock for the timestamps of nodes' sessions and heartbeats.
     private final Stopwatch uptime = Stopwatch.start();
+    /// Generates the seeds that the leader's state machine receives after an election.
     private final SecureRandom random = new SecureRandom();
+    /// The counter for the IDs that match commands to responses.
     private final AtomicLong lastRequestId = new AtomicLong();
+    /// The queues on which callers wait for a command's response, by request ID.
     private final Map<Long, ArrayBlockingQueue<Response>> pendingResponses = new ConcurrentHashMap<>();
+    /// The nodes' open sessions with the desired state last sent, by session ID.
     private final Map<String, SessionOrders> sessions = new ConcurrentHashMap<>();
+    /// The number of unfinished requests of each node, counted to enforce a limit.
     private final Map<Id<Node>, Integer> openRequests = new ConcurrentHashMap<>();
+    /// The node ID, session ID and clock offset of each connection that has sent a hello message.
     private final Map<NodeSession, OpenSession> openSessions = new ConcurrentHashMap<>();
+    /// The most recently opened session of each connected node.
     private final Map<Id<Node>, NodeSession> newestSessions = new ConcurrentHashMap<>();
+    /// Runs nodes' requests and Raft membership changes outside the leader's event loop.
     private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("leader-", 0).factory());
     /// The bytes left for decoded node messages. The semaphore is fair, so that a heavy sender cannot starve other
     /// nodes.
     private final Semaphore decodeBudget = new Semaphore(DECODED_BYTES_MAX, true);
 
+    /// Logs the events that nodes can trigger, such as refused messages.
     private final NodeLog nodeLog = new NodeLog(LOG);
+    /// The times from proposing a Raft entry to the outcome.
     private final Histogram commitLatencies = new Histogram();
+    /// The CPU time that the leader's event loop spent on each event.
     private final Histogram turnCpuTimes = new Histogram();
+    /// Caches which peers each node should probe for reachability.
     private final AtomicReference<Neighbours> neighbours = new AtomicReference<>(new Neighbours(View.EMPTY));
+    /// The timestamp of the last Raft proposal, which keeps the leader's time from running backwards.
     private volatile BatchTime lastBatchTime = new BatchTime(Instant.EPOCH, Duration.ZERO);
+    /// Times the latest Raft proposal, so that a slow commit is reported.
     private volatile Optional<StallMonitor.TrackedOperation> pendingCommit = Optional.empty();
+    /// The Raft term in which this manager leads; 0 if this manager is not the leader.
     private volatile long leadingTerm;
     /// The services that the leader has set aside after an exception, with the reason.
     private volatile Map<Id<Service>, String> quarantined = Map.of();
+    /// The leader's recent load measurements of each service, for the autoscaling status.
     private volatile Map<Id<Service>, LoadHistory> loads = Map.of();
+    /// The leader's recent request statistics of each HTTP route, for health reports.
     private volatile Map<RouteTraffic.Key, RouteHistory> traffic = Map.of();
+    /// The time until which the last Raft commit counts as evidence that this manager still leads.
     private volatile Deadline recentCommitExpiry = Deadline.after(Duration.ZERO);
 
     /// A node's session, with the orders (desired state) last sent on that session. Only the actor's thread sends
@@ -176,6 +213,8 @@ public final class ManagerRuntime implements AutoCloseable {
 
     /// The timestamp of the last proposed batch, and how far that timestamp was ahead of the wall clock.
     private record BatchTime(Instant time, Duration ahead) {
+        /// Converts a wall clock reading to the leader's monotonic time, which is never earlier than the
+        /// timestamp of the last Raft proposal.
         Instant timeAt(Instant clock) {
             return new SteadyTime(time, ahead).at(clock);
         }
@@ -199,7 +238,7 @@ public final class ManagerRuntime implements AutoCloseable {
     /// The leader's state of a node's session after the hello message. Only the thread that handles the session's
     /// current message uses `clock` and `lastSurroundings`.
     ///
-    /// @param lastSurroundings the surroundings last sent to the node
+    /// @param lastSurroundings the peers to probe and the clock offset, as last sent to the node
     private record OpenSession(
             Id<Node> node, String session, ClockSkew clock, AtomicReference<Downward.Surroundings> lastSurroundings) {}
 
@@ -227,6 +266,7 @@ public final class ManagerRuntime implements AutoCloseable {
         watchdog.start();
     }
 
+    /// Looks up a node's open connection by session ID.
     private Optional<NodeSession> findSession(String session) {
         return Optional.ofNullable(sessions.get(session)).map(SessionOrders::node);
     }
@@ -245,6 +285,8 @@ public final class ManagerRuntime implements AutoCloseable {
         return leadingTerm;
     }
 
+    /// Starts the leader's work from the current cluster state, after this manager has won an election. Discards
+    /// the load and traffic statistics of the previous term.
     void onLeadershipGained(long term, Duration idleTime) {
         loads = Map.of();
         traffic = Map.of();
@@ -259,6 +301,7 @@ public final class ManagerRuntime implements AutoCloseable {
         leadingTerm = term;
     }
 
+    /// Generates fresh random seeds for the leader's deterministic state machine.
     private ManagerEvent.RandomSeeds randomNumbers() {
         byte[] bits = new byte[KEY_SEED_BYTES];
         random.nextBytes(bits);
@@ -266,6 +309,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 random.nextLong(), Base64.getEncoder().encodeToString(bits));
     }
 
+    /// Deactivates the leader's state machine, and closes all nodes' sessions.
     void onLeadershipLost() {
         if (isLeading()) {
             leadingTerm = 0;
@@ -278,11 +322,13 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
+    /// Returns the current Raft voters, and notifies the leader's state machine of any change.
     Voters observeMembers() {
         return members.observe();
     }
 
-    /// Passes a node's request to become a Raft voter to the actor, and waits a few seconds for the result.
+    /// Handles a node's request to become a Raft voter. Waits a few seconds for the leader to add the node, and
+    /// returns the result.
     ChangeResult onVoteRequested(Member joiner, int newestKey) throws InterruptedException {
         Id<Node> node = new Id<>(joiner.nodeId());
         if (!isLeading()) {
@@ -303,7 +349,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 : new ChangeResult.Failed(members.reasonNotAdded(joiner));
     }
 
-    /// Passes a report of [HostLiveness] to the actor.
+    /// Tells the leader's event loop which nodes' hosts are still responding, as measured by [HostLiveness].
     ///
     /// @param ago the time since the kernel of each other node's host last responded
     void onHostLiveness(Map<Id<Node>, Duration> ago) {
@@ -342,7 +388,7 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// Fails all pending commands, in place of the stuck actor.
+    /// Fails all commands that wait for a response, when the leader's event loop is stuck.
     void failWaitingRequests() {
         for (ArrayBlockingQueue<Response> response : pendingResponses.values()) {
             boolean _ = response.offer(Responses.STUCK);
@@ -388,9 +434,9 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// Adds an event from a node's session to the actor's mailbox.
+    /// Queues an event from a node's session for the manager's event loop.
     ///
-    /// @return false if the event was dropped, so that the session ends now or later
+    /// @return false if the event was dropped, in which case the session will be ended
     private boolean enqueue(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
         return backpressure.enqueue(from, timeout -> loop.offer(event, bytes, timeout));
     }
@@ -510,7 +556,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 isLeading() ? traffic : Map.of());
     }
 
-    /// Returns the timestamp that a turn of the leader would get now, which may be ahead of the wall clock.
+    /// Returns the timestamp that the leader would give a Raft entry now, which may be ahead of the wall clock.
     Instant leaderTime() {
         return lastBatchTime.timeAt(Instant.now());
     }
@@ -532,6 +578,7 @@ public final class ManagerRuntime implements AutoCloseable {
         });
     }
 
+    /// Stops counting a finished request among the node's in-flight requests to this manager.
     private void onRequestEnded(Id<Node> node) {
         openRequests.computeIfPresent(node, (_, waiting) -> waiting == 1 ? null : waiting - 1);
     }
@@ -549,6 +596,8 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
+    /// Handles a node's hello message: registers the session and sends the session ID, unless another host uses
+    /// the node's identity.
     private void openSession(NodeSession from, Id<Node> node, Upward.Hello hello, int bytes)
             throws InterruptedException {
         String session = Ids.generate();
@@ -595,8 +644,8 @@ public final class ManagerRuntime implements AutoCloseable {
         hello.report().ifPresent(report -> updateRaftAddress(node, report));
     }
 
-    /// Passes a manager's reported address directly to the Raft log. The node's record cannot deliver a new
-    /// address, because committing that record may need the same manager.
+    /// Passes a manager's reported address directly to Raft. Committing the address first could be impossible,
+    /// because the quorum may need the manager at the new address.
     private void updateRaftAddress(Id<Node> node, Membership.Report report) {
         if (!report.managerAddress().isEmpty()
                 && !node.equals(self)
@@ -607,6 +656,7 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
+    /// Executes a node's request to attach a standalone container to a swarm network, and sends the result back.
     private void attachContainer(NodeSession from, Id<Node> node, Upward.Hosts request) {
         Command command = new Command.HostGuest(
                 request.guest(),
@@ -624,8 +674,8 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// Removes network attachments of a node's standalone containers from the state. No response is sent, because
-    /// the node repeats the request while the orders contain the attachments.
+    /// Removes network attachments of a node's standalone containers from the cluster state. No response is sent:
+    /// the node repeats the request until the attachments disappear from the node's desired state.
     private void detachContainers(Id<Node> node, List<Id<Guest>> guests) {
         try {
             Response response = execute(new Command.DropGuests(node, guests), TIMEOUT);
@@ -635,6 +685,8 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
+    /// Converts the result of attaching a container to a swarm network into an HTTP status and message for the
+    /// node.
     private static Downward.Hosted toAttachResponse(Id<Guest> guest, Response response) {
         return switch (response) {
             case Response.Done _ -> new Downward.Hosted(guest, 200, "");
@@ -670,13 +722,15 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// Returns whether a leaving node is marked as down, and repeats the farewell command if necessary. A hello or
-    /// a report in the same turn makes the node ready again.
+    /// Ensures that a node that leaves the swarm is marked as down, and returns whether that succeeded. Repeats
+    /// the `farewell` command if necessary, because a message from the node in the same reconciliation pass can
+    /// undo the mark.
     private boolean ensureMarkedDown(Command farewell, Id<Node> node) throws InterruptedException {
         return state.view().nodes().find(node).stream().allMatch(Node::isDown)
                 || execute(farewell, TIMEOUT) instanceof Response.Done;
     }
 
+    /// Returns whether a manager is being removed from the Raft group.
     static boolean isLeaving(Id<Node> node, View view) {
         return view.nodes()
                 .find(node)
@@ -684,6 +738,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 .isPresent();
     }
 
+    /// Discards the state of a node's closed session, and notifies the leader's state machine and the image
+    /// sharing.
     void onSessionClosed(NodeSession from) {
         backpressure.onClosed(from);
         OpenSession session = openSessions.remove(from);
@@ -703,18 +759,23 @@ public final class ManagerRuntime implements AutoCloseable {
         return Optional.ofNullable(newestSessions.get(node));
     }
 
+    /// Returns the leader's recent load measurements of a service, for autoscaling.
     LoadHistory loadOf(Id<Service> service) {
         return loads.getOrDefault(service, LoadHistory.NONE);
     }
 
+    /// Returns the histogram of the CPU time that the leader's event loop spent on each event.
     Histogram turnCpuTimes() {
         return turnCpuTimes;
     }
 
+    /// Returns the histogram of the times from proposing a Raft entry to the outcome.
     Histogram commitLatencies() {
         return commitLatencies;
     }
 
+    /// Executes one output of the leader's state machine, such as a Raft proposal, a reply, or a message to a
+    /// node.
     private void perform(ManagerEffect effect) {
         switch (effect) {
             case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
@@ -771,6 +832,8 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
+    /// Converts the outcome of a Raft proposal into an event for the leader's state machine; `batch` identifies
+    /// the proposal.
     private ManagerEvent toProposalEvent(long batch, Submission outcome) {
         return switch (outcome) {
             case Submission.Committed _ -> new ManagerEvent.Committed(batch, state.view());

@@ -20,17 +20,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Reports the Raft members to the leader's actor, and executes the membership changes that the actor orders.
+/// Adds and removes Raft voters as the leader's state machine decides, and reports the current voters back.
 final class RaftMembership {
     private static final System.Logger LOG = System.getLogger(RaftMembership.class.getName());
+    /// The longest wait for other managers to respond to a reachability probe before a membership change.
     private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(4);
 
+    /// Supplies this manager's Raft instance; empty until the log is open.
     private final Supplier<Optional<Consensus>> log;
+    /// Posts events to the leader's state machine.
     private final Consumer<ManagerEvent> actor;
 
     /// The reason for the last failure to add each node as a member, by node ID.
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
+    /// The Raft voters last reported to the leader's state machine, kept to detect changes.
     private Voters reportedVoters = Voters.UNKNOWN;
 
     /// Creates the executor of membership changes.
@@ -41,8 +45,8 @@ final class RaftMembership {
         this.actor = actor;
     }
 
-    /// Returns the current voters, and notifies the actor if the members or the reachability of any member has
-    /// changed. Does not block.
+    /// Returns the current Raft voters, and notifies the leader's event loop if the voters or their reachability
+    /// have changed. Does not block.
     synchronized Voters observe() {
         Voters seen = log.get().map(Consensus::voters).orElse(Voters.UNKNOWN);
         if (!seen.equals(reportedVoters)) {
@@ -62,19 +66,21 @@ final class RaftMembership {
                 && !Voters.isMajority(probeMembers(others), others);
     }
 
+    /// Contacts the given managers, and returns the managers that responded in time.
     private Set<Id<Node>> probeMembers(List<Id<Node>> members) throws InterruptedException {
         Set<Id<Node>> present = log.get().orElseThrow().probeQuorum(members, ROLL_CALL_TIMEOUT);
         Voters _ = observe();
         return present;
     }
 
+    /// Explains why a joining manager is not a Raft voter yet.
     String reasonNotAdded(Member joiner) {
         return failures.getOrDefault(
                 joiner.nodeId(), "the leader is still sending the log, or changing another manager");
     }
 
-    /// Executes a membership change, a probe or a leadership transfer, and blocks until done. Always sends a
-    /// result to the actor, which starts no other change before.
+    /// Executes a Raft membership change, a probe or a leadership transfer, and blocks until done. Always reports
+    /// a result, because the leader's state machine waits for the result before the next change.
     void perform(ManagerEffect.OfMembers order) {
         ManagerEvent response = new ManagerEvent.ChangeEnded(false);
         try {
@@ -97,6 +103,8 @@ final class RaftMembership {
         }
     }
 
+    /// Adds a manager as a Raft voter after checking that the manager's port is reachable, and records the reason
+    /// for a failure.
     private ChangeResult add(Consensus consensus, Member joiner, int key) throws InterruptedException {
         try {
             // Ratis would try for half a minute, and refuse all other changes meanwhile.
@@ -114,6 +122,8 @@ final class RaftMembership {
         return result;
     }
 
+    /// Logs the result of a Raft membership change, and returns the event that reports the result to the leader's
+    /// state machine.
     private static ManagerEvent toChangeEndedEvent(ManagerEffect order, ChangeResult result) {
         LOG.log(INFO, () -> "change of members ended change=%s outcome=%s".formatted(order, result));
         return new ManagerEvent.ChangeEnded(result instanceof ChangeResult.Done);

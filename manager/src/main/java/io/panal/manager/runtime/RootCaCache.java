@@ -8,7 +8,9 @@ import java.util.Optional;
 
 /// Caches the parsed root CA that every node trusts, because unauthenticated callers can request the certificate.
 final class RootCaCache {
+    /// The cluster state, which stores the root CA as PEM.
     private final ClusterState state;
+    /// The last parsed root CA, reused until the cluster state has another CA.
     private volatile Optional<ParsedCa> cached = Optional.empty();
 
     /// The parsed certificate and signing keys of the CA in the cluster state.
@@ -33,18 +35,20 @@ final class RootCaCache {
         return current().flatMap(ParsedCa::root);
     }
 
-    /// Returns the key that signs the Raft log's generations in place of an external root CA.
+    /// Returns the key that signs the proof that the swarm was recreated, if the root CA's own key is external.
     ///
-    /// @param trusted this node's trusted roots; a state that lags behind these roots may contain a replaced key,
-    ///     which is not returned
+    /// @param trusted this node's trusted root certificates; the result is empty unless the cluster state's root
+    ///     is among these, because a stale state may contain a replaced key
     Optional<CertificateAuthority> generationSigner(List<X509Certificate> trusted) {
         return current().filter(known -> trusted.contains(known.certificate())).flatMap(ParsedCa::standIn);
     }
 
+    /// Returns the swarm's parsed root CA; empty until the cluster state has a CA.
     private Optional<ParsedCa> current() {
         return state.view().cluster().map(Cluster::authority).map(this::parseCached);
     }
 
+    /// Parses a root CA's certificate and keys, or reuses the previous result if the CA is unchanged.
     private ParsedCa parseCached(Cluster.RootCa ca) {
         ParsedCa known = cached.filter(last -> last.source().equals(ca))
                 .orElseGet(() -> new ParsedCa(

@@ -21,8 +21,11 @@ import java.util.function.Function;
 /// Synchronizes the [LivenessLedger] of heartbeats and leases between the manager's actor, the sessions' threads
 /// and the [TurnWatchdog].
 final class SharedLiveness implements Liveness {
+    /// The record of the nodes' heartbeats and lease requests; guarded by this object's monitor.
     private final LivenessLedger ledger = new LivenessLedger(Stopwatch.start()::elapsed);
+    /// The cluster state against which the nodes' lease requests are checked.
     private final ClusterState state;
+    /// Looks up a node's open connection by session ID.
     private final Function<String, Optional<NodeSession>> sessions;
     /// The nodes whose sessions are blocked by backpressure. These nodes count as alive, because the leader is not
     /// reading the heartbeats.
@@ -33,31 +36,37 @@ final class SharedLiveness implements Liveness {
         this.sessions = sessions;
     }
 
+    /// Records that a node has just shown a sign of life.
     synchronized void onHeartbeat(Id<Node> node) {
         ledger.onHeartbeat(node);
     }
 
+    /// Treats a node as alive while the overloaded leader does not read the node's messages.
     synchronized void onBlocked(Id<Node> node) {
         blocked.add(node);
     }
 
+    /// Restarts a node's heartbeat timeout when the leader resumes reading the node's messages.
     synchronized void onUnblocked(Id<Node> node) {
         blocked.remove(node);
         ledger.onHeartbeat(node);
     }
 
+    /// Records a node's request to renew leases, the time-limited permissions to run tasks that must never run
+    /// twice.
     synchronized void onRequest(LeasesRequested event) {
         ledger.onRequest(event, state.view());
     }
 
-    /// Returns interim grants for the lease requests that the leader's turn is late for. See
-    /// [LivenessLedger#renewOverdue].
+    /// Returns interim lease renewals, which keep nodes' tasks running while the leader's reconciliation pass is
+    /// late. See [LivenessLedger#renewOverdue].
     synchronized List<Grant> renewOverdue() {
         ledger.prune(state.view(), session -> sessions.apply(session).isPresent());
         return ledger.renewOverdue(state.view());
     }
 
-    /// Sends a lease grant to a node without blocking. The lock keeps the grants in the ledger's order.
+    /// Sends a node a lease renewal (a time-limited permission to keep running tasks), without blocking. The lock
+    /// keeps the renewals in order.
     synchronized void send(Grant grant) {
         sessions.apply(grant.session())
                 .ifPresent(to -> to.send(Codec.BINARY.write(new Downward.OfLeases(ledger.prepareToSend(grant)))));

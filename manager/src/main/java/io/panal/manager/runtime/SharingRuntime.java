@@ -20,9 +20,13 @@ import java.util.function.Function;
 
 /// Runs the leader's actor that coordinates image sharing, and connects that actor to the nodes' sessions.
 final class SharingRuntime implements AutoCloseable {
+    /// Supplies the cluster state that accompanies each image sharing event.
     private final ClusterState state;
+    /// Looks up a node's open connection by session ID.
     private final Function<String, Optional<NodeSession>> sessions;
+    /// The event loop that coordinates the distribution of images between nodes.
     private final ActorLoop<SharingEvent, SharingEffect> loop;
+    /// Cancels the subscription to changes of the cluster state.
     private final Runnable unwatch;
 
     /// Starts the image sharing actor.
@@ -46,8 +50,10 @@ final class SharingRuntime implements AutoCloseable {
         });
     }
 
-    /// Wraps the sharing actor, and closes the session of a node whose message causes an exception.
+    /// Protects the leader's image distribution actor from faulty nodes. If a node's message causes an exception,
+    /// only that node's session is closed.
     private final class GuardedSharing implements Actor<SharingEvent, SharingEffect> {
+        /// The state machine that coordinates the distribution of images between nodes.
         private final ImageDistribution sharing = new ImageDistribution();
 
         @Override
@@ -70,6 +76,7 @@ final class SharingRuntime implements AutoCloseable {
         }
     }
 
+    /// Returns the node that is configured to host the swarm's image registry, if any.
     private static Optional<Id<Node>> registryNode(View view) {
         return view.cluster().flatMap(cluster -> cluster.spec().registryNode());
     }
@@ -86,10 +93,12 @@ final class SharingRuntime implements AutoCloseable {
                 ManagerRuntime.MAILBOX_TIMEOUT);
     }
 
+    /// Notifies the image sharing actor that a node has disconnected.
     void onSessionClosed(Id<Node> node, String session) {
         loop.post(new SharingEvent.SessionClosed(node, session, state.view()));
     }
 
+    /// Sends an image sharing message to a node, unless the node's session has closed.
     private void perform(SharingEffect effect) {
         sessions.apply(effect.session())
                 .ifPresent(node -> node.send(Codec.BINARY.write(new Downward.OfImages(effect.message()))));

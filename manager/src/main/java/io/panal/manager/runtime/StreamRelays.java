@@ -21,17 +21,19 @@ import java.util.concurrent.TimeUnit;
 /// Opens streams from a follower manager to nodes. Only the leader has sessions with the nodes, so the leader
 /// relays the streams.
 public final class StreamRelays {
-    /// The kind of the stream that the leader opens to the requesting manager. The first message is the request's
-    /// ID.
+    /// The type tag of a stream that the leader relays between a follower manager and a node. The leader opens the
+    /// stream to the follower, and first sends the request's ID.
     public static final String KIND = "relay";
 
     private static final System.Logger LOG = System.getLogger(StreamRelays.class.getName());
+    /// The longest wait for the leader to accept a relay request, and again for the stream to arrive.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// Limits a relayed message, because the requesting manager accepts the leader's messages without a memory
-    /// budget. A node's longest message, a list of snapshots, has a third of this size.
+    /// Limits the size of each message that the leader relays from a node to another manager. The receiving
+    /// manager applies no memory limit. The longest real message, a list of snapshots, has a third of this size.
     static final int MESSAGE_BYTES_MAX = 1 << 20;
 
+    /// The requests whose relayed stream has not arrived from the leader yet, by request ID.
     private final Map<String, PendingRelay> waiting = new ConcurrentHashMap<>();
 
     /// A request to the leader to relay a stream from a node.
@@ -115,6 +117,7 @@ public final class StreamRelays {
         }
     }
 
+    /// Forwards all messages of one stream to another, and fails on a message larger than `mostBytes`.
     static void copyMessages(ByteStream from, ByteStream to, int mostBytes) throws IOException, InterruptedException {
         for (Optional<byte[]> message = from.receive(); message.isPresent(); message = from.receive()) {
             if (message.get().length > mostBytes) {
@@ -125,6 +128,7 @@ public final class StreamRelays {
         to.end();
     }
 
+    /// Forwards messages from the requesting manager (`sink`) to the node (`source`).
     private static void relayBack(ByteStream sink, ByteStream source) {
         try {
             copyMessages(sink, source, Integer.MAX_VALUE);
@@ -135,7 +139,8 @@ public final class StreamRelays {
         }
     }
 
-    /// Wraps a relayed stream, and unblocks the thread that delivered the stream on close or abort.
+    /// A stream from a follower manager to a node, relayed by the leader. Closing or aborting the stream opens the
+    /// latch `done`, on which the thread that delivered the stream waits.
     private record RelayedStream(ByteStream stream, CountDownLatch done) implements ByteStream {
         @Override
         public Optional<byte[]> receive() throws IOException, InterruptedException {

@@ -31,6 +31,7 @@ import java.util.function.Supplier;
 public final class SwarmKeys implements KeyMaker {
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /// Supplies the client certificate that this manager presents to an external CA.
     private final Supplier<Optional<Identity>> identity;
 
     /// Creates a key generator for a manager.
@@ -60,6 +61,8 @@ public final class SwarmKeys implements KeyMaker {
                 signer.isPresent() ? "" : generationKey());
     }
 
+    /// Signs the next root certificate with the current root for a CA rotation, locally or through the external
+    /// CA.
     private X509Certificate crossSign(
             Cluster.RootCa present,
             X509Certificate next,
@@ -89,8 +92,8 @@ public final class SwarmKeys implements KeyMaker {
         }
     }
 
-    /// Verifies that the external CA signs, by requesting a trial certificate. That certificate names no swarm,
-    /// and the key is discarded.
+    /// Verifies that the external CA works, by requesting a throwaway certificate. That certificate belongs to no
+    /// swarm, and the private key is discarded.
     @Override
     public void testExternalCas(Cluster.RootCa ca, List<ExternalCa> externals) {
         try {
@@ -103,8 +106,8 @@ public final class SwarmKeys implements KeyMaker {
         }
     }
 
-    /// Creates, as PEM, the key that signs the Raft log's generations when the root CA is external. No node
-    /// accepts certificates signed by this key.
+    /// Creates the PEM key with which managers prove that the swarm was recreated by `--force-new-cluster`. Only a
+    /// swarm with an external root CA needs this key. No node accepts certificates signed by this key.
     public static String generationKey() {
         CertificateAuthority key = CertificateAuthority.create(Instant.now());
         return key.certificateText() + key.keyText();
@@ -127,7 +130,8 @@ public final class SwarmKeys implements KeyMaker {
         return Optional.of(ca.caKey()).filter(key -> !key.isEmpty()).map(key -> parseCa(ca.caCertificate(), key));
     }
 
-    /// Parses the stored result of [#generationKey]; empty if the swarm has the root CA's key.
+    /// Returns the CA that certifies a recreated Raft log when the swarm lacks the root CA's key. Parses the
+    /// stored [#generationKey]. The result is empty if the swarm has the root CA's key.
     static Optional<CertificateAuthority> generationSigner(Cluster.RootCa ca) {
         return Optional.of(ca.generationKey()).filter(text -> !text.isEmpty()).map(text -> parseCa(text, text));
     }

@@ -20,19 +20,33 @@ import java.util.concurrent.locks.LockSupport;
 /// transfers the leadership if the turn is stuck.
 final class TurnWatchdog implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(TurnWatchdog.class.getName());
+    /// Limits the stack trace that is logged when the leader's event loop is stuck.
     private static final int LOGGED_FRAMES_MAX = 60;
 
+    /// The monitored manager, whose waiting commands are failed when the event loop is stuck.
     private final ManagerRuntime runtime;
+    /// The leader's event loop, whose progress is monitored.
     private final ActorLoop<?, ?> loop;
+    /// The Raft log, through which the watchdog confirms or transfers the leadership when a reconciliation pass
+    /// takes too long.
     private final ManagerRuntime.Log log;
+    /// Renews the nodes' task leases (time-limited permissions to run) while the leader's event loop is stalled,
+    /// so that the tasks keep running.
     private final SharedLiveness liveness;
+    /// Decides when the leader's event loop counts as stuck, and when to transfer the leadership.
     private final StallPolicy policy = new StallPolicy();
+    /// Checks the progress of the leader's event loop periodically.
     private final Thread thread = LastingThreads.platform("turn-watchdog").unstarted(this::run);
+    /// The number of attempted leadership transfers, used to try the other managers in rotation.
     private int transferAttempts;
+    /// Makes the watchdog's thread exit.
     private volatile boolean isClosed;
+    /// Indicates that the leader's event loop has stopped making progress.
     private volatile boolean isStuck;
+    /// Indicates that this stuck leader is giving up the leadership, and rejects new commands.
     private volatile boolean isResigning;
-    /// The Raft term in which interim lease renewals await a commit; 0 if no renewal is pending.
+    /// The Raft term of this watchdog's uncommitted renewal of task leases; 0 if no renewal is pending. Prevents a
+    /// second concurrent renewal in the same term.
     private volatile long confirmingTerm;
 
     TurnWatchdog(ManagerRuntime runtime, ActorLoop<?, ?> loop, ManagerRuntime.Log log, SharedLiveness liveness) {
@@ -46,15 +60,19 @@ final class TurnWatchdog implements AutoCloseable {
         thread.start();
     }
 
+    /// Returns whether the leader's event loop has stopped making progress.
     boolean isStuck() {
         return isStuck;
     }
 
-    /// Returns whether the leader's turn is stuck, and this manager has begun to give up the leadership.
+    /// Returns whether the leader's reconciliation pass is stuck, and this manager has begun to give up the
+    /// leadership.
     boolean isResigning() {
         return isResigning;
     }
 
+    /// Periodically renews the nodes' overdue leases and checks whether the leader's event loop is stuck, until
+    /// closed.
     private void run() {
         while (!isClosed) {
             renewLeases();
@@ -63,6 +81,8 @@ final class TurnWatchdog implements AutoCloseable {
         }
     }
 
+    /// Keeps tasks running while the leader's event loop is delayed, by renewing the tasks' leases (time-limited
+    /// permissions to run). An empty Raft commit first confirms the leadership.
     private void renewLeases() {
         long term = runtime.term();
         if (term == 0 || term == confirmingTerm) {
@@ -82,6 +102,8 @@ final class TurnWatchdog implements AutoCloseable {
         });
     }
 
+    /// Checks whether the leader's event loop is stuck, and then fails waiting commands or starts a leadership
+    /// transfer.
     private void checkProgress() {
 
         List<String> successors = policy.isSlow() && runtime.isLeading() ? findSuccessors() : List.of();
@@ -104,6 +126,8 @@ final class TurnWatchdog implements AutoCloseable {
         }
     }
 
+    /// Logs that the event loop is stuck or has recovered, and makes this manager decline the Raft leadership
+    /// while stuck.
     private void onStuckChanged(boolean isStuckNow) {
         isStuck = isStuckNow;
         isResigning = false;
@@ -116,6 +140,7 @@ final class TurnWatchdog implements AutoCloseable {
         }
     }
 
+    /// Returns the node IDs of the other reachable Raft voters, which could take over the leadership.
     private List<String> findSuccessors() {
         return log.member().stream()
                 .filter(consensus -> !consensus.isClosed())
@@ -125,6 +150,9 @@ final class TurnWatchdog implements AutoCloseable {
                 .toList();
     }
 
+    /// Transfers the Raft leadership away from this stuck leader, and logs the outcome.
+    ///
+    /// @param successor the node ID of the new leader
     private void transferTo(String successor) throws InterruptedException {
         Consensus consensus = log.member().orElseThrow();
         ChangeResult result = consensus.transferLeadership(successor);

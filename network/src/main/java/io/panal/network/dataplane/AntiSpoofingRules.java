@@ -33,13 +33,15 @@ import java.util.stream.Stream;
 /// The rules apply at the bridge end of the veth pairs, so the rules also cover raw sockets, and no task can
 /// change the rules.
 final class AntiSpoofingRules {
+    /// The nftables table `bridge panal`, which holds the anti-spoofing rules.
     static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.BRIDGE, "panal");
 
     /// The MAC that replaces a task's source MAC in the ingress network, so that nodes can recognize frames from
     /// tasks.
     private static final byte[] TASK_SOURCE_MAC = {2, 0x43, 0, 0, 0, 1};
 
-    /// The replacement source MAC for a task that is in the ingress network only to serve the HTTP proxy's routes.
+    /// The MAC that marks frames from tasks that are in the ingress network only as backends of the HTTP proxy.
+    /// Replaces the task's own source MAC.
     private static final byte[] ROUTED_TASK_SOURCE_MAC = {2, 0x43, 0, 0, 0, 2};
 
     /// The hook priority of the filter chains, early enough to run before br_netfilter translates addresses.
@@ -48,9 +50,13 @@ final class AntiSpoofingRules {
     private static final int ETHER_TYPE_IPV4 = 0x0800;
     private static final int ETHER_TYPE_ARP = 0x0806;
     private static final int ETHER_TYPE_IPV6 = 0x86dd;
+    /// The IP protocol number of ICMPv6.
     private static final int ICMPV6 = 58;
+    /// The ICMPv6 type of router advertisements, which tasks may not send.
     private static final int ROUTER_ADVERTISEMENT = 134;
+    /// The ICMPv6 type of neighbour advertisements, with which a task could claim another task's address.
     private static final int NEIGHBOUR_ADVERTISEMENT = 136;
+    /// The ICMPv6 type of redirects, which tasks may not send.
     private static final int ICMPV6_REDIRECT = 137;
 
     private AntiSpoofingRules() {}
@@ -66,8 +72,8 @@ final class AntiSpoofingRules {
         table.rule("forwarded", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(goTo("sent"))));
     }
 
-    /// Adds the anti-spoofing rules for the ingress network, and blocks task-to-task traffic there. All stacks
-    /// share this network, so tasks with `NET_ADMIN` are not exempt.
+    /// Adds the anti-spoofing rules for the ingress network, and blocks task-to-task traffic there. The rules
+    /// apply even to tasks with `NET_ADMIN`, because all stacks share this network.
     static void addIngress(Nftables table) {
         table.interfaceSet("routed").chain("stamped");
         table.rule("stamped", rewriteSourceMac(TASK_SOURCE_MAC));
@@ -86,14 +92,15 @@ final class AntiSpoofingRules {
         table.rule("forwarded", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(goTo("sent"))));
     }
 
+    /// Adds an overlay bridge's base chains: a forward chain, and an input chain that drops all frames.
     private static void addOverlayHooks(Nftables table) {
         table.chain("forwarded", "filter", Nftables.Hook.FORWARD, PRIORITY);
         // The namespace of an encrypted overlay has a VXLAN socket, which would unpack any frame.
         table.chain("local", "filter", Nftables.Hook.INPUT, PRIORITY).rule("local", drop());
     }
 
-    /// Adds the anti-spoofing rules for the gateway bridge, which, unlike an overlay, shares a namespace with
-    /// other bridges and learns MAC addresses.
+    /// Adds the anti-spoofing rules for the gateway bridge. These rules differ from an overlay's rules, because
+    /// this bridge learns MAC addresses and shares a namespace with other bridges.
     static void addGateway(Nftables table) {
         table.interfaceSet("tasks").chain("to_node");
         table.rule("to_node", load(Meta.PACKET_TYPE, FIRST), Expression.notEqual(FIRST, new byte[1]), drop());
@@ -151,10 +158,12 @@ final class AntiSpoofingRules {
                 isInSet(bytes == 4 ? "own4" : "own6", FIRST));
     }
 
+    /// Returns the nftables expressions that match frames of an EtherType.
     private static Expression[] isEtherType(int type) {
         return group(load(Base.LINK, 12, 2, FIRST), equal(FIRST, Expression.port(type)));
     }
 
+    /// Returns the nftables expressions that match ICMPv6 messages of a type.
     private static Expression[] isIcmp6(int type) {
         return group(
                 load(Meta.PROTOCOL, FIRST),
@@ -168,6 +177,7 @@ final class AntiSpoofingRules {
         return group(load(Meta.INCOMING, FIRST), isInSet(set, FIRST));
     }
 
+    /// Returns the nftables expressions that overwrite a frame's source MAC.
     private static Expression[] rewriteSourceMac(byte[] mac) {
         return group(load(mac, FIRST), Expression.store(Base.LINK, 6, 6, FIRST));
     }
@@ -212,10 +222,10 @@ final class AntiSpoofingRules {
                         : member(port, sender, Ipv6Aliases.of(sender)));
     }
 
-    /// Returns the set elements that restrict a task's source addresses on the gateway bridge.
+    /// Returns the nftables set elements that restrict a task's source addresses on the gateway bridge.
     ///
-    /// Returns none for a task with `NET_ADMIN`, or for a standalone container without an overlay, which may
-    /// restart before the leader's orders arrive.
+    /// A task with `NET_ADMIN` is exempt. So is a standalone container without an overlay, which may restart
+    /// before the leader has sent the desired state.
     static List<Member> gatewayMembers(TaskPlan plan, boolean hasNetAdmin) {
         boolean isOfSwarm = !plan.task().isStandalone()
                 || plan.endpoints().stream()

@@ -20,10 +20,15 @@ final class BridgeDevice {
     /// The prefix of the alias of every interface that Panal creates in the host's namespace.
     static final String ALIAS_PREFIX = "panal ";
 
+    /// The rtnetlink socket in the host's network namespace.
     private final Netlink host;
+    /// Reads and writes the host's network sysctls.
     private final KernelSettings settings;
+    /// The bridge's interface name, ownership alias, and label in reports.
     private final Name name;
+    /// Prevents the attached containers from reaching each other.
     private final boolean isolated;
+    /// The sysctls that the bridge needs: `route_localnet` and `forwarding`.
     private final List<KernelSettings.Setting> desiredSysctls;
 
     /// Identifies a bridge in the kernel and in deviation reports.
@@ -32,6 +37,7 @@ final class BridgeDevice {
     /// @param device the interface name, at most 15 bytes
     /// @param mark the interface alias; a bridge without this alias belongs to another program
     record Name(String where, String device, String mark) {
+        /// Returns the bridge's label in drift reports, such as `interface panal_gwbridge`.
         private String description() {
             return "interface " + device;
         }
@@ -66,6 +72,7 @@ final class BridgeDevice {
                 .findFirst();
     }
 
+    /// Looks up the bridge interface in the kernel; empty if missing.
     private Optional<Links.Link> find() throws IOException {
         return Links.find(host, name.device());
     }
@@ -87,6 +94,7 @@ final class BridgeDevice {
         settings.reconcile(desiredSysctls, false, findings);
     }
 
+    /// Creates the Linux bridge with the given addresses, brings the bridge up, and sets the sysctls.
     private void create(List<Cidr> addresses) throws IOException {
         // Both requests are sent together, because a bridge without its alias would never be removed.
         host.send(
@@ -101,6 +109,7 @@ final class BridgeDevice {
         settings.write(desiredSysctls);
     }
 
+    /// Reports a wrong MTU of the bridge to `findings`, and corrects the MTU if repairs are enabled.
     private void reconcileMtu(Links.Link link, int mtu, Deviations findings) throws IOException {
         if (findings.reportUnless(
                 link.mtu() == mtu, name.where(), name.description(), "mtu " + link.mtu(), "mtu " + mtu)) {
@@ -169,6 +178,7 @@ final class BridgeDevice {
         }
     }
 
+    /// Deletes the veth pair whose bridge end has the name `port`.
     void disconnect(String port) throws IOException {
         host.send(Links.remove(port));
     }
@@ -183,6 +193,7 @@ final class BridgeDevice {
         return Links.list(host).stream().filter(link -> link.master() == index).toList();
     }
 
+    /// Deletes the veth pairs of the given bridge ports.
     void disconnect(List<Links.Link> ports) throws IOException {
         host.send(Links.removeAll(ports.stream().map(Links.Link::index).toList()));
     }

@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 /// Generates the nf_tables rules for this host's bridge networks. The rules follow the rules of [HostRules] in the
 /// same chains.
 final class BridgeRules {
+    /// The IP protocol number of ICMP.
     private static final byte ICMP = 1;
+    /// The IP protocol number of ICMPv6.
     private static final byte ICMP6 = 58;
 
     private BridgeRules() {}
@@ -55,6 +57,8 @@ final class BridgeRules {
         table.rule("forwarded", all(leaving(bridge), group(Expression.drop())));
     }
 
+    /// Adds the nftables rules for a bridge network's gateway mode, such as `routed` or `isolated`, in one IP
+    /// version.
     private static void addGatewayModeRules(
             Nftables table, BridgeNetwork bridge, boolean ipv6, HostTable.ContainerNetworks networks) {
         Expression[] in = all(isIpVersion(ipv6), entering(bridge));
@@ -104,8 +108,9 @@ final class BridgeRules {
         }
     }
 
-    /// Rejects new connections to a host port in the address family for which the container is routed. The kernel
-    /// does not redirect these connections, which would otherwise reach the socket of [PortReservations].
+    /// Adds a rule that rejects new connections to a published host port, for an IP version in which the bridge
+    /// network uses routing instead of NAT. Without NAT, such connections would reach the socket with which
+    /// [PortReservations] reserves the port, instead of the container.
     private static void addPortRejection(Nftables table, RoutedPorts.RejectedPort closed) {
         HostPortKey port = closed.port();
         Expression[] toAddress = port.hasAddress() ? toAddress(InetAddress.ofLiteral(port.address())) : group();
@@ -142,10 +147,12 @@ final class BridgeRules {
         return all(incoming(true, bridge.device()), outgoing(false, bridge.device()));
     }
 
+    /// Returns the nftables expressions that match only IPv6 packets, or only IPv4 packets.
     private static Expression[] isIpVersion(boolean ipv6) {
         return isFamily(family(ipv6));
     }
 
+    /// Returns netfilter's protocol family number for IPv6 or IPv4.
     private static int family(boolean ipv6) {
         return ipv6 ? Expression.FAMILY_IPV6 : Expression.FAMILY_IPV4;
     }

@@ -16,11 +16,16 @@ import java.util.Set;
 
 /// Keeps a Linux bridge in the kernel for each bridge network of this host.
 final class Bridges {
+    /// The start of the interface alias that marks a bridge as Panal's; the network's ID follows.
     private static final String ALIAS_PREFIX = "panal bridge ";
 
+    /// The rtnetlink socket in the host's network namespace.
     private final Netlink host;
+    /// Reads and writes the host's network sysctls.
     private final KernelSettings settings;
+    /// Enables IPv6 forwarding on the host when a bridge network has IPv6.
     private final Ipv6Forwarding ipv6;
+    /// The desired bridge networks with the corresponding Linux bridges, by network ID.
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     /// Records whether the desired bridges have been set. Until then, no bridge may be removed.
     private boolean hasDesiredState;
@@ -46,18 +51,22 @@ final class Bridges {
         hasDesiredState = true;
     }
 
+    /// Returns the bridge networks that should exist on this host.
     List<BridgeNetwork> desiredNetworks() {
         return entries.values().stream().map(Entry::bridge).toList();
     }
 
+    /// Returns a handle for the Linux bridge of each desired bridge network.
     List<BridgeDevice> devices() {
         return entries.values().stream().map(Entry::device).toList();
     }
 
+    /// Returns the settings of a bridge network; empty if this host has no such network.
     Optional<BridgeNetwork> find(String networkId) {
         return Optional.ofNullable(entries.get(networkId)).map(Entry::bridge);
     }
 
+    /// Returns the Linux bridge of a network; empty if this host has no such network.
     Optional<BridgeDevice> device(String networkId) {
         return Optional.ofNullable(entries.get(networkId)).map(Entry::device);
     }
@@ -89,6 +98,7 @@ final class Bridges {
         host.send(Links.removeAll(others));
     }
 
+    /// Creates or repairs one network's Linux bridge, and enables IPv6 forwarding if needed.
     private void reconcile(Entry entry, Deviations findings) throws IOException {
         BridgeNetwork bridge = entry.bridge();
         if (bridge.gateways().stream().anyMatch(Cidr::isIpv6)) {

@@ -49,29 +49,48 @@ import java.util.stream.Stream;
 public final class Dataplane implements Closeable {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
+    /// The run directory, host network namespace and address pools in use.
     private final Environment environment;
+    /// The rtnetlink socket for the host's interfaces, addresses and routes.
     private final Netlink route;
+    /// The netlink socket for the host's nftables and conntrack.
     private final Netlink netfilter;
+    /// Sets the host's network sysctls, and saves the previous values.
     private final KernelSettings settings;
+    /// Gives tasks IPv6 addresses derived from the IPv4 addresses, for IPv6 clients of published ports.
     private final Ipv6Aliases aliases;
+    /// Manages the namespace, bridge and VXLAN interface of each overlay network on this node.
     private final Overlays overlays;
+    /// The components that manage the host's bridges, veth pairs, published ports and packet filters.
     private final TaskAttachments.Devices devices;
+    /// The attached containers of this host, with DNS and load balancing for each.
     private final LocalTasks tasks;
+    /// Creates and removes the tasks' network namespaces.
     private final TaskAttachments attachments;
+    /// Manages the bridge, macvlan and ipvlan networks that exist only on this host.
     private final HostNetworks hostNetworks;
+    /// Removes the veth pairs that no longer belong to a task.
     private final OrphanedVethPairs orphans = new OrphanedVethPairs();
+    /// Serializes changes to the host's network configuration.
     private final ReentrantLock lock = new ReentrantLock();
     /// Signals waiting threads each time the kernel has been reconciled with the desired state.
     private final Condition reconciled = lock.newCondition();
+    /// Indicates that a reconciliation is already scheduled after a change of IPsec peers.
     private final AtomicBoolean isUpdatePending = new AtomicBoolean();
+    /// Pings the other nodes, so that load balancing can skip unresponsive nodes.
     private final PeerMonitor peers;
+    /// Opens the host's firewalls for swarm traffic and published ports.
     private final HostFirewall firewall;
+    /// Detects changes that other programs make to Panal's network configuration.
     private final DriftCheck driftCheck;
+    /// The timer that triggers checks for network changes by other programs.
     private final PeriodicCheck periodicCheck;
+    /// The health checks for the host's DNS servers and conntrack table.
     private final HostProbes probes;
     /// The desired state that the leader sent last. Unlike the state in [TaskAttachments], this state still
     /// includes tasks on unresponsive nodes.
     private Optional<NetworkState> orders = Optional.empty();
+    /// The messages for operators about the failures of the last network reconciliation.
     private volatile List<String> problems = List.of();
 
     /// The directories, host namespace and host settings with which a data plane works.
@@ -108,10 +127,12 @@ public final class Dataplane implements Closeable {
             return new UpstreamServers(host, resolvConf);
         }
 
+        /// Returns the directory in which the tasks' network namespaces are mounted.
         Path namespacesDirectory() {
             return runDirectory.resolve("netns");
         }
 
+        /// Returns the directory in which the overlays' network namespaces are mounted.
         Path overlaysDirectory() {
             return overlaysIn(runDirectory);
         }
@@ -127,18 +148,22 @@ public final class Dataplane implements Closeable {
             return runDirectory.resolve("network/tasks");
         }
 
+        /// Returns the file that preserves a task's network settings across daemon restarts.
         TaskPlanFile planFile(String taskId) {
             return new TaskPlanFile(plansDirectory().resolve(taskId));
         }
 
+        /// Returns the file that preserves the swarm's firewall openings across daemon restarts.
         Path firewallStateFile() {
             return runDirectory.resolve("network/firewall");
         }
 
+        /// Returns the file that preserves the overlays' DNS records across daemon restarts.
         Path dnsNamesFile() {
             return runDirectory.resolve("network/names");
         }
 
+        /// Returns the file with the original values of the sysctls that Panal has changed.
         Path savedSysctlsFile() {
             return runDirectory.resolve("network/settings");
         }
@@ -179,6 +204,7 @@ public final class Dataplane implements Closeable {
         hostNetworks = new HostNetworks(this, route, devices, attachments);
     }
 
+    /// Constructs the components that manage the host's bridges, veth pairs, published ports and packet filters.
     private TaskAttachments.Devices createDevices() throws IOException {
         Ipv6Forwarding ipv6 = new Ipv6Forwarding(route, settings);
         GatewayBridge gateway = new GatewayBridge(route, settings, environment.pools());
@@ -201,6 +227,7 @@ public final class Dataplane implements Closeable {
         return open(environment, new Tuning(ReplyRouting.ofThisKernel(), PeriodicCheck.DEFAULT_INTERVAL));
     }
 
+    /// Opens a data plane with explicit options, and adopts the tasks of the previous daemon.
     static Dataplane open(Environment environment, Tuning tuning) throws IOException {
         Files.createDirectories(environment.namespacesDirectory());
         Files.createDirectories(environment.overlaysDirectory());
@@ -217,6 +244,7 @@ public final class Dataplane implements Closeable {
         void close();
     }
 
+    /// Acquires the lock for network changes, and returns a handle that unlocks on close.
     Locked lock() {
         lock.lock();
         return lock::unlock;
@@ -260,7 +288,8 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// Applies the desired state, without the tasks on unresponsive nodes, and returns the problem messages.
+    /// Applies the desired network configuration to this host's kernel, and returns the problem messages. Tasks on
+    /// unresponsive nodes are left out of load balancing.
     private List<String> reconcile(NetworkState desiredByOrders, Deviations findings) throws IOException {
         NetworkState desired = aliases.withAliases(
                 desiredByOrders.withoutBackendsOn(peers.unresponsive()),
@@ -300,6 +329,7 @@ public final class Dataplane implements Closeable {
         }
     }
 
+    /// Restores the desired network configuration in the kernel, and logs each repaired difference.
     private void repair(Deviations findings) throws IOException {
         if (orders.isPresent()) {
             reconcile(orders.get(), findings);
@@ -346,10 +376,10 @@ public final class Dataplane implements Closeable {
         return driftCheck.isIdle();
     }
 
-    /// Reapplies the desired state asynchronously, after the set of peers reached by kernel IPsec has changed.
+    /// Reapplies the desired network state after the set of peers reached by kernel IPsec has changed.
     ///
-    /// The calling thread sends packets, and holders of the lock may be waiting for that thread. Changes that
-    /// occur during the wait for the lock are coalesced.
+    /// Uses a new thread, because the lock's owner may be waiting for the calling thread, which sends packets.
+    /// Changes during the wait for the lock are coalesced.
     private void onDirectPeersChanged() {
         if (isUpdatePending.compareAndSet(false, true)) {
             Thread.ofVirtual().name("direct-peers").start(() -> {
@@ -443,7 +473,8 @@ public final class Dataplane implements Closeable {
         return probes;
     }
 
-    /// Returns whether the host forwards packets of untrusted hosts because the data plane enabled IP forwarding.
+    /// Returns whether enabling IP forwarding for containers has made this host an open router, which forwards the
+    /// packets of untrusted hosts.
     public boolean isOpenRouter() {
         return firewall.isOpenRouter();
     }

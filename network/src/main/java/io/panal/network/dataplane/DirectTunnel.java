@@ -19,18 +19,21 @@ import java.util.Optional;
 ///
 /// @param inside a netlink socket in the overlay's namespace
 record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
+    /// The name of the VXLAN interface whose packets the kernel encrypts with IPsec.
     static final String VXLAN_DEVICE = "vx1";
+    /// The name of the IPsec (xfrm) interface in an encrypted overlay's namespace.
     static final String IPSEC_DEVICE = "esp0";
     /// The bytes that VXLAN encapsulation adds to an overlay packet: Ethernet 14, VXLAN 8, UDP 8, IPv4 20.
     private static final int VXLAN_OVERHEAD_BYTES = 50;
 
     private static final InetAddress DEFAULT_ROUTE_DESTINATION = InetAddress.ofLiteral("0.0.0.0");
 
-    /// The desired settings of the VXLAN and IPsec interfaces. The interface aliases record the settings, so that
-    /// a difference is detected.
+    /// The desired settings of an encrypted overlay's VXLAN and IPsec interfaces. The settings are stored in each
+    /// interface's alias (`ifalias`), so that outdated interfaces can be detected.
     ///
     /// @param local this node's advertised address
     record Configuration(int vni, InetAddress local, int port, int mtu) {
+        /// Encodes the VNI, address and port as an interface alias, by which an outdated tunnel is detected.
         String interfaceAlias() {
             return "panal direct %d %s %d".formatted(vni, local.getHostAddress(), port);
         }
@@ -62,12 +65,15 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
         return Links.find(inside, VXLAN_DEVICE);
     }
 
+    /// Returns whether a tunnel interface exists, is up, and has the desired settings and MTU.
     private boolean isInterfaceUpToDate(String name, Configuration desired, int mtu) throws IOException {
         return Links.find(inside, name)
                 .filter(link -> link.alias().equals(desired.interfaceAlias()) && link.up() && link.mtu() == mtu)
                 .isPresent();
     }
 
+    /// Creates an xfrm interface on the host, and moves the interface into the overlay's namespace as the default
+    /// route.
     private void createIpsecInterface(Configuration desired, Netlink host) throws IOException {
         String temporary = "panal" + desired.vni();
         host.send(Links.remove(temporary), Links.ipsec(temporary, KernelEncryption.interfaceId(desired.vni())));

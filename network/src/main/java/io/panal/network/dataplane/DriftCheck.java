@@ -15,19 +15,25 @@ import java.util.List;
 final class DriftCheck implements Closeable {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
-    /// The time within which consecutive changes by the data plane share a single drift check, because each check
-    /// compares everything.
+    /// The maximum gap between two of Panal's own network changes that count as one burst. Later changes in a
+    /// burst skip the check for configuration drift, because that check compares everything and is costly.
     private static final Duration BATCH_WINDOW = Duration.ofSeconds(1);
 
+    /// Locates the tasks' network namespaces, for repairing veth pairs.
     private final Dataplane.Environment environment;
+    /// The overlay networks to compare with the kernel.
     private final Overlays overlays;
+    /// The host's bridges, veth pairs, published ports and packet filters to compare with the kernel.
     private final TaskAttachments.Devices devices;
+    /// Supplies the desired network state.
     private final TaskAttachments attachments;
+    /// Reports changes of the host's interfaces and nftables tables.
     private final Watches watches;
     /// Records whether the kernel's configuration has changed since the last successful check.
     private boolean isRepairPending;
     /// The error message of the last repair, kept to avoid duplicate log lines; empty after a success.
     private String lastFailureMessage = "";
+    /// Disables further checks and repairs after shutdown.
     private boolean closed;
     /// The [System#nanoTime] at which the data plane last began a change.
     private volatile long lastOwnChangeNanos = System.nanoTime() - BATCH_WINDOW.toNanos();
@@ -84,8 +90,9 @@ final class DriftCheck implements Closeable {
         }
     }
 
-    /// Compares the host's nf_tables table with the last written content, if the check is thorough, or is deep and
-    /// a table has changed.
+    /// Checks whether another program has changed Panal's nftables table on the host. A full check always compares
+    /// the table with the last written content. Other checks compare only after a change to some nftables table
+    /// was detected.
     private void checkTable(Deviations findings) throws IOException {
         if (findings.isDeep()
                 && attachments.mayReplaceTable()
@@ -97,6 +104,7 @@ final class DriftCheck implements Closeable {
         }
     }
 
+    /// Returns whether this host has any swarm or local network to maintain.
     private boolean hasDesiredState() {
         return needsForwarding() || !devices.parents().desiredNetworks().isEmpty();
     }
@@ -106,6 +114,8 @@ final class DriftCheck implements Closeable {
         return isGatewayDesired() || !devices.bridges().desiredNetworks().isEmpty();
     }
 
+    /// Returns whether `panal_gwbridge` must exist: the node has the swarm's network state, or the bridge was
+    /// already created.
     private boolean isGatewayDesired() {
         return attachments.state().isPresent() || devices.gateway().isCreated();
     }
@@ -124,13 +134,15 @@ final class DriftCheck implements Closeable {
         void run(Deviations findings) throws IOException;
     }
 
-    /// Returns whether the data plane has begun no network change within the last second.
+    /// Returns whether Panal itself has started no change to the kernel's network configuration within the last
+    /// second.
     boolean isIdle() {
         return System.nanoTime() - lastOwnChangeNanos > BATCH_WINDOW.toNanos();
     }
 
-    /// Repairs and reports changes by other programs just before the data plane makes a change, which would
-    /// otherwise repair the drift silently. Skips the check if the previous change was less than a second ago.
+    /// Checks the kernel's network configuration for changes by other programs, and reports and repairs these
+    /// changes. Runs before Panal's own change, which would otherwise hide the drift. Skips the check if Panal's
+    /// previous change was less than a second ago.
     void beforeOwnChange(LocalTasks tasks, Repair repair) {
         if (isIdle()) {
             check(tasks, repair);
@@ -165,8 +177,8 @@ final class DriftCheck implements Closeable {
         }
     }
 
-    /// Polls every source of change notifications, and returns whether the kernel's configuration has changed or
-    /// an awaited port has become free.
+    /// Returns whether the host's network configuration needs to be checked again: the kernel has reported a
+    /// change, or an occupied port that should be published has become free.
     private boolean hasChanged(LocalTasks tasks) throws IOException {
         boolean any = watches.links().hasChanged();
         any |= watches.tables().hasChanged();

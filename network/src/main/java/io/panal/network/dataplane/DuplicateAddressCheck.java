@@ -18,10 +18,15 @@ final class DuplicateAddressCheck implements Closeable {
 
     private static final System.Logger LOG = System.getLogger(DuplicateAddressCheck.class.getName());
 
+    /// The network namespace from which ARP probes are sent.
     private final NetworkNamespace host;
+    /// Schedules the next ARP probe for this node's address, by counting the ping intervals since the last probe.
     private int round;
+    /// The sent ARP probe whose replies are awaited; empty between probes.
     private Optional<ArpProbes> probes = Optional.empty();
+    /// This node's IP address, which no other host should use; empty until known.
     private volatile Optional<InetAddress> address = Optional.empty();
+    /// The message for operators if the last probe found another host with this node's address.
     private volatile Optional<String> problem = Optional.empty();
 
     DuplicateAddressCheck(NetworkNamespace host) {
@@ -33,7 +38,8 @@ final class DuplicateAddressCheck implements Closeable {
         address = Optional.of(local);
     }
 
-    /// Counts a ping round, and sends an ARP probe for the node's IPv4 address in every fifth round.
+    /// Periodically sends an ARP probe to detect another host with this node's IPv4 address. Called for each round
+    /// of pings; only every fifth call sends a probe.
     void beginRound() {
         round = (round + 1) % ROUNDS_PER_PROBE;
         if (round == 0 && address.orElse(InetAddress.getLoopbackAddress()) instanceof Inet4Address local) {

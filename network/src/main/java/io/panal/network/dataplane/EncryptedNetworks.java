@@ -20,11 +20,18 @@ import java.util.TreeMap;
 /// Starts, updates and removes the encrypted overlays of this node. The [EncryptionLink] and the kernel's IPsec
 /// sockets are open only while such an overlay exists.
 final class EncryptedNetworks implements Closeable {
+    /// The network namespace in which encrypted packets are sent to other nodes.
     private final NetworkNamespace host;
+    /// Allows the kernel's IPsec where available, instead of encryption in this process.
     private final boolean mayUseKernel;
+    /// The callback for changes of the set of nodes that are reached by kernel IPsec.
     private final Runnable onDirectPeers;
+    /// The transport that encrypts overlay frames between nodes; empty until an encrypted network needs the
+    /// transport.
     private Optional<EncryptionLink> link = Optional.empty();
+    /// This node's addresses for encrypted traffic; empty until set.
     private Optional<EncryptionLink.LocalEndpoint> local = Optional.empty();
+    /// Configures the kernel's IPsec; empty if unsupported or unused.
     private Optional<KernelEncryption> kernel = Optional.empty();
 
     /// Creates an empty set of encrypted overlays, without opening any socket.
@@ -48,6 +55,7 @@ final class EncryptedNetworks implements Closeable {
         local = Optional.of(addresses);
     }
 
+    /// Returns whether encryption is running for the overlay with this ID.
     boolean isActive(String network) {
         return link.filter(open -> open.isActive(network)).isPresent();
     }
@@ -68,6 +76,7 @@ final class EncryptedNetworks implements Closeable {
         open.start(toEncryptedNetwork(overlay), tunnel);
     }
 
+    /// Returns the transport for encrypted overlay frames, and opens the sockets on first use.
     private EncryptionLink ensureLinkOpen(OverlayNetwork overlay) throws IOException {
         if (link.isEmpty()) {
             EncryptionLink.LocalEndpoint from = local.orElseThrow(
@@ -109,6 +118,7 @@ final class EncryptedNetworks implements Closeable {
                 .advertised();
     }
 
+    /// Passes an overlay's current keys and remote endpoints to the running encryption.
     void update(OverlayNetwork overlay) throws IOException {
         if (link.isPresent()) {
             link.get().update(toEncryptedNetwork(overlay));
@@ -129,6 +139,7 @@ final class EncryptedNetworks implements Closeable {
         }
     }
 
+    /// Extracts the settings for encrypting an overlay: the VNI, the keys, and the node of each remote MAC.
     private static EncryptedNetwork toEncryptedNetwork(OverlayNetwork overlay) {
         Map<Long, Inet4Address> hosts = new TreeMap<>();
         for (OverlayNetwork.Peer peer : overlay.peers()) {

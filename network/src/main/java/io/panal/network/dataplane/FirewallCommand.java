@@ -11,6 +11,7 @@ import java.util.List;
 
 /// Runs the command-line tool of a firewall that cannot be configured through netlink.
 final class FirewallCommand {
+    /// The time limit for a tool such as `iptables` or `firewall-cmd`, as an argument of timeout(1).
     private static final String TIMEOUT_SECONDS = "60";
 
     private FirewallCommand() {}

@@ -24,6 +24,7 @@ record FirewallOpenings(
         List<HostPortKey> nodePorts,
         Set<HostPortKey> publicPorts,
         Optional<Integer> vxlanPort) {
+    /// Opens no port and no interface.
     static final FirewallOpenings NONE =
             new FirewallOpenings(List.of(), List.of(), List.of(), Set.of(), List.of(), Set.of(), Optional.empty());
 

@@ -33,9 +33,13 @@ final class FirewallTable {
     /// The bit of the packet mark (fwmark) that makes Panal's rule in other firewalls accept a packet.
     static final int MARK = 0x02000000;
 
+    /// The nftables table `inet panal_firewall`, which marks the packets that other firewalls should accept.
     private static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_firewall");
+    /// The nftables priority of the chains that mark packets before other firewalls run.
     private static final int PRIORITY_BEFORE_OTHERS = -400;
+    /// The nftables priority of the chains that run after other firewalls, for example to clear the mark.
     private static final int PRIORITY_AFTER_OTHERS = 1000;
+    /// The IP protocol number of VRRP.
     private static final int VRRP = 112;
 
     /// The IP protocols that are accepted from other swarm nodes: ICMP, ESP, ICMPv6 and VRRP.
@@ -45,6 +49,7 @@ final class FirewallTable {
     /// because machines need outbound access like containers.
     private static final String BRIDGE_NAME_PREFIX = "panal-";
 
+    /// The netfilter socket through which the table is read and written.
     private final Netlink netlink;
     /// The content last written to the kernel; empty if the whole table must be rewritten.
     private Optional<FirewallOpenings> written = Optional.empty();
@@ -103,6 +108,7 @@ final class FirewallTable {
         }
     }
 
+    /// Adds the differences in node addresses and public ports to an nftables transaction.
     private static void changeElements(Nftables change, FirewallOpenings before, FirewallOpenings desired) {
         for (boolean isIpv6 : List.of(false, true)) {
             change.remove(nodeSetName(isIpv6), addressKeys(before.nodes(), desired.nodes(), isIpv6));
@@ -114,7 +120,8 @@ final class FirewallTable {
         }
     }
 
-    /// Returns the set keys of the addresses of a family that are in `all` but not in `except`.
+    /// Returns the IPv4 or IPv6 addresses that are in `all` but not in `except`, encoded as keys of an nftables
+    /// set.
     private static List<byte[]> addressKeys(Set<InetAddress> all, Set<InetAddress> except, boolean isIpv6) {
         return all.stream()
                 .filter(node -> (node instanceof Inet6Address) == isIpv6 && !except.contains(node))
@@ -122,7 +129,8 @@ final class FirewallTable {
                 .toList();
     }
 
-    /// Returns the set keys of the ports of a scope that are in `all` but not in `except`.
+    /// Returns the nf_tables set keys of the published ports to open or close in the firewall. Selects the ports
+    /// that are in `all` but not in `except`, and whose bind address matches `scope`.
     private static List<byte[]> portKeys(Set<HostPortKey> all, Set<HostPortKey> except, PortScope scope) {
         return all.stream()
                 .filter(port -> PortScope.of(port) == scope && !except.contains(port))
@@ -130,14 +138,17 @@ final class FirewallTable {
                 .toList();
     }
 
+    /// Wraps raw keys as elements of an nftables set.
     private static List<Nftables.Element> elements(List<byte[]> keys) {
         return keys.stream().map(Nftables.Element::of).toList();
     }
 
+    /// Returns the name of the nftables set with the swarm nodes' IPv4 or IPv6 addresses.
     private static String nodeSetName(boolean isIpv6) {
         return isIpv6 ? "nodes6" : "nodes4";
     }
 
+    /// Adds all sets, chains and rules of Panal's firewall table to a transaction, without the sets' elements.
     private static void addRules(Nftables table, FirewallOpenings desired) {
         table.set(nodeSetName(false), Nftables.Type.ADDRESS4).set(nodeSetName(true), Nftables.Type.ADDRESS6);
         addInput(table, desired);
@@ -149,8 +160,7 @@ final class FirewallTable {
         table.rule("after_forward", unmark());
     }
 
-    /// Adds rules that stop containers from sending VXLAN or VRRP packets that other nodes would attribute to a
-    /// node.
+    /// Adds rules that stop containers from impersonating a node with VXLAN or VRRP packets.
     ///
     /// Swarms nested in containers or machines communicate over a bridge with different addresses, and are not
     /// affected.
@@ -264,11 +274,13 @@ final class FirewallTable {
                         Expression.isInSet(nodeSetName(isIpv6), FIRST)));
     }
 
+    /// Returns the nftables expressions that match an IP protocol number.
     private static Expression[] isProtocol(int number) {
         return group(
                 Expression.load(Expression.Meta.PROTOCOL, FIRST), Expression.equal(FIRST, new byte[] {(byte) number}));
     }
 
+    /// Returns the nftables expressions that match a protocol and destination port.
     private static Expression[] toPort(Protocol protocol, int port) {
         return all(
                 Expression.isProtocol(protocol),
@@ -277,6 +289,7 @@ final class FirewallTable {
                         Expression.equal(FIRST, Expression.port(port))));
     }
 
+    /// Returns the nftables expressions that match the packets that Panal has marked as allowed.
     static Expression[] isMarked() {
         return group(
                 Expression.load(Expression.Meta.MARK, FIRST),
@@ -284,14 +297,17 @@ final class FirewallTable {
                 Expression.equal(FIRST, host32(MARK)));
     }
 
+    /// Returns the nftables expressions that accept a packet, and mark the packet as allowed for other firewalls.
     private static Expression[] markAndAccept() {
         return all(setMarkBit(MARK), group(Expression.accept()));
     }
 
+    /// Returns the nftables expressions that clear Panal's bit in the packet mark.
     private static Expression[] unmark() {
         return setMarkBit(0);
     }
 
+    /// Returns the nftables expressions that overwrite only Panal's bit of the packet mark; `bit` is [#MARK] or 0.
     private static Expression[] setMarkBit(int bit) {
         return group(
                 Expression.load(Expression.Meta.MARK, FIRST),

@@ -22,17 +22,23 @@ import java.util.concurrent.locks.ReentrantLock;
 /// firewalld cannot match a packet mark, and since version 2.2 the kernel lets no other program change firewalld's
 /// table. Each `firewall-cmd` call takes a third of a second, so changes are made on a background thread.
 final class Firewalld {
+    /// The name of firewalld's own nftables table.
     static final String TABLE = "firewalld";
 
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
+    /// The configuration directory of firewalld, which receives Panal's zone, policy and ipsets.
     private static final Path DIRECTORY = Path.of("/etc/firewalld");
 
+    /// The network namespace in which `firewall-cmd` runs.
     private final NetworkNamespace host;
+    /// Serializes the updates of firewalld.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Indicates that a background update of firewalld is already waiting for the lock.
     private final AtomicBoolean isReconcilePending = new AtomicBoolean();
     /// The traffic that firewalld must allow; empty while firewalld is not running or may not be changed.
     private volatile Optional<FirewallOpenings> desired = Optional.empty();
 
+    /// The error message of the last update of firewalld; empty after a success.
     private volatile Optional<String> failure = Optional.empty();
     /// The files whose content is known to be active in the running firewall. Guarded by the lock.
     private List<FirewalldFile> applied = List.of();
@@ -71,7 +77,8 @@ final class Firewalld {
         reconcile(findings, () -> applied = List.of());
     }
 
-    /// Updates firewalld under the lock, and records a failure instead of throwing.
+    /// Brings Panal's firewalld configuration to the desired state. Holds the lock meanwhile, and records a
+    /// failure instead of throwing.
     private void reconcile(Deviations findings, Runnable onLocked) {
         lock.lock();
         try {
@@ -93,6 +100,8 @@ final class Firewalld {
         }
     }
 
+    /// Writes Panal's changed firewalld files, and applies the changes to the running firewall, with a reload if
+    /// needed.
     private void reconcileFiles(List<FirewalldFile> files, Deviations findings) throws IOException {
         List<FirewalldFile> changed =
                 files.stream().filter(file -> !applied.contains(file)).toList();
@@ -113,6 +122,7 @@ final class Firewalld {
         applied = findings.shouldRepair() ? files : List.of();
     }
 
+    /// Compares a file in `/etc/firewalld` with the desired content, and rewrites the file if repairs are enabled.
     private static void write(FirewalldFile file, Deviations findings) throws IOException {
         Path path = DIRECTORY.resolve(file.kind().directory).resolve(file.name() + ".xml");
         boolean exists = Files.exists(path);

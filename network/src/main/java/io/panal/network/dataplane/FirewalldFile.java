@@ -26,13 +26,20 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
 
     /// The types of firewalld objects, each with the configuration directory and the `firewall-cmd` keywords.
     enum Kind {
+        /// A firewalld zone, whose items are interfaces.
         ZONE("zone", "zones", "interface", "--list-interfaces"),
+        /// A firewalld ipset, whose items are IP addresses.
         IPSET("ipset", "ipsets", "entry", "--get-entries"),
+        /// A firewalld policy, whose items are rich rules.
         POLICY("policy", "policies", "rich-rule", "--list-rich-rules");
 
+        /// The object type's name in XML and in `firewall-cmd` options, such as `zone`.
         final String keyword;
+        /// The subdirectory of `/etc/firewalld` for files of this type.
         final String directory;
+        /// The word after `--add-` or `--remove-` in `firewall-cmd`, such as `interface`.
         final String itemKeyword;
+        /// The `firewall-cmd` option that lists an object's items.
         final String listOption;
 
         Kind(String keyword, String directory, String itemKeyword, String listOption) {
@@ -69,6 +76,7 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         return new FirewalldFile(Kind.ZONE, PREFIX, "<zone target=\"ACCEPT\">", items);
     }
 
+    /// Builds the firewalld ipset with the swarm nodes' addresses of IP version 4 or 6.
     private static FirewalldFile nodeIpset(FirewallOpenings desired, int ipVersion) {
         Map<String, String> items = new TreeMap<>();
         desired.nodes().stream()
@@ -107,15 +115,18 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         return new FirewalldFile(Kind.POLICY, POLICY, head, items);
     }
 
+    /// Returns the start of a firewalld rich rule for IP version 4 or 6.
     private static String familyClause(int version) {
         return "rule family=\"ipv%d\"".formatted(version);
     }
 
+    /// Returns the part of a firewalld rich rule that matches a port and protocol.
     private static String portClause(HostPortKey port) {
         return "port port=\"%d\" protocol=\"%s\""
                 .formatted(port.port(), port.protocol().word());
     }
 
+    /// Adds an accepting rich rule to `items`, with the `firewall-cmd` syntax as key and the XML as value.
     private static void addAcceptRule(Map<String, String> items, String rule, List<String> conditions) {
         items.put(
                 "%s %s accept".formatted(rule, String.join(" ", conditions)),

@@ -29,8 +29,11 @@ final class ForeignFirewalls {
     /// rules.
     static final String COMMENT = "panal: marked packets";
 
+    /// The network namespace whose firewalls are inspected and changed.
     private final NetworkNamespace host;
+    /// The netlink socket for the host's nftables.
     private final Netlink netfilter;
+    /// Detects changes that other programs make to nftables.
     private final TableWatch tables;
     /// The last seen summary of the iptables-legacy tables, which are polled because the kernel sends no change
     /// notifications for these tables.
@@ -41,7 +44,8 @@ final class ForeignFirewalls {
     /// @param remedy the advice for the operator, or the error message
     /// @param hasFailed whether a change to the chain failed and should be retried
     record BlockingChain(FilterChain.Name name, Nftables.Hook hook, String remedy, boolean hasFailed) {
-        /// Describes a chain that blocks traffic only because Panal lacks the permission to add a rule.
+        /// Describes another firewall's chain that blocks Panal's traffic until the user permits an accept
+        /// rule with `panal doctor --fix`.
         static BlockingChain untilPermitted(FilterChain chain) {
             return new BlockingChain(chain.name(), chain.hook(), "run `panal doctor --fix` on this node", false);
         }
@@ -61,7 +65,8 @@ final class ForeignFirewalls {
         return tables.hasChanged() || !legacyTableShapes.equals(host.enter(LegacyIptables::readFingerprints));
     }
 
-    /// Clears the change detection of [#hasChanged]. Called just before the tables are compared.
+    /// Takes the current firewall tables as the baseline against which [#hasChanged] detects changes. Called just
+    /// before the tables are compared.
     void reset() throws IOException {
         boolean _ = tables.hasChanged();
         tables.reset();
@@ -87,8 +92,8 @@ final class ForeignFirewalls {
                 .or(() -> lacksRule ? Optional.of(BlockingChain.untilPermitted(chain)) : Optional.empty());
     }
 
-    /// Finds an unconditional drop that Panal does not override. Returns empty if an earlier rule mentions
-    /// `panal`, which shows that the administrator is aware of the drop.
+    /// Finds a rule in another program's firewall chain that drops all packets, and that Panal does not override.
+    /// Returns empty if an earlier rule mentions `panal`, because the administrator is then aware of the drop.
     private static Optional<BlockingChain> findDeliberateDrop(FilterChain chain) {
         boolean isAcknowledged = chain.rulesBeforeDefaultDrop().stream()
                 .takeWhile(rule -> !rule.dropsIpv4())
@@ -105,8 +110,9 @@ final class ForeignFirewalls {
                 .map(name -> new BlockingChain(chain.name().withChain(name), chain.hook(), remedy, false));
     }
 
-    /// Returns whether Panal may insert the accept rule for a chain. Excludes chains that end in an explicit drop,
-    /// and jump targets in iptables-legacy, where purging Panal's package cleans only the base chains.
+    /// Returns whether Panal may insert an accept rule into another program's firewall chain. A chain that ends in
+    /// an explicit drop is excluded. So are jump targets in iptables-legacy, because purging Panal's package
+    /// cleans only the base chains.
     private static boolean mayHaveRule(FilterChain chain) {
         return !chain.endsInExplicitDrop()
                 && !(chain.name().isLegacy() && chain.defaultPath().size() > 1);

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 /// @param inside a netlink socket in the overlay's namespace
 /// @param where the overlay, as in `Deviation.where`
 record ForwardingEntries(Netlink inside, String where) {
+    /// The name of the bridge interface in an overlay's namespace.
     private static final String BRIDGE = "br0";
 
     /// Reconciles the FDB and neighbour entries of an unencrypted overlay with the remote endpoints.
@@ -102,17 +103,20 @@ record ForwardingEntries(Netlink inside, String where) {
         entries().apply("bridge FDB entry", changes, findings);
     }
 
+    /// Returns the writer of ARP and FDB entries in this overlay's namespace.
     private NeighbourEntries entries() {
         return new NeighbourEntries(inside, where);
     }
 
+    /// Converts a map from remote task IP to node address into a map from task MAC to node address.
     private static Map<String, InetAddress> hostOfMac(Map<InetAddress, InetAddress> peers) {
         Map<String, InetAddress> hosts = new TreeMap<>();
         peers.forEach((address, host) -> hosts.put(NeighbourEntries.mac(address), host));
         return hosts;
     }
 
-    /// Adds to `changes` the bridge FDB updates that direct exactly the desired MACs to a port.
+    /// Compares a bridge port's forwarding database entries with the desired MAC addresses, and adds the necessary
+    /// additions and removals to `changes`.
     private static void collectPortChanges(
             int port,
             Set<String> desired,

@@ -21,15 +21,22 @@ import java.util.Set;
 /// Over this bridge, tasks reach the host but not each other. Unless a user has chosen a subnet, the bridge gets
 /// the first free subnet of the host's address pools.
 final class GatewayBridge {
+    /// The interface alias that marks the gateway bridge as created by Panal.
     static final String INTERFACE_ALIAS = "panal gateway";
 
+    /// The rtnetlink socket in the host's network namespace.
     private final Netlink host;
+    /// The Linux bridge `panal_gwbridge`.
     private final BridgeDevice device;
+    /// The address ranges from which the bridge's subnet is chosen.
     private final AddressPools pools;
+    /// The IP addresses that tasks use on the gateway bridge.
     private final Set<InetAddress> allocatedAddresses = new HashSet<>();
+    /// The bridge's own IP address and prefix length; empty while the bridge does not exist.
     private Optional<Cidr> address = Optional.empty();
     /// The bridge address that a user has configured; empty if the subnet comes from the address pools.
     private Optional<Cidr> userDefinedAddress = Optional.empty();
+    /// The host part of the last allocated IP address, after which the next search starts.
     private int lastAllocatedHostNumber = 1;
 
     GatewayBridge(Netlink host, KernelSettings settings, AddressPools pools) {
@@ -63,7 +70,8 @@ final class GatewayBridge {
         reconcile(List.of(), Deviations.forUpdate());
     }
 
-    /// Removes the bridge even if a user has configured the address.
+    /// Removes the gateway bridge unconditionally, and discards any IP address that a user has configured for the
+    /// bridge.
     void forceRemove() throws IOException {
         userDefinedAddress = Optional.empty();
         remove();
@@ -85,6 +93,7 @@ final class GatewayBridge {
         return address;
     }
 
+    /// Returns the handle for the Linux bridge `panal_gwbridge`.
     BridgeDevice device() {
         return device;
     }
@@ -117,6 +126,7 @@ final class GatewayBridge {
                 lastAllocatedHostNumber, ByteBuffer.wrap(taken.getAddress()).getInt() & hostBits);
     }
 
+    /// Frees a task's IP address on the gateway bridge for reuse.
     void release(InetAddress taken) {
         allocatedAddresses.remove(taken);
     }

@@ -19,8 +19,8 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
     /// An arbitrary port for connecting a UDP socket that only looks up a route.
     private static final int ANY_PORT = 9;
 
-    /// Finds the local address for an advertised address: the same address, or, if a gateway has that address, the
-    /// source address of the route to the gateway.
+    /// Finds the local address behind a node's advertised address. If a gateway has the advertised address, uses
+    /// the source address of the route to the gateway.
     ///
     /// @return empty if there is no route
     public static Optional<HostAddress> forAdvertisedAddress(String advertised, boolean isFixed) throws IOException {
@@ -61,6 +61,7 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
         return other.contains(":") == address.contains(":");
     }
 
+    /// Returns the name of the local interface that has an IP address, if any.
     private static Optional<String> deviceOf(String address) throws IOException {
         return Optional.ofNullable(NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address)))
                 .map(NetworkInterface::getName);

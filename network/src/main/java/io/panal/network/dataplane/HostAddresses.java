@@ -19,8 +19,10 @@ public final class HostAddresses {
     /// internet.
     private static final int SUBNETS_MAX = 2000;
 
+    /// Limits the number of this host's IP addresses that [#local] reports.
     private static final int ADDRESSES_MAX = 256;
 
+    /// The interfaces whose subnets are not reported as used outside the swarm.
     private static final Set<String> IGNORED_INTERFACES = Set.of("lo", HostTable.INGRESS);
 
     /// The virtual IPs that keepalived may assign to this host. Tracked here because the kernel has no address
@@ -54,8 +56,8 @@ public final class HostAddresses {
     }
 
     /// Returns up to 256 addresses of this host's interfaces, sorted. Omits addresses that do not identify this
-    /// host: link-local addresses, keepalived's moving addresses, and the addresses of Panal's interfaces and
-    /// Docker's bridges.
+    /// host: link-local addresses, keepalived's floating IPs, and the addresses of Panal's interfaces and Docker's
+    /// bridges.
     public static List<String> local() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
             return externalAddresses(here).stream()
@@ -68,7 +70,7 @@ public final class HostAddresses {
     }
 
     /// Returns this host's addresses with the interface indexes, in kernel order. Like [#local], omits link-local
-    /// and moving addresses, Panal's interfaces and Docker's bridges.
+    /// addresses, floating IPs, Panal's interfaces and Docker's bridges.
     public static List<Routes.LinkAddress> externalAddresses(Netlink here) throws IOException {
         List<Routes.LinkAddress> all = Routes.addresses(here);
         Set<Integer> outer = Links.list(here).stream()
@@ -84,7 +86,7 @@ public final class HostAddresses {
                 .toList();
     }
 
-    /// Returns whether a local address can identify this node, because keepalived does not move the address
+    /// Returns whether a local address can identify this node; false for a floating IP that keepalived moves
     /// between hosts.
     public static boolean isPermanent(InetAddress address) {
         return !MOVING_ADDRESSES.contains(address);

@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param where the interface's owner, as in `Deviation.where`
 /// @param onLink the additional IPv4 subnets that are reached directly, from the first address
 record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> onLink) {
+    /// The word in drift reports for an interface, address or route that does not exist.
     static final String MISSING = "missing";
 
     HostDevice {
@@ -27,6 +28,7 @@ record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> on
 
     /// A snapshot of the addresses and IPv4 routes in a network namespace.
     record KernelState(List<Routes.LinkAddress> addresses, List<Routes.Destination> routes) {
+        /// Reads the current addresses and routes of the socket's network namespace.
         static KernelState of(Netlink route) throws IOException {
             return new KernelState(Routes.addresses(route), Routes.destinations(route));
         }

@@ -34,36 +34,54 @@ import java.util.stream.Stream;
 final class HostFirewall {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
+    /// Locates the saved firewall state, and the file that permits changes to other firewalls.
     private final Dataplane.Environment environment;
+    /// The rtnetlink socket with which Docker's bridges are listed.
     private final Netlink route;
+    /// The sysctls that Panal has changed, which show whether Panal enabled IP forwarding.
     private final KernelSettings settings;
+    /// Panal's own nftables table, which marks the packets to allow.
     private final FirewallTable table;
+    /// Keeps Panal's accept rule in other programs' chains, such as ufw's.
     private final ForeignFirewalls foreignFirewalls;
+    /// Maintains Panal's zone and policy in firewalld.
     private final Firewalld firewalld;
+    /// The TCP ports on which the daemon listens for other hosts, by function.
     private final Map<Purpose, Integer> listenerPorts = new EnumMap<>(Purpose.class);
+    /// The nodes, interfaces and ports to allow, also stored on disk for daemon restarts.
     private SavedState savedState;
     /// The parsed addresses of the swarm's nodes, from [SavedState#nodes].
     private Set<InetAddress> nodes;
     /// Records whether this daemon has received the list of nodes from a leader.
     private boolean hasOrders;
 
+    /// The interface names of dockerd's bridges on this host, as of the last repair.
     private List<String> dockerBridges = List.of();
-    /// The address families whose forwarding had to be restricted at the last repair; see [#familiesToRestrict].
+    /// The IP versions for which packet forwarding had to be restricted when the firewall was last reconciled.
+    /// Kept to detect a change of [#familiesToRestrict].
     private List<Nftables.Family> restrictedFamilies = List.of();
 
+    /// Indicates that untrusted hosts can use this host as a router. Panal has enabled IP forwarding, but is not
+    /// permitted to restrict forwarding in the firewall.
     private volatile boolean isOpenRouter;
-    /// Records whether the permission to change other programs' firewalls existed at the last repair.
+    /// Records whether the administrator allowed Panal to change other programs' firewalls, as of the last
+    /// firewall reconciliation.
     private boolean isPermitted;
+    /// Indicates that firewalld is active and drops packets by default.
     private boolean hasFirewalld;
     /// Records whether the firewalls have been inspected since this daemon started.
     private boolean isExamined;
+    /// Disables further firewall updates after shutdown.
     private boolean isClosed;
+    /// The firewall chains of other programs that still drop Panal's packets.
     private List<ForeignFirewalls.BlockingChain> blockingChains = List.of();
+    /// The error message of the last firewall check or update, if any.
     private Optional<String> failure = Optional.empty();
+    /// The messages for operators about blocked traffic and failed firewall updates.
     private volatile List<String> problems = List.of();
 
-    /// The firewall inputs that are saved, so that a restarted daemon can keep the firewall open until the
-    /// leader's first orders. The file disappears at reboot, as the overlays do.
+    /// The firewall settings that a restarted daemon uses until the leader sends the desired state. The file
+    /// disappears at reboot, as the overlays do.
     ///
     /// @param tunnels the VXLAN UDP port; empty outside a swarm
     /// @param relayed the published ports whose clients connect to a socket of the daemon
@@ -74,6 +92,7 @@ final class HostFirewall {
             List<String> devices,
             List<HostPortKey> relayed,
             List<String> direct) {
+        /// The firewall state without nodes, interfaces or ports, used if no valid file exists.
         static final SavedState NOTHING = new SavedState(List.of(), Optional.empty(), List.of(), List.of(), List.of());
     }
 
@@ -90,6 +109,7 @@ final class HostFirewall {
         nodes = parseAddresses(savedState.nodes());
     }
 
+    /// Loads the previous daemon's firewall state; returns an empty state if the file is missing or corrupt.
     private static SavedState read(Path file) throws IOException {
         try {
             return Files.exists(file)
@@ -107,6 +127,7 @@ final class HostFirewall {
         return Set.copyOf(texts.stream().flatMap(HostFirewall::parseAddress).toList());
     }
 
+    /// Parses a node's IP address; returns an empty stream for an invalid or wildcard address.
     private static Stream<InetAddress> parseAddress(String text) {
         try {
             return Stream.of(InetAddress.ofLiteral(text)).filter(address -> !address.isAnyLocalAddress());
@@ -138,6 +159,7 @@ final class HostFirewall {
         saveAndApply(new SavedState(savedState.nodes(), savedState.tunnels(), devices, relayed, direct));
     }
 
+    /// Stores the nodes, interfaces and ports to allow on disk, and updates the firewall rules.
     private void saveAndApply(SavedState next) throws IOException {
         if (!next.equals(savedState)) {
             savedState = next;
@@ -177,6 +199,7 @@ final class HostFirewall {
                 savedState.devices(), savedState.direct(), dockers, nodes, forNodes, forAll, savedState.tunnels());
     }
 
+    /// Returns the TCP port of one of the daemon's listeners; empty if the listener is closed.
     private Optional<HostPortKey> listenerPort(Purpose purpose) {
         return Optional.ofNullable(listenerPorts.get(purpose)).map(port -> new HostPortKey(Protocol.TCP, port, ""));
     }
@@ -192,8 +215,9 @@ final class HostFirewall {
         });
     }
 
-    /// Repairs the firewall rules if another program has changed a table, the permission or IP forwarding has
-    /// changed, or the last attempt failed.
+    /// Repairs the host's firewall rules if the rules may be outdated. A repair follows a failed attempt, another
+    /// program's change to a table, a change of IP forwarding, or a change of the administrator's permission to
+    /// open the firewall.
     void check() {
         attempt(() -> {
             boolean hasFailed =
@@ -236,6 +260,7 @@ final class HostFirewall {
         return firewalld.setDesired(hasFirewalld && isPermitted ? Optional.of(desiredOpenings()) : Optional.empty());
     }
 
+    /// Restores Panal's firewall rules, and logs each difference found.
     private void repair() throws IOException {
         try (Deviations findings = Deviations.forDriftRepair()) {
             examine(findings);
@@ -329,6 +354,7 @@ final class HostFirewall {
         return isOpenRouter;
     }
 
+    /// Returns whether a chain is in firewalld's nftables table.
     private static boolean isOfFirewalld(FilterChain chain) {
         return chain.name().table().equals(Firewalld.TABLE);
     }
@@ -348,6 +374,7 @@ final class HostFirewall {
                 .toList();
     }
 
+    /// Rebuilds the messages for operators about blocked traffic and firewall errors, and logs the new messages.
     private void refreshProblems() {
         List<String> found = new ArrayList<>();
         FirewallOpenings desired = desiredOpenings();
@@ -364,6 +391,7 @@ final class HostFirewall {
         problems = List.copyOf(found);
     }
 
+    /// Returns a message with a fix for each foreign chain that drops Panal's packets at a netfilter hook.
     private List<String> blockedTrafficMessages(Nftables.Hook hook, String trafficDescription) {
         return blockingChains.stream()
                 .filter(chain -> chain.hook() == hook)

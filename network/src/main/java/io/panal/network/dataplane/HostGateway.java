@@ -8,6 +8,7 @@ public final class HostGateway {
     /// The value of `host-gateway` for containers that use the host's network.
     public static final String HOST_NETWORK_ADDRESS = "127.0.0.1";
 
+    /// The start of a hosts file line whose address must be replaced with the host's address.
     private static final String KEYWORD = "host-gateway ";
 
     private HostGateway() {}

@@ -21,9 +21,13 @@ public final class HostNetworks {
     /// The interface name of the gateway bridge, Panal's equivalent of `docker_gwbridge`.
     public static final String GATEWAY_DEVICE = HostTable.GATEWAY;
 
+    /// Provides the lock for network changes, the drift checks and the problem list.
     private final Dataplane dataplane;
+    /// The rtnetlink socket in the host's network namespace.
     private final Netlink route;
+    /// The components that manage the host's bridges and macvlan or ipvlan parent interfaces.
     private final TaskAttachments.Devices devices;
+    /// Updates the containers' published ports and DNS names after a network has changed.
     private final TaskAttachments attachments;
 
     HostNetworks(Dataplane dataplane, Netlink route, TaskAttachments.Devices devices, TaskAttachments attachments) {

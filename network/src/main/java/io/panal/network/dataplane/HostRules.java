@@ -58,6 +58,7 @@ final class HostRules {
         inputs.tunnels().ifPresent(port -> addTunnelExceptions(table, port));
     }
 
+    /// Declares the empty nftables maps from published ports to tasks, and the set of ports without tasks.
     private static void addMaps(Nftables table, PortScope scope) {
         Nftables.Type[] port =
                 scope.keyTypes(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new);
@@ -164,6 +165,7 @@ final class HostRules {
                                 Expression.store(Expression.Meta.MARK, FIRST))));
     }
 
+    /// Adds the source NAT rules for tasks' outbound traffic from the gateway bridge and the ingress network.
     private static void addMasquerading(Nftables table) {
         table.chain("leaving", "nat", Nftables.Hook.POSTROUTING, 100);
         for (String device : List.of(HostTable.GATEWAY, HostTable.INGRESS)) {
@@ -177,6 +179,8 @@ final class HostRules {
         }
     }
 
+    /// Adds the rules that let other hosts reach containers only by published ports, and never reach
+    /// `127.0.0.0/8`.
     private static void addFilters(Nftables table) {
         table.chain("loopback", "filter", Nftables.Hook.PREROUTING, -300);
         // Publishing needs the setting route_localnet, which would also let neighbours reach
@@ -236,6 +240,7 @@ final class HostRules {
                 group(Expression.drop()));
     }
 
+    /// Returns the nftables expressions that match packets from `127.0.0.0/8`.
     private static Expression[] fromLoopback() {
         return loopbackAddress(12);
     }

@@ -47,14 +47,21 @@ final class HostTable {
     static final String INGRESS = "panal_ingress";
     /// The interface name of the gateway bridge.
     static final String GATEWAY = "panal_gwbridge";
+    /// The name of the nftables table for published ports and NAT.
     private static final String TABLE = "panal";
+    /// Identifies the nftables table `inet panal` in drift checks.
     static final TableCheck.Table TABLE_ID = new TableCheck.Table(Nftables.Family.INET, TABLE);
 
+    /// The netfilter socket through which the table is read and written.
     private final Netlink netlink;
+    /// The names of the load-balancing chains that already exist in the kernel's table.
     private final Set<String> chains = new HashSet<>();
+    /// The backends of each published port, as last written to nftables.
     private Map<HostPortKey, List<Target>> writtenPorts = new TreeMap<>();
-    /// The inputs of the rules that are in the kernel; empty if the whole table must be rewritten.
+    /// The settings from which the kernel's current nftables rules were generated, kept to detect when the table
+    /// needs rewriting. Empty forces a full rewrite.
     private Optional<RuleInputs> writtenInputs = Optional.empty();
+    /// Indicates that the nftables table has been deleted, and should not exist.
     private boolean isRemoved;
 
     HostTable(Netlink netlink) {
@@ -71,12 +78,13 @@ final class HostTable {
             return address instanceof Inet6Address;
         }
 
+        /// Returns the backend task's IPv4 address; empty for an IPv6-only task.
         Optional<InetAddress> ipv4() {
             return isIpv6Only() ? Optional.empty() : Optional.of(address);
         }
     }
 
-    /// The values, other than published ports, from which the host table's rules are generated.
+    /// The inputs for generating the host's nftables rules, apart from the published ports.
     ///
     /// @param address the source NAT address for clients on this node
     /// @param ingress the ingress network's IPv4 subnets, if this node is attached
@@ -98,6 +106,7 @@ final class HostTable {
             bridges = List.copyOf(bridges);
         }
 
+        /// Returns whether the host has neither a gateway bridge nor a bridge network.
         boolean isEmpty() {
             return gateway.isEmpty() && bridges.isEmpty();
         }
@@ -109,6 +118,7 @@ final class HostTable {
                     .toList();
         }
 
+        /// Returns the IPv4 and IPv6 subnets of the gateway bridge and of all bridge networks.
         List<Cidr> subnets() {
             return Stream.concat(
                             gateway.stream().flatMap(address -> Stream.of(address, Ipv6Aliases.of(address))),
@@ -205,6 +215,7 @@ final class HostTable {
         chains.clear();
     }
 
+    /// Adds the removal of a published port and the port's previous backends to an nftables transaction.
     private static void unpublish(Nftables change, HostPortKey key, List<Target> old) {
         PortScope scope = PortScope.of(key);
         if (old.isEmpty()) {
@@ -221,6 +232,8 @@ final class HostTable {
     /// The names of the load-balancing chains that already exist, and whether new chains need IPv6 rules.
     private record Chains(Set<String> names, boolean ipv6) {}
 
+    /// Adds a published port to an nftables transaction: load-balanced over the targets, or rejecting connections
+    /// without targets.
     private static void publish(Nftables change, HostPortKey key, List<Target> targets, Chains chains) {
         PortScope scope = PortScope.of(key);
         if (targets.isEmpty()) {
@@ -244,7 +257,7 @@ final class HostTable {
         change.goTo(scope.publishedMapName(), key.mapKey(), chain);
     }
 
-    /// Returns the map elements that assign a port's load-balancing slots to targets, by map name.
+    /// Returns the nftables map entries that load-balance a published port over the tasks, by map name.
     private static Map<String, List<Nftables.Element>> slotsByMap(HostPortKey key, List<Target> targets) {
         PortScope scope = PortScope.of(key);
         Map<String, List<Nftables.Element>> slots = new TreeMap<>();
@@ -257,8 +270,9 @@ final class HostTable {
         return slots;
     }
 
-    /// Returns a load-balancing map element per target, for a single address family. The slots of targets that
-    /// lack an address in the family point to the other targets.
+    /// Builds the nftables map elements that load-balance a published port across backends, for one address
+    /// family. There is one element per backend. If a backend has no address in the family, another backend takes
+    /// its place.
     private static List<Nftables.Element> slots(
             HostPortKey key, List<Target> targets, Function<Target, Optional<InetAddress>> family) {
         List<byte[]> able = targets.stream()
@@ -272,7 +286,8 @@ final class HostTable {
                         .toList();
     }
 
-    /// Returns the rule that distributes IPv4 connections round-robin over a port's slots by DNAT.
+    /// Returns the DNAT rule that distributes a published port's IPv4 connections round-robin over the backends.
+    /// `slots` is the number of entries in the port's backend map.
     private static Expression[] balance4(PortScope scope, Protocol protocol, int slots) {
         return all(
                 isFamily(Expression.FAMILY_IPV4),
@@ -282,7 +297,9 @@ final class HostTable {
                         Expression.newDestination(Expression.FAMILY_IPV4, FIRST, SECOND)));
     }
 
-    /// Returns the rule that distributes IPv6 connections round-robin over a port's slots by DNAT.
+    /// Returns the DNAT rule that load-balances a published port's IPv6 connections round-robin.
+    ///
+    /// @param slots the number of entries in the port's backend map
     private static Expression[] balance6(PortScope scope, Protocol protocol, int slots) {
         return all(
                 isFamily(Expression.FAMILY_IPV6),

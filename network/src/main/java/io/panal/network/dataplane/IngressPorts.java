@@ -27,13 +27,20 @@ import java.util.stream.Collectors;
 /// Packets to other ports are dropped rather than rejected, because another node may start using a new port first,
 /// and TCP retries.
 final class IngressPorts {
+    /// The nftables table in a task's namespace that filters connections from the ingress network.
     private static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_ports");
+    /// The nftables priority that lets the port filter see packets before destination NAT.
     private static final int PRIORITY_BEFORE_DNAT = -110;
 
+    /// The network settings of the task whose ports are filtered.
     private final TaskPlan plan;
+    /// The task's interface in the ingress network.
     private final TaskEndpoint endpoint;
+    /// Writes the port filter to nftables in the task's namespace.
     private final SetTable table;
+    /// The task's ports that accept connections from the ingress network.
     private Set<HostPortKey> openPorts = Set.of();
+    /// The open ports, encoded as elements of an nftables set.
     private Set<SetTable.Member> members = Set.of();
 
     IngressPorts(Netlink netfilter, TaskPlan plan, TaskEndpoint endpoint) throws IOException {
@@ -42,6 +49,7 @@ final class IngressPorts {
         table = new SetTable(netfilter, TABLE, this::addRules);
     }
 
+    /// Adds the chain that drops new connections from the ingress network, except to the task's open ports.
     private void addRules(Nftables rules) {
         rules.set("open", Nftables.Type.PROTOCOL, Nftables.Type.PORT);
         // A nat chain sees only the first packet of each connection.
@@ -62,8 +70,9 @@ final class IngressPorts {
         rules.rule("arriving", Expression.drop());
     }
 
-    /// Opens the target ports of the task's service and of the task's host-mode ports, and closes the rest. A task
-    /// that is no longer a backend keeps the previous ports open.
+    /// Updates which of a task's ports are reachable from the ingress network. Opens the target ports of the
+    /// task's service and of the task's host-mode ports, and closes the rest. A task removed from load balancing
+    /// keeps the previous ports open, because other nodes may not know of the removal yet.
     ///
     /// @param servicePorts the ports to which nodes send the service's connections
     void reconcile(Set<HostPortKey> servicePorts, OverlayNetwork ingress, Deviations findings) throws IOException {

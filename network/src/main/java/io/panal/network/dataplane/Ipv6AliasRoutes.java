@@ -19,16 +19,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Makes tasks' [IPv6 aliases][Ipv6Aliases] reachable from the host: through `panal_ingress` for all tasks in the
-/// ingress network, and through `panal_gwbridge` for local tasks with host ports.
+/// Configures the host's routes for forwarding IPv6 clients to tasks, at the tasks'
+/// [derived IPv6 addresses][Ipv6Aliases]. Tasks in the ingress network are reached through `panal_ingress`, and
+/// local tasks with host ports through `panal_gwbridge`.
 final class Ipv6AliasRoutes {
+    /// The rtnetlink socket in the host's network namespace.
     private final Netlink host;
+    /// Sets the sysctls that enable IPv6 on Panal's interfaces.
     private final KernelSettings settings;
+    /// Enables IPv6 forwarding on the host.
     private final Ipv6Forwarding forwarding;
-    /// The alias addresses that have neighbour entries, by interface name.
+    /// The tasks' derived IPv6 addresses that already have an entry in the host's neighbour table, by interface
+    /// name.
     private final Map<String, Set<InetAddress>> configuredNeighbours = new HashMap<>();
 
-    /// The ingress subnets whose alias routes have been added, by interface index.
+    /// The ingress subnets for which the host already has routes to the tasks' derived IPv6 addresses, by
+    /// interface index.
     private Map<Integer, List<Cidr>> routedSubnets = Map.of();
 
     Ipv6AliasRoutes(Netlink host, KernelSettings settings, Ipv6Forwarding forwarding) {
@@ -37,8 +43,9 @@ final class Ipv6AliasRoutes {
         this.forwarding = forwarding;
     }
 
-    /// Configures IPv6 addresses, routes and neighbour entries on `panal_ingress` and `panal_gwbridge`. Changes
-    /// nothing if the ingress network has no IPv6 aliases.
+    /// Sets up the host to forward IPv6 clients of published ports to tasks. Configures IPv6 addresses, routes and
+    /// neighbour entries on `panal_ingress` and `panal_gwbridge`. Changes nothing if the ingress network's tasks
+    /// have no extra IPv6 addresses for this purpose.
     ///
     /// @param gateway the gateway bridge's address; empty without a gateway bridge
     void reconcile(Optional<OverlayNetwork> ingress, Optional<Cidr> gateway, List<TaskPlan> plans, Deviations findings)
@@ -73,8 +80,8 @@ final class Ipv6AliasRoutes {
         }
     }
 
-    /// Adds routes to the IPv6 aliases of the additional ingress subnets. The kernel adds only the route to the
-    /// subnet of the host's own alias.
+    /// Makes tasks in the additional ingress subnets reachable over IPv6. Adds a route to the IPv6 range derived
+    /// from each IPv4 subnet. The kernel adds a route only for the subnet of the host's own address.
     private void addRoutes(Cidr hostAddress, List<Cidr> subnets) throws IOException {
         Optional<Links.Link> link = subnets.isEmpty() ? Optional.empty() : Links.find(host, HostTable.INGRESS);
         if (link.isEmpty() || routedSubnets.equals(Map.of(link.get().index(), subnets))) {
@@ -88,7 +95,8 @@ final class Ipv6AliasRoutes {
         routedSubnets = Map.of(link.get().index(), subnets);
     }
 
-    /// Adds the host's neighbour entry for the IPv6 alias of a new local task in the ingress network.
+    /// Makes a new local task in the ingress network reachable from the host over IPv6. Adds a neighbour entry for
+    /// the task's IPv6 alias, an address derived from the task's IPv4 address.
     void addTask(InetAddress task) throws IOException {
         Optional<Links.Link> link = Links.find(host, HostTable.INGRESS);
         if (link.isPresent()) {
@@ -98,8 +106,9 @@ final class Ipv6AliasRoutes {
         }
     }
 
-    /// Gives an interface the host's IPv6 alias, and a permanent neighbour entry for each endpoint, because tasks
-    /// do not respond to neighbour discovery for aliases.
+    /// Lets the host reach tasks through this interface at the extra IPv6 addresses that serve published ports.
+    /// Adds the host's own such address to the interface. Also adds a permanent neighbour entry for each task,
+    /// because tasks ignore neighbour discovery for these addresses.
     private void reconcileDevice(String device, Cidr hostAddress, Set<InetAddress> endpoints, Deviations findings)
             throws IOException {
         Optional<Links.Link> link = Links.find(host, device);
@@ -113,8 +122,9 @@ final class Ipv6AliasRoutes {
         }
     }
 
-    /// Updates an interface's neighbour entries to the given aliases. Reports a missing entry only if previously
-    /// configured, because tasks start and stop between two checks.
+    /// Makes the tasks' extra IPv6 addresses for published ports (`aliases`) reachable, by updating an interface's
+    /// neighbour entries. Reports a missing entry only if previously configured, because tasks start and stop
+    /// between two checks.
     private void reconcileNeighbours(Links.Link link, Set<InetAddress> aliases, Deviations findings)
             throws IOException {
         NeighbourEntries entries = new NeighbourEntries(host, "node");

@@ -14,11 +14,16 @@ import java.util.Optional;
 /// A forwarding host ignores router advertisements by default. So each interface that accepts advertisements is
 /// first switched to `accept_ra=2`, as are interfaces that appear later.
 final class Ipv6Forwarding {
+    /// The sysctl that enables IPv6 forwarding on all interfaces.
     static final KernelSettings.Setting FORWARDING = new KernelSettings.Setting("ipv6/conf/all/forwarding", "1");
+    /// The `accept_ra` value that ignores router advertisements once forwarding is enabled.
     private static final String ACCEPT_RA_UNLESS_FORWARDING = "1";
+    /// The `accept_ra` value that accepts router advertisements even with forwarding enabled.
     private static final String ACCEPT_RA_ALWAYS = "2";
 
+    /// The rtnetlink socket with which the host's interfaces are listed.
     private final Netlink host;
+    /// Sets the host's sysctls, and saves the previous values.
     private final KernelSettings settings;
 
     Ipv6Forwarding(Netlink host, KernelSettings settings) {

@@ -42,16 +42,24 @@ import java.util.stream.Stream;
 /// Tracks the tasks attached to networks on this node, and keeps each task's service load balancing and DNS names
 /// up to date.
 final class LocalTasks implements Closeable {
+    /// The embedded DNS server that containers reach at 127.0.0.11.
     private final Resolver resolver;
+    /// The mechanism that sends a task's replies back through the node where the connection arrived.
     private final ReplyRouting replyRouting;
+    /// The tasks whose network namespaces are ready, by task ID.
     private final Map<String, Task> tasks = new LinkedHashMap<>();
     /// The plans of the tasks whose namespaces are still being created, by task ID.
     private final Map<String, TaskPlan> preparing = new HashMap<>();
+    /// Computes the backends of each service's virtual IP, for load balancing.
     private final VirtualAddresses services = new VirtualAddresses();
+    /// Terminates connections to removed tasks, and deletes stale conntrack entries.
     private final StaleConnectionCleaner connectionCleaner = new StaleConnectionCleaner();
+    /// The current DNS records of services and containers.
     private NameTable names = NameTable.EMPTY;
+    /// The task behind each IP address at the previous reconciliation, kept to detect removed tasks.
     private Map<Endpoint, EndpointOwner> lastEndpoints = Map.of();
-    /// Records whether the connections that predate this daemon have been checked for removed endpoints.
+    /// Records that the one-time search for stale connections after a daemon restart has run. The search finds
+    /// earlier connections to endpoints that no longer exist.
     private boolean hasCheckedInheritedConnections;
 
     /// The previous daemon's DNS records, which are served until the first desired state arrives.
@@ -66,6 +74,7 @@ final class LocalTasks implements Closeable {
 
     /// An attached task's network plan, open namespace and load-balancing table.
     private record Task(TaskPlan plan, TaskNamespace namespace, ServiceTable services) {
+        /// Returns a handle for the conntrack table in the task's network namespace.
         StaleConnectionCleaner.ConntrackTable conntrackTable() {
             return new StaleConnectionCleaner.ConntrackTable(namespace.netfilter(), namespace.namespace(), false);
         }
@@ -81,6 +90,7 @@ final class LocalTasks implements Closeable {
         return Stream.concat(readyPlans().stream(), preparing.values().stream()).toList();
     }
 
+    /// Returns the network settings of the tasks whose namespaces are fully set up.
     List<TaskPlan> readyPlans() {
         return tasks.values().stream().map(Task::plan).toList();
     }
@@ -109,11 +119,12 @@ final class LocalTasks implements Closeable {
                 .collect(Collectors.toSet());
     }
 
-    /// Returns the plans of the tasks whose namespaces are still being created.
+    /// Returns the network settings of the tasks whose network namespaces are still being created.
     List<TaskPlan> pendingPlans() {
         return List.copyOf(preparing.values());
     }
 
+    /// Returns whether a task's network namespace is ready or being created.
     boolean contains(String taskId) {
         return tasks.containsKey(taskId) || preparing.containsKey(taskId);
     }
@@ -134,6 +145,7 @@ final class LocalTasks implements Closeable {
         serveDns(plan, namespace);
     }
 
+    /// Registers a task's DNS sockets, networks and upstream servers with the embedded resolver.
     private void serveDns(TaskPlan plan, TaskNamespace namespace) {
         List<String> networks =
                 plan.endpoints().stream().map(TaskEndpoint::networkId).toList();
@@ -178,6 +190,7 @@ final class LocalTasks implements Closeable {
         }
     }
 
+    /// Returns a task's open network namespace; empty unless the task is fully attached.
     Optional<TaskNamespace> namespace(String taskId) {
         return Optional.ofNullable(tasks.get(taskId)).map(Task::namespace);
     }
@@ -201,8 +214,8 @@ final class LocalTasks implements Closeable {
         return hasChanged;
     }
 
-    /// Reconciles each task's namespace with the task's plan. If a service table differs, the next
-    /// [#reconcileServices] rewrites the whole table.
+    /// Checks and repairs the network configuration in each task's namespace. If a task's nftables table for load
+    /// balancing has drifted, the next [#reconcileServices] rewrites the whole table.
     ///
     /// @param outboundRoutes the function that returns a task's default routes
     void reconcileNamespaces(
@@ -230,6 +243,7 @@ final class LocalTasks implements Closeable {
         }
     }
 
+    /// Rebuilds the DNS records of all services and containers, and passes the records to the embedded resolver.
     void updateDnsNames(Optional<NetworkState> state, List<HostNetwork> hostNetworks) {
         names = names.next(state.map(NetworkState::overlays).orElse(List.of()), hostNetworks, plans());
         previousNames = state.isPresent() ? SavedDnsNames.NONE : previousNames;
@@ -259,6 +273,8 @@ final class LocalTasks implements Closeable {
         }
     }
 
+    /// Writes the service VIPs and backends into one task's namespace, and deletes conntrack entries that bypass a
+    /// newly available VIP.
     private void reconcileServices(
             Map<String, ServiceBackends> byNetwork, BackendChains.DifferenceCache differences, Task task)
             throws IOException {
@@ -274,8 +290,8 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Deletes stale UDP conntrack entries of published ports that have just gained a first task. A restored copy
-    /// of the host's table may have redirected clients to tasks that no longer exist.
+    /// Deletes stale UDP conntrack entries when published ports get their first backend task. Such entries may
+    /// point to tasks that no longer exist, if an old copy of the host's nftables table was restored.
     ///
     /// @param servers the addresses of the tasks behind all ports
     /// @param host the host's conntrack table
@@ -299,7 +315,8 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Configures the [IPv6 alias][Ipv6Aliases] in the namespace of each task that IPv6 clients can reach.
+    /// Gives each task that IPv6 clients can reach an [IPv6 alias][Ipv6Aliases], an address derived from the
+    /// task's IPv4 address.
     ///
     /// @param wereReenabled whether the aliases are enabled again after an interruption
     void configureAliases(
@@ -319,8 +336,8 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Gives each task behind a published port a route to every entry node, the node where a client's connection
-    /// arrives, if replies need such routes ([ReplyRouting#ROUTES]).
+    /// Adds routes to each task behind a published port, so that replies return through the node where the
+    /// connection arrived. Only [ReplyRouting#ROUTES] needs these routes.
     void reconcileReplyRoutes(NetworkState state, List<String> problems) {
         state.ingress().ifPresent(ingress -> addIngressSubnetRoutes(ingress, problems));
         if (replyRouting == ReplyRouting.HOOK || state.ingress().isEmpty()) {
@@ -342,8 +359,9 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Adds routes for all ingress subnets to the tasks that serve only the HTTP proxy. The ingress network can
-    /// grow, and proxies on nodes in the new subnets need responses too.
+    /// Ensures that local tasks can respond to the HTTP proxy of any node, even after the ingress network has
+    /// gained subnets. Adds IP routes for all ingress subnets to the tasks that use that network only for the
+    /// proxy.
     private void addIngressSubnetRoutes(OverlayNetwork ingress, List<String> problems) {
         List<Cidr> subnets = ingress.subnets().stream()
                 .map(subnet -> Cidr.of(subnet.cidr()))
@@ -413,8 +431,8 @@ final class LocalTasks implements Closeable {
                         .toList();
     }
 
-    /// Returns a predicate for the overlay's addresses that have no endpoint. Endpoints at these addresses may
-    /// have disappeared while no daemon was running.
+    /// Returns a predicate that matches the unused IP addresses in an overlay's subnets. Such an address may have
+    /// belonged to an endpoint that was removed while no daemon was running.
     private static Predicate<InetAddress> unassignedAddressFilter(OverlayNetwork overlay, Set<Endpoint> endpoints) {
         List<Cidr> subnets =
                 overlay.subnets().stream().map(subnet -> Cidr.of(subnet.cidr())).toList();
@@ -472,6 +490,8 @@ final class LocalTasks implements Closeable {
     /// @param task the task ID; empty if unknown
     /// @param isOnHostBridge whether the endpoint is in a host-local network or on the gateway bridge
     private record EndpointOwner(String task, boolean isOnHostBridge) {
+        /// The placeholder recorded as the owner of a task's IP address outside the overlays: in a host-local
+        /// network or on the gateway bridge.
         static final EndpointOwner ON_HOST_BRIDGE = new EndpointOwner("", true);
 
         /// Returns whether the address has passed to a different task. False if either task is unknown.

@@ -9,9 +9,13 @@ import java.util.List;
 /// Tracks the kernel's change notifications for a network namespace. [#hasChanged] reports changes to the periodic
 /// drift check, and [#reconcileIfChanged] skips comparisons while nothing has changed.
 final class NamespaceChanges implements Closeable {
+    /// The netlink subscription to changes in the network namespace.
     private final KernelNotifications notifications;
+    /// Indicates a change in the namespace that [#hasChanged] has not returned yet.
     private boolean hasUnreportedChange;
+    /// The desired state of the last successful reconciliation, kept to skip an identical run.
     private List<?> lastReconciledState = List.of();
+    /// Indicates that the kernel has reported no change in the namespace since the last reconciliation.
     private boolean isUnchanged;
 
     NamespaceChanges(KernelNotifications notifications) {
@@ -24,8 +28,8 @@ final class NamespaceChanges implements Closeable {
         /// Compares the kernel's configuration with the desired state, and repairs the differences.
         void run() throws IOException;
     }
-    /// Runs a comparison, unless both the desired state and the namespace are unchanged since the last successful
-    /// run. A deep check always runs the comparison.
+    /// Checks a network namespace against the desired state, by running `comparison`. Skips the check if neither
+    /// the namespace nor the desired state has changed since the last success, unless a deep check is requested.
     ///
     /// @param problemMessages the list to which the comparison adds a message for each problem
     void reconcileIfChanged(List<?> desired, List<String> problemMessages, Deviations findings, Comparison comparison)
@@ -62,6 +66,7 @@ final class NamespaceChanges implements Closeable {
         isUnchanged = true;
     }
 
+    /// Consumes the pending netlink notifications, and marks the namespace as changed if there were any.
     private void drainNotifications() throws IOException {
         if (notifications.hasChanged()) {
             hasUnreportedChange = true;

@@ -25,20 +25,24 @@ record NeighbourEntries(Netlink netlink, String where) {
 
     /// A netlink request that adds or removes a neighbour or FDB entry.
     ///
-    /// @param desired the description of the desired entry, for deviation reports
+    /// @param desired the description of the desired entry, for reporting that the kernel's state differed
     record Change(String desired, NetlinkMessage message, boolean isRemoval) {
+        /// Wraps a netlink request that adds a neighbour or FDB entry; `desired` describes the entry for
+        /// reports.
         static Change addition(String desired, NetlinkMessage message) {
             return new Change(desired, message, false);
         }
 
+        /// Wraps a netlink request that deletes a neighbour or FDB entry.
         static Change removal(NetlinkMessage message) {
             return new Change("none", message, true);
         }
     }
 
-    /// Reports a group of entry changes as a single deviation, and applies the changes if repairs are enabled.
+    /// Reports the neighbour or FDB entries that differ from the desired state, and corrects the entries if
+    /// repairs are enabled. All entries appear in a single finding.
     ///
-    /// @param changes the changes, keyed by a description of the actual state
+    /// @param changes the corrections, keyed by a description of the actual state
     void apply(String entryKind, SortedMap<String, Change> changes, Deviations findings) throws IOException {
         String found = Deviations.summary(List.copyOf(changes.keySet()));
         String asDesired = Deviations.summary(
@@ -54,6 +58,7 @@ record NeighbourEntries(Netlink netlink, String where) {
         }
     }
 
+    /// Sends netlink requests to the kernel in batches of 300.
     void send(List<NetlinkMessage> messages) throws IOException {
         for (int from = 0; from < messages.size(); from += NETLINK_BATCH_SIZE) {
             netlink.send(messages.subList(from, Math.min(messages.size(), from + NETLINK_BATCH_SIZE)));

@@ -31,10 +31,15 @@ final class NodePorts implements Closeable {
     /// The address used as the node's address in NAT rules while the node is not in a swarm.
     private static final String FALLBACK_NODE_ADDRESS = "127.0.0.1";
 
+    /// Holds a socket on each published port, so that no other program can bind the port.
     private final PortReservations reservations;
+    /// The host's nftables table, which redirects published ports to tasks.
     private final HostTable table;
+    /// The gateway bridge, whose subnet needs NAT rules.
     private final GatewayBridge gateway;
+    /// The host's bridge networks, which need NAT and filter rules.
     private final Bridges bridges;
+    /// Opens the host's firewalls for container traffic and for ports that the daemon relays.
     private final HostFirewall firewall;
 
     NodePorts(
@@ -118,6 +123,7 @@ final class NodePorts implements Closeable {
         return Set.of();
     }
 
+    /// Returns the ingress network's subnets, beginning with the subnet of this host's address.
     private static List<Cidr> subnets(OverlayNetwork ingress) {
         return Stream.concat(
                         ingress.hostAddress().map(cidr -> Cidr.of(cidr).network()).stream(),
@@ -142,8 +148,9 @@ final class NodePorts implements Closeable {
         return ports;
     }
 
-    /// Returns the task addresses for the ports that the userspace relay cannot reach through the same port of
-    /// 127.0.0.1.
+    /// Returns the task addresses to which the userspace port relay must connect directly, by published port.
+    /// These ports have a specific IPv6 address or an IPv6-only task, so relaying to the same port of 127.0.0.1
+    /// does not work.
     private static Map<HostPortKey, List<InetSocketAddress>> directRelayTargets(
             Map<HostPortKey, List<HostTable.Target>> desired) {
         Map<HostPortKey, List<InetSocketAddress>> relayed = new TreeMap<>();
@@ -159,12 +166,15 @@ final class NodePorts implements Closeable {
         return relayed;
     }
 
+    /// Returns the tasks behind a port of the routing mesh; with `hasAliases`, each also has a derived IPv6
+    /// address.
     private static List<HostTable.Target> targets(OverlayNetwork.Published port, boolean hasAliases) {
         return port.backends().stream()
                 .map(ip -> target(InetAddress.ofLiteral(ip), port.targetPort(), hasAliases))
                 .toList();
     }
 
+    /// Builds one backend of a published port; with `hasAlias`, an IPv4 task also gets a derived IPv6 address.
     private static HostTable.Target target(InetAddress address, int port, boolean hasAlias) {
         if (address instanceof Inet6Address) {
             return new HostTable.Target(address, port, Optional.of(address));
@@ -172,6 +182,7 @@ final class NodePorts implements Closeable {
         return new HostTable.Target(address, port, hasAlias ? Optional.of(Ipv6Aliases.of(address)) : Optional.empty());
     }
 
+    /// Maps each host-mode port of a task to the container's address and port.
     private Map<HostPortKey, List<HostTable.Target>> hostPortTargets(TaskPlan plan, Optional<OverlayNetwork> ipv6) {
         boolean hasAlias = ipv6.filter(mesh -> plan.gatewayAddress().isPresent()
                         || plan.endpointOn(mesh.id()).isPresent())
@@ -210,9 +221,10 @@ final class NodePorts implements Closeable {
         }
     }
 
-    /// Reserves the desired ports that other programs have released. The next [#reconcile] redirects these ports.
+    /// Retries binding the published ports that other programs had occupied. The next [#reconcile] redirects the
+    /// newly bound ports to the containers.
     ///
-    /// @return whether any port was reserved
+    /// @return whether any port was bound
     boolean reserveFreed() throws IOException {
         return reservations.reserveFreed();
     }

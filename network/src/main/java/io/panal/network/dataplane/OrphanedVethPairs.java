@@ -19,13 +19,15 @@ import java.util.Set;
 /// The kernel normally removes the pairs in batches together with the namespace. A pair remains if a process still
 /// runs in the namespace.
 final class OrphanedVethPairs {
+    /// The time that the kernel gets to remove an ended task's veth pair before Panal deletes the pair.
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
     /// The minimum time between two searches for orphans. Each search lists all veth pairs, and starting tasks
     /// trigger many requests per second.
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-    /// The time since each orphan was first found, by interface name.
+    /// Times the grace period before a veth pair without a task is removed, by interface name.
     private final Map<String, Stopwatch> firstSeen = new HashMap<>();
+    /// The time since the last search for orphaned veth pairs; empty before the first search.
     private Optional<Stopwatch> sinceLastSweep = Optional.empty();
 
     /// Removes the veth pairs that have been orphaned for five seconds. Runs at most once per second.
@@ -43,6 +45,7 @@ final class OrphanedVethPairs {
         sweep(overlays, bridges, plans, Duration.ZERO);
     }
 
+    /// Deletes the veth pairs that have belonged to no task for at least `timeout`.
     private void sweep(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans, Duration timeout)
             throws IOException {
         Set<String> known = new HashSet<>(Set.of(Overlays.INGRESS_PORT));
@@ -63,11 +66,13 @@ final class OrphanedVethPairs {
         firstSeen.keySet().retainAll(seen);
     }
 
+    /// Returns the bridge ports whose interface names are not in `known`.
     private static List<Links.Link> findOrphans(List<Links.Link> ports, Set<String> known) {
         return ports.stream().filter(port -> !known.contains(port.name())).toList();
     }
 
-    /// Returns the orphans first seen at least `timeout` ago, and starts the timer for new orphans.
+    /// Selects the veth pairs to delete, which have belonged to no task for at least `timeout`. Starts the timer
+    /// for each newly found pair.
     private List<Links.Link> overdue(List<Links.Link> orphans, Duration timeout) {
         List<Links.Link> overdue = new ArrayList<>();
         for (Links.Link orphan : orphans) {

@@ -32,23 +32,34 @@ import java.util.Set;
 /// The overlay's frames bypass the host's firewall and routes. There is no MAC learning or flooding: each remote
 /// endpoint has permanent FDB and neighbour entries, with a MAC derived from the IP address.
 final class OverlayBridge implements Closeable {
+    /// The name of the bridge interface in an overlay's namespace.
     private static final String BRIDGE = "br0";
+    /// The name of the interface that leads to other nodes: VXLAN, or TAP in an encrypted overlay.
     private static final String TUNNEL = "vx0";
+    /// The names of the overlay's bridge and tunnel interfaces, as opposed to tasks' veth pairs.
     private static final Set<String> INFRASTRUCTURE_DEVICES =
             Set.of(BRIDGE, TUNNEL, DirectTunnel.VXLAN_DEVICE, DirectTunnel.IPSEC_DEVICE);
+    /// The word in drift reports for an interface or key that does not exist.
     private static final String MISSING = "missing";
+    /// The interface index of `lo` in every network namespace.
     private static final int LOOPBACK_INDEX = 1;
 
+    /// The dedicated network namespace that holds the overlay's bridge and tunnel.
     private final NetworkNamespace namespace;
     /// A routing netlink socket in the overlay's namespace.
     private final Netlink inside;
+    /// The netlink socket for nftables in the overlay's namespace.
     private final Netlink netfilter;
+    /// Detects changes of interfaces and forwarding entries in the overlay's namespace.
     private final NamespaceChanges changes;
     /// The nodes reached through the IPsec tunnel, as of the last applied desired state. Nodes negotiate IPsec
     /// independently of the leader, so a later difference does not count as drift.
     private Set<InetAddress> directPeers = Set.of();
+    /// The nftables table that restricts tasks to the assigned source addresses; empty until first used.
     private Optional<SetTable> antiSpoofingTable = Optional.empty();
+    /// The overlay's MTU in bytes; 0 before the first reconciliation.
     private int mtu;
+    /// The VNI, MTU and underlay last applied to the kernel; empty if a full comparison is needed.
     private Optional<DeviceConfiguration> appliedConfiguration = Optional.empty();
     /// The node address of each remote endpoint, as last written to the FDB.
     private Map<InetAddress, InetAddress> appliedPeers = Map.of();
@@ -62,6 +73,7 @@ final class OverlayBridge implements Closeable {
 
     /// The netlink sockets that are opened inside the overlay's namespace.
     private record Sockets(Netlink route, Netlink netfilter, KernelNotifications notifications) {
+        /// Opens the route, netfilter and notification sockets in the calling thread's network namespace.
         static Sockets openHere() throws IOException {
             return new Sockets(Netlink.routeHere(), Netlink.netfilterHere(), KernelNotifications.ofForwardingHere());
         }
@@ -90,7 +102,8 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    /// The inputs of the bridge and tunnel setup. A change requires a full comparison with the kernel.
+    /// The settings of an overlay's bridge and VXLAN interface. When a setting changes, the kernel's configuration
+    /// must be checked in full.
     private record DeviceConfiguration(int vni, int mtu, Underlay underlay) {}
 
     /// Opens the overlay whose network namespace is mounted at `path`, creating the namespace if missing.
@@ -289,6 +302,7 @@ final class OverlayBridge implements Closeable {
         return tunnel;
     }
 
+    /// Recreates the overlay's interface to other nodes: VXLAN, or TAP if the overlay is encrypted.
     private void createTunnel(OverlayNetwork desired, Underlay underlay) throws IOException {
         inside.send(Links.remove(TUNNEL));
         if (desired.keys().isPresent()) {
@@ -304,6 +318,7 @@ final class OverlayBridge implements Closeable {
         }
     }
 
+    /// Creates the error for a VXLAN ID or UDP port that another program already uses.
     private static IOException vxlanConflictError(OverlayNetwork desired, Underlay underlay, KernelException refused) {
         return new IOException(
                 "another program on this node, such as dockerd in a swarm, uses VXLAN id %d or UDP port %d: `ip -d link show type vxlan` and `ss -lunp 'sport = :%2$d'` show which; a swarm created with another --data-path-port avoids the conflict"
@@ -311,6 +326,8 @@ final class OverlayBridge implements Closeable {
                 refused);
     }
 
+    /// Reports an interface that is not a port of the overlay's bridge, and attaches the interface if repairs are
+    /// enabled.
     private void ensureAttachedToBridge(String where, Links.Link port, Links.Link bridge, Deviations findings)
             throws IOException {
         boolean isPort = port.master() == bridge.index();
@@ -339,6 +356,8 @@ final class OverlayBridge implements Closeable {
         changes.reconcileIfChanged(pairs, problems, findings, () -> compareVethPairs(pairs, problems, findings));
     }
 
+    /// Checks that the kernel has the desired veth pairs and FDB entries for this node's overlay endpoints.
+    /// Repairs any differences if `findings` is in repair mode.
     private void compareVethPairs(List<VethPair> pairs, List<String> problems, Deviations findings) throws IOException {
         Optional<Links.Link> bridge = Links.find(inside, BRIDGE);
         if (bridge.isEmpty() || pairs.isEmpty()) {
@@ -367,8 +386,8 @@ final class OverlayBridge implements Closeable {
         return links;
     }
 
-    /// Returns the addresses whose bridge FDB entry points to any of the given veth pairs. Tasks in the same
-    /// service slot share an entry.
+    /// Returns the task IP addresses that the bridge can reach through the given veth pairs, according to the
+    /// forwarding database (FDB). Tasks in the same service slot share an FDB entry.
     private Set<InetAddress> addressesWithEntry(List<VethPair> pairs, Map<String, Links.Link> links)
             throws IOException {
         Map<Integer, List<Neighbours.FdbEntry>> entries = Neighbours.fdbEntries(inside);
@@ -385,8 +404,9 @@ final class OverlayBridge implements Closeable {
         return addresses;
     }
 
-    /// Points the FDB entry of a shared address to the first of the given veth pairs, unless the entry already
-    /// points to any of these pairs.
+    /// Redirects the traffic for a removed task's IP address to the replacement task with the same address.
+    /// `sharers` are the veth pairs with that address. The first pair gets the bridge's FDB entry, unless any pair
+    /// already has the entry.
     void handOver(List<VethPair> sharers) throws IOException {
         Map<String, Links.Link> links = linksByName();
         Links.Link port = links.get(sharers.getFirst().port());
@@ -396,6 +416,7 @@ final class OverlayBridge implements Closeable {
         }
     }
 
+    /// Reports a missing veth pair, and creates the pair if repairs are enabled.
     private void create(VethPair pair, Deviations findings) throws IOException {
         if (findings.report(pair.owner(), "interface " + pair.device(), MISSING, Deviations.PRESENT)) {
             try (OpenDescriptor into = pair.namespace().open()) {
@@ -404,6 +425,7 @@ final class OverlayBridge implements Closeable {
         }
     }
 
+    /// Ensures that an existing veth pair is attached to the bridge, is up, and has the overlay's MTU.
     private void reconcilePort(VethPair pair, Links.Link port, Links.Link bridge, Deviations findings)
             throws IOException {
         ensureAttachedToBridge(pair.owner(), port, bridge, findings);
@@ -432,6 +454,7 @@ final class OverlayBridge implements Closeable {
         }
     }
 
+    /// Reports and adds the bridge's FDB entry for a local task's MAC, unless the entry `exists`.
     private void ensureFdbEntry(VethPair pair, Links.Link port, boolean exists, Deviations findings)
             throws IOException {
         String mac = NeighbourEntries.mac(pair.address());
@@ -488,6 +511,7 @@ final class OverlayBridge implements Closeable {
                 .toList();
     }
 
+    /// Deletes the veth pairs of the given bridge ports.
     void disconnect(List<Links.Link> ports) throws IOException {
         inside.send(Links.removeAll(ports.stream().map(Links.Link::index).toList()));
     }

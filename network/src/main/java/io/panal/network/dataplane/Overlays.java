@@ -37,24 +37,32 @@ final class Overlays implements Closeable {
     /// The name of the bridge end of the veth pair that connects the host to the ingress network.
     static final String INGRESS_PORT = "host";
 
+    /// The sysctls that `panal_ingress` needs to forward connections from published ports.
     private static final List<KernelSettings.Setting> INGRESS_SYSCTLS = List.of(
             new KernelSettings.Setting("ipv4/conf/" + HostTable.INGRESS + "/route_localnet", "1"),
             new KernelSettings.Setting("ipv4/conf/" + HostTable.INGRESS + "/rp_filter", "0"),
             new KernelSettings.Setting("ipv4/conf/" + HostTable.INGRESS + "/forwarding", "1"));
 
     private static final System.Logger LOG = System.getLogger(Overlays.class.getName());
+    /// Caps the MTU assumed between nodes, because the loopback interface reports a much larger MTU.
     private static final int UNDERLAY_MTU_MAX = 9000;
     /// The minimum link MTU that IPv6 requires (RFC 8200, section 5).
     private static final int IPV6_MTU_MIN = 1280;
 
+    /// The MTU assumed between nodes if the node's interface cannot be found.
     private static final int ETHERNET_MTU = 1500;
     /// An arbitrary port for connecting a UDP socket that only looks up a route.
     private static final int ANY_PORT = 9;
 
+    /// Locates the host's network namespace and the directory of the overlays' namespaces.
     private final Dataplane.Environment environment;
+    /// The rtnetlink socket in the host's network namespace.
     private final Netlink route;
+    /// Sets the sysctls of the host's ingress interface.
     private final KernelSettings settings;
+    /// Transports the frames of encrypted overlays between nodes.
     private final EncryptedNetworks encrypted;
+    /// The overlays that are set up on this host, by network ID.
     private final Map<String, OverlayBridge> bridges = new HashMap<>();
     /// The error message of each overlay that failed in the last reconciliation, by network ID.
     private final Map<String, String> setupErrors = new HashMap<>();
@@ -98,6 +106,8 @@ final class Overlays implements Closeable {
         }
     }
 
+    /// Sets this node's address and port for encrypted overlays, or stops the encryption if no overlay is
+    /// encrypted.
     private void reconcileEncryption(NetworkState desired, OverlayBridge.Underlay underlay) throws IOException {
         if (desired.overlays().stream().allMatch(overlay -> overlay.keys().isEmpty())) {
             encrypted.close();
@@ -107,10 +117,12 @@ final class Overlays implements Closeable {
         encrypted.setLocal(new EncryptionLink.LocalEndpoint(advertised, underlay.address(), desired.encryptionPort()));
     }
 
+    /// Formats the message for operators about an overlay that could not be set up.
     private static String failureMessage(OverlayNetwork overlay, IOException failure) {
         return "network %s is not usable on this node: %s".formatted(overlay.name(), failure.getMessage());
     }
 
+    /// Determines the source address, UDP port and MTU for tunnels to other nodes.
     private OverlayBridge.Underlay underlay(NetworkState desired) throws IOException {
         InetAddress address = InetAddress.ofLiteral(desired.nodeAddress());
         Routes.LinkAddress source = sourceAddress(address)
@@ -133,8 +145,8 @@ final class Overlays implements Closeable {
         }
     }
 
-    /// Finds the interface address for tunnel packets: the node's address, or, if a NAT gateway has that address,
-    /// the source address of the route to the gateway.
+    /// Finds the local interface address for tunnel packets. If a NAT gateway has the node's address, uses the
+    /// source address of the route to the gateway.
     private Optional<Routes.LinkAddress> sourceAddress(InetAddress address) throws IOException {
         List<Routes.LinkAddress> all = Routes.addresses(route);
         return all.stream()
@@ -156,6 +168,7 @@ final class Overlays implements Closeable {
         }
     }
 
+    /// Deletes the overlays that are no longer desired and have no local task.
     private void removeObsoleteOverlays(NetworkState desired, List<TaskPlan> plans) throws IOException {
         Set<String> keep = new HashSet<>();
         desired.overlays().forEach(overlay -> keep.add(fileName(overlay)));
@@ -170,6 +183,8 @@ final class Overlays implements Closeable {
         }
     }
 
+    /// Creates or repairs one overlay's namespace, bridge and tunnel, and the host's interface for the ingress
+    /// network.
     private void reconcileOverlay(
             OverlayNetwork overlay, OverlayBridge.Underlay underlay, LocalTasks tasks, Deviations findings)
             throws IOException {
@@ -224,6 +239,7 @@ final class Overlays implements Closeable {
         return hasChanged;
     }
 
+    /// Formats an interface's alias and MTU for a drift report.
     private static String describeInterface(String alias, int mtu) {
         return "%s mtu %d".formatted(alias.isEmpty() ? "without an alias" : alias, mtu);
     }
@@ -289,10 +305,12 @@ final class Overlays implements Closeable {
         return bridges.containsKey(networkId) || setupErrors.containsKey(networkId);
     }
 
+    /// Returns an overlay's bridge; empty if the overlay is not set up on this host.
     Optional<OverlayBridge> find(String networkId) {
         return Optional.ofNullable(bridges.get(networkId));
     }
 
+    /// Returns the bridges of all overlays that are set up on this host.
     Collection<OverlayBridge> all() {
         return bridges.values();
     }
@@ -307,6 +325,7 @@ final class Overlays implements Closeable {
         route.send(Links.remove(HostTable.INGRESS));
     }
 
+    /// Deletes the overlay whose namespace is mounted at `file`, including any IPsec state.
     private void remove(Path file) throws IOException {
         String name = file.getFileName().toString();
         OverlayBridge open = bridges.remove(idOf(name));
@@ -315,14 +334,17 @@ final class Overlays implements Closeable {
         bridge.remove();
     }
 
+    /// Returns the name of an overlay's namespace file: `VNI-NETWORKID`.
     private static String fileName(OverlayNetwork overlay) {
         return overlay.vni() + "-" + overlay.id();
     }
 
+    /// Extracts the VXLAN ID from the name of an overlay's namespace file.
     private static int vniOf(String fileName) {
         return Integer.parseInt(fileName.substring(0, fileName.indexOf('-')));
     }
 
+    /// Extracts the network ID from the name of an overlay's namespace file.
     private static String idOf(String fileName) {
         return fileName.substring(fileName.indexOf('-') + 1);
     }

@@ -22,9 +22,12 @@ import java.util.Set;
 /// VLAN interfaces, and substitutes for networks without a parent, are created here and marked with an alias. The
 /// host's own interfaces are never changed.
 final class ParentInterfaces {
+    /// The alias that marks a macvlan or ipvlan parent interface as created by Panal.
     private static final String INTERFACE_ALIAS = BridgeDevice.ALIAS_PREFIX + "parent";
 
+    /// The rtnetlink socket in the host's network namespace.
     private final Netlink host;
+    /// The desired macvlan and ipvlan networks, by network ID.
     private final Map<String, ParentNetwork> networks = new LinkedHashMap<>();
     /// Records whether the desired networks have been set. Until then, no interface may be removed.
     private boolean hasDesiredState;
@@ -41,10 +44,12 @@ final class ParentInterfaces {
         hasDesiredState = true;
     }
 
+    /// Returns the macvlan and ipvlan networks that should exist on this host.
     List<ParentNetwork> desiredNetworks() {
         return List.copyOf(networks.values());
     }
 
+    /// Returns the macvlan or ipvlan network with this ID, if any.
     Optional<ParentNetwork> find(String networkId) {
         return Optional.ofNullable(networks.get(networkId));
     }
@@ -66,6 +71,7 @@ final class ParentInterfaces {
         }
     }
 
+    /// Deletes the parent interfaces that Panal created and no macvlan or ipvlan network uses any more.
     private void removeObsoleteInterfaces() throws IOException {
         Set<String> devices = new HashSet<>();
         networks.values().forEach(network -> devices.add(network.parent().device()));
@@ -76,6 +82,7 @@ final class ParentInterfaces {
         host.send(Links.removeAll(others));
     }
 
+    /// Creates a macvlan or ipvlan network's missing parent interface, or brings up a parent that Panal created.
     private void reconcile(ParentNetwork network, Deviations findings) throws IOException {
         ParentNetwork.Parent parent = network.parent();
         Optional<Links.Link> existing = Links.find(host, parent.device());
@@ -99,6 +106,8 @@ final class ParentInterfaces {
         }
     }
 
+    /// Creates a VLAN or placeholder interface as a macvlan or ipvlan parent. Fails if a required host interface
+    /// is missing.
     private void create(ParentNetwork.Parent parent) throws IOException {
         switch (parent) {
             case ParentNetwork.Parent.Present(String device) ->
@@ -126,6 +135,7 @@ final class ParentInterfaces {
         host.send(Links.up(parent.device()));
     }
 
+    /// Explains why the kernel refused to create an interface, such as a missing driver.
     private static String errorMessage(KernelException refused) {
         return refused.error() == KernelException.EOPNOTSUPP
                 ? "operation not supported: this kernel lacks the interface type"

@@ -33,14 +33,21 @@ final class PeerMonitor implements Closeable {
     /// hosts, a round takes longer.
     private static final Duration TIME_PER_HOST = Duration.ofMillis(1);
 
+    /// The network namespace from which the other nodes are pinged.
     private final NetworkNamespace host;
+    /// The callback for when a node stops or resumes responding, or an IP address conflict begins or ends.
     private final Runnable onChange;
+    /// Pings the other nodes in the background.
     private final Thread thread = LastingThreads.platform("peers").unstarted(this::runPingLoop);
+    /// The addresses of the nodes to ping.
     private volatile Set<InetAddress> monitored = Set.of();
+    /// The addresses of the nodes that have stopped replying to pings.
     private volatile Set<InetAddress> unresponsive = Set.of();
+    /// Makes the ping thread exit.
     private volatile boolean closed;
     /// Counts the missed pings of each host. Confined to the monitor thread.
     private final UnresponsiveHosts missedPings = new UnresponsiveHosts();
+    /// Detects by ARP whether another host uses this node's IP address.
     private final DuplicateAddressCheck duplicateAddressCheck;
     /// Creates a monitor whose thread starts once there are hosts to ping.
     ///
@@ -118,6 +125,7 @@ final class PeerMonitor implements Closeable {
         alive.forEach(missedPings::forget);
     }
 
+    /// Returns whether a host accepts or refuses a TCP connection in time; either proves that the host is alive.
     private boolean respondsToTcp(InetAddress address) {
         try (SocketChannel channel = host.enter(SocketChannel::open)) {
             channel.socket().connect(new InetSocketAddress(address, PeerProbes.PORT), (int) REPLY_TIMEOUT.toMillis());
@@ -129,7 +137,8 @@ final class PeerMonitor implements Closeable {
         }
     }
 
-    /// Returns the desired wait for replies, extended if necessary to respect the ping rate limit.
+    /// Returns how long to wait after pinging all hosts: `desired`, or longer if that many hosts would exceed the
+    /// ping rate limit.
     private static Duration roundDuration(Duration desired, int hosts) {
         Duration needed = TIME_PER_HOST.multipliedBy(hosts);
         return needed.compareTo(desired) > 0 ? needed : desired;

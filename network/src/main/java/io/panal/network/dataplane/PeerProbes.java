@@ -42,10 +42,13 @@ public final class PeerProbes {
     /// reported.
     private static final int BURST_PROBES = 20;
 
+    /// The start of the warning about lost overlay packets; the peer's name follows.
     private static final String PACKET_LOSS_MESSAGE = "packets of overlay networks are lost between it and ";
 
+    /// The size of the IPv4 and UDP headers, subtracted from the MTU to build a full-size probe.
     private static final int IP_AND_UDP_BYTES = 28;
 
+    /// Indicates that the previous check found packet loss, so the next check sends a full burst of probes.
     private boolean sawLossLastTime;
     /// The round-robin position of the peer that receives the next path MTU probe.
     private int mtuProbeIndex;
@@ -141,8 +144,8 @@ public final class PeerProbes {
                 : Remedy.REPAIR_ROUTE.text(around.self().address(), peer.address());
     }
 
-    /// Returns a critical condition that attributes packet loss towards all peers to this node. Returns empty for
-    /// a single peer, unless this node is cut off behind NAT.
+    /// Reports this node as the cause when packets to all peers are lost, as a critical health condition. Returns
+    /// empty if there is only one peer, unless this node is cut off behind NAT.
     private static Optional<Condition> diagnoseIsolation(
             Surroundings around, List<Condition> links, boolean isAllLost) {
         if (isAllLost && !around.source().isEmpty()) {
@@ -174,6 +177,7 @@ public final class PeerProbes {
                 : probeTcpPort(Optional.of(self.tunnelled()), peer.tunnelled(), PORT) != Candidacy.ProbeResult.SILENT;
     }
 
+    /// Returns whether another node responds to a direct TCP connection attempt, outside the overlay.
     private static boolean isHostReachable(Surroundings.Peer peer) {
         return probeTcpPort(peer.address(), peer.port()) != Candidacy.ProbeResult.SILENT;
     }
@@ -184,6 +188,8 @@ public final class PeerProbes {
         return probeTcpPort(Optional.empty(), address, port);
     }
 
+    /// Reports whether a TCP port accepts, refuses or ignores a connection; `from` is an optional local source
+    /// address.
     private static Candidacy.ProbeResult probeTcpPort(Optional<String> from, String address, int port) {
         try (var socket = new Socket(Proxy.NO_PROXY)) {
             if (from.isPresent()) {

@@ -11,10 +11,13 @@ import java.util.concurrent.locks.LockSupport;
 /// An idle check is cheap, because the kernel sends change notifications. A full comparison follows only after a
 /// change.
 final class PeriodicCheck implements Closeable {
-    /// The time between two checks, and so roughly the delay until a change is repaired.
+    /// The interval between checks for network changes by other programs, and so roughly the delay until such a
+    /// change is repaired.
     static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(3);
 
+    /// Runs the check for network changes by other programs in the background.
     private final Thread thread;
+    /// Makes the background thread exit.
     private volatile boolean closed;
 
     /// Creates, but does not start, the thread that runs `check` at the given interval.

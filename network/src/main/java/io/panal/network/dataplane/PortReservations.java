@@ -31,14 +31,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// - directly to a task: IPv4 connections to an IPv6-only task, and connections to a port published on a single
 ///   IPv6 address.
 final class PortReservations implements Closeable {
+    /// The address to which IPv6 clients are relayed, so that the published port's IPv4 rules apply.
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
+    /// The network namespace in which published ports are bound.
     private final NetworkNamespace host;
+    /// The bound socket that reserves each published port.
     private final Map<HostPortKey, Closeable> sockets = new TreeMap<>();
     /// The program that occupies each desired port that could not be reserved. Cached, because the lookup reads
     /// the files of all processes.
     private final Map<HostPortKey, String> owners = new TreeMap<>();
 
+    /// Selects the next task for a connection that the daemon relays in user space.
     private final AtomicInteger roundRobinCounter = new AtomicInteger();
 
     /// The task addresses to which connections are relayed directly instead of through 127.0.0.1, by published
@@ -71,6 +75,7 @@ final class PortReservations implements Closeable {
         }
     }
 
+    /// Names the program that occupies a host port, for an error message.
     private String describePortOwner(HostPortKey port) throws IOException {
         String owner = owners.get(port);
         return owner != null
@@ -105,6 +110,7 @@ final class PortReservations implements Closeable {
         return any;
     }
 
+    /// Binds a socket to a host port; returns false if the port is unavailable.
     private boolean tryToReserve(HostPortKey port) throws IOException {
         try {
             reserve(port);
@@ -133,6 +139,7 @@ final class PortReservations implements Closeable {
         }
     }
 
+    /// Closes the socket that reserves a host port, if any.
     void release(HostPortKey port) throws IOException {
         Closeable socket = sockets.remove(port);
         if (socket != null) {
@@ -161,16 +168,17 @@ final class PortReservations implements Closeable {
         };
     }
 
+    /// Returns the socket address to bind for a published port; the wildcard unless the port names an IP address.
     private static InetSocketAddress address(HostPortKey port) {
         return port.hasAddress()
                 ? new InetSocketAddress(InetAddress.ofLiteral(port.address()), port.port())
                 : new InetSocketAddress(port.port());
     }
 
-    /// Returns the address to which a client is relayed, or empty to reject the client.
+    /// Chooses the address to which a TCP connection on a published port is proxied; empty to reject the client.
     ///
-    /// Apart from direct relays, an IPv4 client arrives only if the port has no task, and relaying to 127.0.0.1
-    /// would cause a loop.
+    /// Unless the port is proxied directly to tasks, only IPv6 clients are accepted, and are proxied to 127.0.0.1.
+    /// An IPv4 client arrives here only if the port has no task, and proxying that client would loop.
     private Optional<InetSocketAddress> relayTarget(SocketChannel client, HostPortKey port) throws IOException {
         List<InetSocketAddress> tasks = directRelayTargets.getOrDefault(port, List.of());
         if (!tasks.isEmpty()) {
@@ -192,6 +200,7 @@ final class PortReservations implements Closeable {
         Object bind() throws IOException;
     }
 
+    /// Binds a socket with the callback and returns the socket, or closes the socket if binding fails.
     private static Closeable bindOrClose(Closeable channel, Binding binding) throws IOException {
         try {
             binding.bind();

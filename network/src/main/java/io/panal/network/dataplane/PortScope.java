@@ -17,11 +17,14 @@ import java.util.List;
 /// Each scope has separate maps in the host's nf_tables table. For a single address, the map keys begin with that
 /// address.
 enum PortScope {
+    /// A port that is published on all of the host's addresses.
     ALL("", 0),
+    /// A port that is published on a single IPv4 address.
     ONE_IPV4("_on4", 1),
+    /// A port that is published on a single IPv6 address.
     ONE_IPV6("_on6", 4);
 
-    /// The suffix of this scope's set, map and chain names.
+    /// The suffix that distinguishes the nf_tables sets, maps and chains for this kind of published port.
     private final String suffix;
     /// The number of 32-bit nf_tables registers that the address occupies in a key.
     private final int addressRegisters;
@@ -31,6 +34,7 @@ enum PortScope {
         this.addressRegisters = addressRegisters;
     }
 
+    /// Classifies a published port by the bind address: all addresses, one IPv4 address, or one IPv6 address.
     static PortScope of(HostPortKey key) {
         if (!key.hasAddress()) {
             return ALL;
@@ -38,10 +42,12 @@ enum PortScope {
         return key.address().contains(":") ? ONE_IPV6 : ONE_IPV4;
     }
 
+    /// Returns whether ports of this scope accept IPv4 clients.
     boolean hasIpv4() {
         return this != ONE_IPV6;
     }
 
+    /// Returns whether ports of this scope accept IPv6 clients.
     boolean hasIpv6() {
         return this != ONE_IPV4;
     }
@@ -61,23 +67,26 @@ enum PortScope {
         return "open" + suffix;
     }
 
-    /// Returns the name of the map from a port and a load-balancing slot to a task's IPv4 address and port.
+    /// Returns the name of the nftables map that load-balances published ports over IPv4. The key is the port and
+    /// a round-robin index (slot), and the value is a task's address and port.
     String ipv4SlotMapName(Protocol protocol) {
         return protocol.word() + "4" + suffix;
     }
 
-    /// Returns the name of the map from a port and a load-balancing slot to a task's IPv6 address and port.
+    /// Returns the name of the nftables map that selects the backend for an IPv6 connection to a published port.
+    /// The key is the port and a load-balancing slot, and the value is a task's IPv6 address and port.
     String ipv6SlotMapName(Protocol protocol) {
         return protocol.word() + "6" + suffix;
     }
 
-    /// Returns the name prefix of this scope's load-balancing chains.
+    /// Returns the name prefix of the nftables chains that load-balance published ports with this protocol and
+    /// this kind of bind address.
     String chainNamePrefix(Protocol protocol) {
         return protocol.word() + suffix;
     }
 
-    /// Returns the field types of a concatenated nf_tables key: the address type for a single-address scope,
-    /// followed by the two given types.
+    /// Returns the field types of an nf_tables lookup key for published ports: `first` and `second`. For ports
+    /// bound to one host address, the type of that address is prepended.
     List<Nftables.Type> keyTypes(Nftables.Type first, Nftables.Type second) {
         return switch (this) {
             case ALL -> List.of(first, second);
@@ -106,8 +115,9 @@ enum PortScope {
                         loadDestinationPort(addressRegisters + 1)));
     }
 
-    /// Returns the expressions that load the key `port . slot`, preceded by the destination address for a
-    /// single-address scope. The slot is selected round-robin.
+    /// Returns the nftables expressions that build the lookup key for choosing a published port's backend. The key
+    /// is `port . slot`, where the slot is a round-robin index. For a port bound to one host address, the
+    /// destination address comes first.
     ///
     /// The protocol match is redundant, but `nft` can reload a listed rule that rewrites a port only if the rule
     /// names the protocol.
@@ -120,10 +130,13 @@ enum PortScope {
                         Expression.nextNumber(slots, FIRST + addressRegisters + 1)));
     }
 
+    /// Returns the nftables expression that loads a packet's destination port; `register` counts from the first
+    /// register.
     private static Expression loadDestinationPort(int register) {
         return Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST + register);
     }
 
+    /// Returns the nftables expressions that load a packet's destination IP; none for a port on all addresses.
     private Expression[] loadDestinationAddress() {
         return switch (this) {
             case ALL -> group();

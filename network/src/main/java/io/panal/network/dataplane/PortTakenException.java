@@ -12,7 +12,8 @@ public final class PortTakenException extends IOException {
     /// empty if the host lacks the address.
     private final String dockerMessagePrefix;
 
-    /// The description of the program that uses the port; empty if the host lacks the address.
+    /// The description of the program that occupies the port. Empty if publishing failed because the host lacks
+    /// the requested IP address.
     private final String owner;
 
     private PortTakenException(String reason) {
@@ -26,6 +27,7 @@ public final class PortTakenException extends IOException {
         return dockerMessagePrefix + getMessage();
     }
 
+    /// Returns a description of the program that uses the port; empty if the host lacks the address.
     String owner() {
         return owner;
     }
@@ -35,6 +37,7 @@ public final class PortTakenException extends IOException {
         return dockerMessagePrefix.isEmpty();
     }
 
+    /// Creates the exception for a port published on an IP address that this host does not have.
     static PortTakenException noSuchAddress(HostPortKey port) {
         return new PortTakenException(
                 "failed to bind port %s:%d/%s: cannot assign requested address: no interface of this node has it"

@@ -18,7 +18,8 @@ final class ReturnRoutes {
 
     private ReturnRoutes() {}
 
-    /// Routes marked replies through the gateway that the host would use for the ingress subnet without the
+    /// Sets up policy routing so that replies reach external clients whose addresses overlap the ingress subnet.
+    /// Replies with the packet mark use the gateway that the host would choose for that subnet without the
     /// overlay. Idempotent.
     static void reconcile(Netlink route, Cidr ingress) throws IOException {
         int ingressLink = Links.require(route, HostTable.INGRESS).index();
@@ -33,6 +34,7 @@ final class ReturnRoutes {
         }
     }
 
+    /// Returns whether a route's destination includes the whole subnet; true for a default route.
     private static boolean coversSubnet(Routes.Destination to, Cidr subnet) {
         return to.network()
                 .map(network ->
@@ -40,6 +42,7 @@ final class ReturnRoutes {
                 .orElse(true);
     }
 
+    /// Deletes the policy routing for replies to external clients whose addresses overlap the ingress subnet.
     static void remove(Netlink route) throws IOException {
         route.send(Routes.removeMarkRule(false, MARK, MARK), Routes.removeDefaultRoute(MARK));
     }

@@ -22,11 +22,13 @@ record RoutedPorts(List<HostPortKey> open, List<RejectedPort> closed) {
         closed = List.copyOf(closed);
     }
 
-    /// A host port that rejects connections in the address family for which the container is routed.
+    /// A host port that rejects connections because, in the gateway mode `routed`, clients must connect to the
+    /// container's own address.
     ///
-    /// @param ipv6 whether the rejected family is IPv6
+    /// @param ipv6 whether the rejection applies to IPv6 rather than IPv4
     record RejectedPort(HostPortKey port, boolean ipv6) {}
 
+    /// Collects the published ports of the containers on bridges with the gateway mode `routed`.
     static RoutedPorts of(List<TaskPlan> tasks, Bridges bridges) {
         List<HostPortKey> open = new ArrayList<>();
         List<RejectedPort> closed = new ArrayList<>();
@@ -47,6 +49,7 @@ record RoutedPorts(List<HostPortKey> open, List<RejectedPort> closed) {
         return new RoutedPorts(open, closed);
     }
 
+    /// Returns a published port's target port at the container's address; empty for an unsupported protocol.
     private static List<HostPortKey> containerPortKeys(TaskNetwork.HostPort port, InetAddress address) {
         return HostPortKey.of(port.protocol(), port.targetPort(), Cidr.formatAddress(address)).stream()
                 .toList();
@@ -68,6 +71,7 @@ record RoutedPorts(List<HostPortKey> open, List<RejectedPort> closed) {
                 .flatMap(endpoint -> endpoint.routableAddress(ipv6));
     }
 
+    /// Returns whether an endpoint's bridge network has the gateway mode `routed` (no NAT) for an IP version.
     private static boolean isRouted(TaskEndpoint endpoint, boolean ipv6, Bridges bridges) {
         return bridges.find(endpoint.networkId())
                 .filter(bridge -> bridge.traffic().gateway(ipv6).mode() == BridgeNetwork.Mode.ROUTED)

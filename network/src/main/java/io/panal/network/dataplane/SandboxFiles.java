@@ -15,10 +15,13 @@ import java.util.stream.Stream;
 
 /// Builds a task's [Sandbox]: the `resolv.conf`, the `/etc/hosts` lines and the list of interfaces.
 final class SandboxFiles {
+    /// The address of the embedded DNS server, for a container's `resolv.conf`.
     private static final String RESOLVER = "127.0.0.11";
 
     private SandboxFiles() {}
 
+    /// Builds a task's `resolv.conf`, `/etc/hosts` lines and interface list; `search` holds the host's DNS search
+    /// domains.
     static Sandbox sandbox(
             TaskPlan plan, Path namespace, Optional<TaskNamespace.OutboundRoutes> outbound, List<String> search) {
         return new Sandbox(
@@ -29,6 +32,7 @@ final class SandboxFiles {
                 endpoints(plan, outbound));
     }
 
+    /// Builds a container's `/etc/resolv.conf`, which points to the embedded DNS server.
     private static String resolvConf(TaskNetwork.Names names, List<String> hostSearch) {
         List<String> search = names.search().isEmpty() ? hostSearch : names.search();
         Stream<String> options = names.options().stream().anyMatch(option -> option.startsWith("ndots:"))
@@ -44,6 +48,7 @@ final class SandboxFiles {
                 .toString();
     }
 
+    /// Builds a container's `/etc/hosts` lines for `--add-host` and for the container's own host name.
     private static List<String> hostsFileLines(TaskPlan plan, Optional<TaskNamespace.OutboundRoutes> outbound) {
         // The next hop is the host, except on macvlan and ipvlan networks.
         Optional<String> host = outbound.map(routes -> routes.nextHops().getFirst())
@@ -65,6 +70,7 @@ final class SandboxFiles {
         return dot > 0 ? hostname + " " + hostname.substring(0, dot) : hostname;
     }
 
+    /// Describes all network interfaces of a container, including the interface on the gateway bridge.
     private static List<Sandbox.Endpoint> endpoints(TaskPlan plan, Optional<TaskNamespace.OutboundRoutes> outbound) {
         List<Sandbox.Endpoint> endpoints = new ArrayList<>();
         for (TaskEndpoint endpoint : plan.endpoints()) {
@@ -77,6 +83,7 @@ final class SandboxFiles {
         return endpoints;
     }
 
+    /// Describes a container interface's addresses and MAC; `hop` is the IPv4 gateway, or empty.
     private static Sandbox.Endpoint endpoint(TaskEndpoint endpoint, String hop) {
         Optional<Sandbox.Ipv6> ipv6 = endpoint.addresses().stream()
                 .filter(address -> address.isIpv6() && !address.address().isLinkLocalAddress())
@@ -94,10 +101,12 @@ final class SandboxFiles {
                 ipv6);
     }
 
+    /// Returns an interface's IPv4 or IPv6 gateway address; an empty string if there is none.
     private static String gateway(TaskEndpoint endpoint, boolean ipv6) {
         return endpoint.gateway(ipv6).map(Cidr::formatAddress).orElse("");
     }
 
+    /// Returns the gateway of a container's default route on an interface; an empty string if there is none.
     private static String nextHop(String device, Optional<TaskNamespace.OutboundRoutes> outbound) {
         return outbound.stream()
                 .flatMap(routes -> routes.nextHops().stream())
@@ -107,6 +116,7 @@ final class SandboxFiles {
                 .orElse("");
     }
 
+    /// Describes an IPv4-only container interface whose MAC is derived from the address.
     private static Sandbox.Endpoint endpoint(
             String networkId, String device, Cidr address, Optional<TaskNamespace.OutboundRoutes> outbound) {
         String mac = Links.NamespaceLink.of(device, address.address()).mac();

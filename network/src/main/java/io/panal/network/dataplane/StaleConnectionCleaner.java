@@ -23,21 +23,25 @@ import java.util.function.Predicate;
 /// Terminates connections to endpoints that no longer exist, so that clients do not hang. Also deletes conntrack
 /// entries that predate the target service.
 ///
-/// An endpoint that merely stops receiving new connections keeps the established connections. For each request the
-/// kernel scans the conntrack table of all namespaces, so a background thread processes all pending requests as a
-/// batch.
+/// An endpoint that merely stops receiving new connections keeps the established connections. Each cleanup makes
+/// the kernel scan the conntrack entries of all namespaces, so a background thread handles pending cleanups in
+/// batches.
 final class StaleConnectionCleaner {
     private static final System.Logger LOG = System.getLogger(StaleConnectionCleaner.class.getName());
     /// The number of TCP probes sent to each remote client of a removed endpoint, because a probe may be lost.
     private static final int PROBE_ATTEMPTS = 3;
+    /// The pause between the TCP segments that make remote clients notice a dead connection.
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
+    /// Guards the pending cleanup requests and the worker thread's state.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Matches the IP addresses of removed tasks whose connections must still be ended, by conntrack table.
     private final Map<ConntrackTable, Predicate<InetAddress>> pendingDeadAddresses = new HashMap<>();
     /// The pending requests of [#deleteMisdirected]: the entries to delete from each conntrack table.
     private final Map<ConntrackTable, Predicate<Conntrack.Connection>> pendingMisdirected = new HashMap<>();
     /// Records that the warning about a kernel that cannot abort sockets has been logged.
     private final AtomicBoolean cannotAbort = new AtomicBoolean();
+    /// Indicates that a background thread is already processing the cleanup requests.
     private boolean isWorkerRunning;
 
     /// A handle for the conntrack table of a network namespace.
@@ -60,7 +64,9 @@ final class StaleConnectionCleaner {
         enqueue(() -> connections.forEach((table, which) -> pendingMisdirected.merge(table, which, Predicate::or)));
     }
 
-    /// Adds to the pending requests under the lock, and starts the worker thread if needed.
+    /// Queues a cleanup of stale connections, and starts the background thread if needed.
+    ///
+    /// @param addition the action that adds the cleanup request; runs under the lock
     private void enqueue(Runnable addition) {
         try (var _ = HeldLock.lock(lock)) {
             addition.run();
@@ -71,6 +77,7 @@ final class StaleConnectionCleaner {
         }
     }
 
+    /// Ends dead connections and deletes stale conntrack entries, until no request is left.
     private void processPendingRequests() {
         for (CleanupBatch next = takePending(); !next.isEmpty(); next = takePending()) {
             next.dead()
@@ -82,7 +89,7 @@ final class StaleConnectionCleaner {
         }
     }
 
-    /// The pending cleanup requests that the worker thread processes together.
+    /// A batch of requests to delete stale conntrack entries, which the worker thread processes together.
     ///
     /// @param dead the addresses of removed endpoints, by conntrack table
     /// @param misdirected the entries that lead to no task, by conntrack table
@@ -154,7 +161,8 @@ final class StaleConnectionCleaner {
         }
     }
 
-    /// Sends TCP probes to remote clients of removed endpoints, to provoke a reply that the kernel resets.
+    /// Keeps remote clients from hanging on connections to tasks that have ended. Sends each client TCP probes,
+    /// and the client's reply makes the kernel reset the connection.
     private static void probeRemoteClients(NetworkNamespace host, List<Conntrack.Connection> connections) {
         try (TcpProbes probes = TcpProbes.open(host)) {
             for (int round = 0; round < PROBE_ATTEMPTS; round++) {
@@ -168,7 +176,8 @@ final class StaleConnectionCleaner {
         }
     }
 
-    /// Removes and returns all pending requests. If there are none, marks the worker thread as stopped.
+    /// Takes all queued connection cleanups for the background thread. If the queue is empty, marks that thread as
+    /// stopped.
     private CleanupBatch takePending() {
         try (var _ = HeldLock.lock(lock)) {
             CleanupBatch taken =

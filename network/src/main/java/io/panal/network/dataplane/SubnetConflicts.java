@@ -32,6 +32,8 @@ final class SubnetConflicts {
                     && (kind.equals("address") || network.prefix() >= subnet.prefix());
         }
 
+        /// Builds the message for operators about this address or route overlapping a Panal subnet, with the
+        /// fix.
         String conflictMessage(String panalDevice, Cidr subnet) {
             return ("the %s %s of %s on this node takes packets away from %s, the network of %s: if it is not needed, run"
                             + " `ip %s delete %s dev %s`, else give one of the two networks another subnet")
@@ -67,6 +69,7 @@ final class SubnetConflicts {
                 .toList();
     }
 
+    /// Lists the addresses and routes of all host interfaces except Panal's.
     private static List<ForeignPrefix> listForeignPrefixes(Netlink route, Set<String> panalDevices) throws IOException {
         List<Routes.LinkAddress> addresses = Routes.addresses(route);
         List<Routes.Destination> routes = Routes.destinations(route);

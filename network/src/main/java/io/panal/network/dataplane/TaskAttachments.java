@@ -30,21 +30,31 @@ import java.util.stream.Collectors;
 /// Attaches tasks to networks, and detaches tasks. Holds the data plane's lock, except while the kernel creates or
 /// removes a namespace.
 final class TaskAttachments {
+    /// The sysctl that enables IPv4 forwarding on the host.
     static final KernelSettings.Setting FORWARDING = new KernelSettings.Setting("ipv4/ip_forward", "1");
 
     /// The kernel's default for [KernelSettings#HALF_CLOSED_TIMEOUT], in seconds.
     private static final String DEFAULT_HALF_CLOSED_TIMEOUT = "60";
 
+    /// Locates the tasks' network namespaces and saved network settings.
     private final Dataplane.Environment environment;
+    /// The components that manage the host's bridges, veth pairs, published ports and packet filters.
     private final Devices devices;
+    /// The attached containers of this host, with DNS and load balancing for each.
     private final LocalTasks tasks;
+    /// The mechanism that sends a task's replies back through the node where the connection arrived.
     private final ReplyRouting replyRouting;
+    /// The netlink socket for the host's conntrack table.
     private final Netlink netfilter;
+    /// The data plane's lock, which serializes changes to the host's network configuration.
     private final ReentrantLock lock;
+    /// The desired state of the swarm's networks; empty until received from the leader.
     private Optional<NetworkState> state = Optional.empty();
-    /// Records whether the endpoints of the ingress network have [IPv6 aliases][Ipv6Aliases].
+    /// Records whether the endpoints of the ingress network have [derived IPv6 addresses][Ipv6Aliases], through
+    /// which IPv6 clients reach published ports.
     private boolean hasAliases;
-    /// Records that the latest desired state has IPv6 aliases and the previous state had none.
+    /// Indicates that the latest desired state has just enabled the task addresses through which IPv6 clients
+    /// reach published ports.
     private boolean wereAliasesReenabled;
 
     /// Records whether the host's nf_tables table had the rules of a previous daemon at startup.
@@ -123,14 +133,17 @@ final class TaskAttachments {
         wereAliasesReenabled = hasAliases && !had;
     }
 
+    /// Returns whether no task is connected to `panal_gwbridge`.
     boolean isGatewayUnused() {
         return tasks.isGatewayUnused();
     }
 
+    /// Returns the desired state of the swarm's networks; empty until received from the leader.
     Optional<NetworkState> state() {
         return state;
     }
 
+    /// Refreshes the embedded DNS server's records from the current networks and tasks.
     void updateDnsNames() {
         List<HostNetwork> hostNetworks = new ArrayList<>(devices.bridges().desiredNetworks());
         hostNetworks.addAll(devices.parents().desiredNetworks());
@@ -143,6 +156,7 @@ final class TaskAttachments {
         state.ifPresent(now -> devices.filters().reconcile(now, tasks, new ArrayList<>(), Deviations.forUpdate()));
     }
 
+    /// Terminates the connections to tasks that have disappeared since the last call.
     void endDeadConnections() {
         tasks.endDeadConnections(state, hostConntrackTable());
     }
@@ -157,6 +171,8 @@ final class TaskAttachments {
         return state.isPresent() || !hasInheritedTable;
     }
 
+    /// Updates the reservations and NAT rules of all published ports, and adds a message to `problems` for each
+    /// unavailable port.
     void reconcilePublishedPorts(List<String> problems) throws IOException {
         if (mayReplaceTable()) {
             Set<HostPortKey> opened =
@@ -170,8 +186,8 @@ final class TaskAttachments {
         }
     }
 
-    /// Configures the host's routes to the tasks' [IPv6 aliases][Ipv6Aliases], through which IPv6 clients reach
-    /// published ports.
+    /// Configures the host routes that let IPv6 clients reach published ports. The routes lead to the tasks'
+    /// [derived IPv6 addresses][Ipv6Aliases].
     void reconcileAliasRoutes(List<String> problems, Deviations findings) {
         try {
             devices.aliasRoutes()
@@ -278,14 +294,15 @@ final class TaskAttachments {
         }
     }
 
-    /// The data passed between the two locked phases of attaching a task. In between, the namespace is created
-    /// without the lock.
+    /// The intermediate state of attaching a task to networks. Carries the data from the phase before the
+    /// namespace is created to the phase after, because the lock is released in between.
     ///
     /// @param sharedNetworks the IDs of the networks in which another local task has the same address
     private record Preparation(
             TaskPlan plan, Map<String, VethPairs.Connector> connectors, Set<String> sharedNetworks) {}
 
-    /// Runs the first locked phase of attaching a task: reserves ports and addresses, and saves the plan.
+    /// Reserves the ports and IP addresses that a task needs to join networks, and saves the reservations on disk.
+    /// Holds the data plane's lock meanwhile.
     private Preparation prepare(TaskNetwork desired) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             detach(desired.taskId());
@@ -321,6 +338,7 @@ final class TaskAttachments {
                 needsGateway ? Optional.of(devices.gateway().allocate()) : Optional.empty());
     }
 
+    /// Returns the network ID of the swarm's ingress network, if this node has that network.
     private Optional<String> ingressId() {
         return state.flatMap(NetworkState::ingress).map(OverlayNetwork::id);
     }
@@ -355,6 +373,7 @@ final class TaskAttachments {
         }
     }
 
+    /// Creates a task's network namespace with all interfaces and routes, and replaces a leftover namespace.
     private TaskNamespace createNamespace(Preparation preparation) throws IOException {
         TaskPlan plan = preparation.plan();
         Path path = environment.namespacesDirectory().resolve(plan.task().taskId());
@@ -367,8 +386,8 @@ final class TaskAttachments {
         return TaskNamespace.create(path, plan, connection, outboundRoutes(plan));
     }
 
-    /// Runs the last locked phase of attaching a task: registers the task, and updates filters, DNS, load
-    /// balancing and published ports.
+    /// Completes a task's network setup after the namespace was created. Registers the task, and updates filters,
+    /// DNS, load balancing and published ports, all under the data plane's lock.
     private void finish(Preparation preparation, TaskNamespace namespace) throws IOException {
         TaskPlan plan = preparation.plan();
         try (var _ = HeldLock.lock(lock)) {
@@ -416,6 +435,8 @@ final class TaskAttachments {
                         .flatMap(endpoint -> routesThroughIngress(overlay, endpoint)));
     }
 
+    /// Returns a task's default route via this host's address in the ingress network; empty if the host has no
+    /// such address.
     private Optional<TaskNamespace.OutboundRoutes> routesThroughIngress(OverlayNetwork ingress, TaskEndpoint endpoint) {
         return ingress.hostAddress().map(host -> {
             TaskPlan.NextHop hop = new TaskPlan.NextHop(Cidr.of(host).address(), endpoint.device());
@@ -425,18 +446,20 @@ final class TaskAttachments {
         });
     }
 
+    /// Derives a task's IPv6 address and next hop from the IPv4 equivalents, for IPv6 clients of published ports.
     private static TaskNamespace.Ipv6Alias alias(Cidr address, TaskPlan.NextHop hop) {
         return new TaskNamespace.Ipv6Alias(
                 Ipv6Aliases.of(address.address()),
                 new TaskPlan.NextHop(Ipv6Aliases.linkLocalNextHop(hop.gateway()), hop.device()));
     }
 
-    /// Configures the IPv6 aliases in existing task namespaces, such as the namespaces that a previous daemon
-    /// created.
+    /// Gives already attached tasks the extra IPv6 addresses that published ports need. Such tasks may stem from
+    /// before a daemon restart.
     void configureAliases(List<String> problems) {
         tasks.configureAliases(this::outboundRoutes, wereAliasesReenabled, problems);
     }
 
+    /// Returns the namespace path, DNS files and interface list with which a task's container starts.
     private Sandbox sandbox(TaskPlan plan) {
         Path namespace = environment.namespacesDirectory().resolve(plan.task().taskId());
         return SandboxFiles.sandbox(
@@ -483,8 +506,8 @@ final class TaskAttachments {
         handOverAddresses(plan, tasks.networksWithSharedAddress(plan.task()));
     }
 
-    /// Directs the traffic for a task's addresses in the given overlays to a currently attached task that has the
-    /// same address.
+    /// Switches the traffic for an overlay IP address between an old task and a replacement task with the same
+    /// address. The task that is now attached receives the traffic.
     private void handOverAddresses(TaskPlan plan, Set<String> networkIds) throws IOException {
         for (OverlayNetwork overlay : state.map(NetworkState::overlays).orElse(List.of())) {
             if (networkIds.contains(overlay.id())) {

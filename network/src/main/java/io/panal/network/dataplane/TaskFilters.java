@@ -21,19 +21,29 @@ import java.util.Set;
 /// Isolates this node's tasks from each other, by filling the tables of [AntiSpoofingRules] and each task's
 /// [IngressPorts].
 final class TaskFilters {
+    /// Supplies the anti-spoofing table of each overlay network.
     private final Overlays overlays;
+    /// The nftables table that prevents address spoofing on the gateway bridge.
     private final SetTable gatewayTable;
+    /// The inputs and cached nftables elements of each task's packet filters.
     private final Map<String, TaskFilterState> stateByTaskId = new HashMap<>();
 
     /// The inputs and cached set elements of an attached task's packet filters.
     private static final class TaskFilterState {
+        /// The key of the task's service, which determines the ports open to the ingress network; may be
+        /// empty.
         String service = "";
+        /// Indicates that the container has `NET_ADMIN`, and may use any source address outside the ingress
+        /// network.
         boolean hasNetAdmin;
+        /// The filter for the task's ports in the ingress network; empty until first needed.
         Optional<IngressPorts> ports = Optional.empty();
 
         /// The task's anti-spoofing set elements by network ID, cached until `plan` changes.
         final Map<String, List<Member>> members = new HashMap<>();
 
+        /// The task's network settings for which the packet filter entries were last computed, kept to detect
+        /// changes.
         Optional<TaskPlan> plan = Optional.empty();
     }
 
@@ -60,10 +70,13 @@ final class TaskFilters {
         return gatewayTable.hasChanged();
     }
 
+    /// Discards the packet filter state of a detached task.
     void removeTask(String taskId) {
         stateByTaskId.remove(taskId);
     }
 
+    /// Returns a task's packet filter state, created on demand. Clears the state's cached nftables set elements if
+    /// the task's networks have changed.
     private TaskFilterState stateOf(TaskPlan plan) {
         TaskFilterState task = stateByTaskId.computeIfAbsent(plan.task().taskId(), _ -> new TaskFilterState());
         if (!task.plan.equals(Optional.of(plan))) {
@@ -103,6 +116,7 @@ final class TaskFilters {
         }
     }
 
+    /// Writes the tasks' allowed source addresses into the gateway bridge's anti-spoofing table.
     private void reconcileGatewayTable(List<TaskPlan> plans, Deviations findings) throws IOException {
         Set<Member> members = new HashSet<>();
         for (TaskPlan plan : plans) {
@@ -113,6 +127,7 @@ final class TaskFilters {
         gatewayTable.reconcile(members, "node", findings);
     }
 
+    /// Writes the tasks' allowed source addresses into an overlay's anti-spoofing table.
     private void reconcileOverlayTable(OverlayNetwork overlay, List<TaskPlan> plans, Deviations findings)
             throws IOException {
         Set<Member> members = new HashSet<>();
@@ -131,6 +146,7 @@ final class TaskFilters {
         }
     }
 
+    /// Returns the filter that restricts a task's ports in the ingress network, created on first use.
     private IngressPorts ingressPortsOf(TaskPlan plan, TaskNamespace namespace, OverlayNetwork ingress)
             throws IOException {
         TaskFilterState task = stateOf(plan);

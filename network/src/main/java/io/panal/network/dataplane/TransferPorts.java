@@ -10,10 +10,11 @@ import java.nio.file.Path;
 public final class TransferPorts {
     private TransferPorts() {}
 
-    /// Returns the configured transfer port, or 7947 if Docker Swarm uses the default port 7946.
+    /// Selects the TCP port on which this node serves images and volumes to other nodes. Returns the configured
+    /// port, or 7947 if Docker Swarm uses the default port 7946.
     ///
-    /// A marker file keeps the choice, because Panal may start first after a reboot, and would then take Docker's
-    /// port.
+    /// A marker file preserves the choice, because Panal may start first after a reboot, and would then take
+    /// Docker's port.
     ///
     /// @param data the daemon's data root
     public static int choose(int configured, Path data) throws IOException {

@@ -11,6 +11,7 @@ import java.util.Set;
 /// A host that never replied may be behind a firewall, and so is not tracked. Pings are counted instead of
 /// seconds, so that a suspended daemon does not mark all hosts as failed on resuming.
 final class UnresponsiveHosts {
+    /// The number of consecutive missed pings at which a host counts as unresponsive.
     private static final int MISSED_PINGS_THRESHOLD = 3;
     private final Map<InetAddress, Integer> missedPingsByHost = new HashMap<>();
 

@@ -33,6 +33,7 @@ record VethPair(
         return new VethPair(plan.owner(), plan.gatewayPort(), taskEnd, address.address(), namespace(plan, environment));
     }
 
+    /// Returns the network namespace of the task that `plan` describes.
     private static NetworkNamespace namespace(TaskPlan plan, Dataplane.Environment environment) {
         return new NetworkNamespace(
                 environment.namespacesDirectory().resolve(plan.task().taskId()));

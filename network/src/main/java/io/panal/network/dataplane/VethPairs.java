@@ -20,10 +20,15 @@ import java.util.Set;
 /// Creates and removes the network interfaces of tasks: veth pairs to overlays, host bridges and the gateway
 /// bridge, and macvlan or ipvlan interfaces.
 final class VethPairs {
+    /// The rtnetlink socket in the host's network namespace.
     private final Netlink host;
+    /// The overlay networks to which tasks can be connected.
     private final Overlays overlays;
+    /// The bridge `panal_gwbridge`, which gives tasks outbound access.
     private final GatewayBridge gateway;
+    /// The host's bridge networks to which containers can be connected.
     private final Bridges bridges;
+    /// The parent interfaces of macvlan and ipvlan networks.
     private final ParentInterfaces parents;
 
     VethPairs(Netlink host, Overlays overlays, GatewayBridge gateway, Bridges bridges, ParentInterfaces parents) {
@@ -57,6 +62,9 @@ final class VethPairs {
         return connectors;
     }
 
+    /// Returns the callback that creates a task's interface on a network.
+    ///
+    /// @param isSuccessor whether a previous local task still uses the same address
     private Connector connector(String networkId, boolean isSuccessor) throws IOException {
         if (parents.find(networkId).isPresent()) {
             ParentNetwork network = parents.ensureParent(networkId);
@@ -75,8 +83,8 @@ final class VethPairs {
         return (port, endpoint, into) -> device.connect(port, endpoint.link(), into);
     }
 
-    /// Directs a shared overlay address to the first given task that has the address, unless such a task already
-    /// receives the traffic.
+    /// Switches an overlay address from an ended task to a replacement task with the same address. Picks the first
+    /// such task in `plans`, unless such a task already receives the traffic.
     void handOver(TaskEndpoint shared, List<TaskPlan> plans, Dataplane.Environment environment) throws IOException {
         List<VethPair> sharers = plans.stream()
                 .flatMap(plan -> plan

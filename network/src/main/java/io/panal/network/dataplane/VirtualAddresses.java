@@ -15,8 +15,13 @@ import org.pcollections.PMap;
 /// Computes the backend tasks of each service's virtual IP (VIP) in each overlay. Only changed services are
 /// processed again, because there may be thousands of services.
 final class VirtualAddresses {
+    /// The initial cache entry, without services or backends, for an overlay whose virtual IPs have not been
+    /// computed yet.
     private static final CacheEntry EMPTY_CACHE_ENTRY = new CacheEntry(List.of(), ServiceBackends.NONE);
+    /// The last seen services and computed backends of each overlay.
     private final Map<String, CacheEntry> cacheByNetworkId = new HashMap<>();
+    /// The last version number given to a mapping from service VIPs to backend tasks. Each changed mapping gets
+    /// the next number.
     private long lastVersion;
 
     /// The last seen services of an overlay, and the backends computed from these services.
@@ -38,6 +43,7 @@ final class VirtualAddresses {
         return found;
     }
 
+    /// Returns an overlay's mapping from service VIPs to task addresses, and recomputes only the changed services.
     private ServiceBackends updateBackends(CacheEntry previous, List<OverlayNetwork.Service> services) {
         ListChange<OverlayNetwork.Service> change = ListChange.between(previous.services(), services);
         if (change.removed().isEmpty() && change.added().isEmpty()) {
@@ -65,6 +71,7 @@ final class VirtualAddresses {
         return new ServiceBackends(lastVersion, previous.backends().version(), tasks, changed);
     }
 
+    /// Returns the backends that have the same IP version as `address`.
     private static List<InetAddress> filterSameFamily(InetAddress address, List<InetAddress> backends) {
         return backends.stream()
                 .filter(backend -> backend.getClass() == address.getClass())

@@ -17,18 +17,27 @@ import java.util.Set;
 /// Encrypts, sends, receives and decrypts the frames of a single encrypted overlay. Confined to the thread of
 /// [EncryptionLink].
 final class ActiveNetwork {
+    /// Limits the frames that are read from the TAP interface and encrypted at one wake-up.
     private static final int FRAMES_PER_BATCH_MAX = 64;
+    /// The length of an Ethernet address.
     private static final int MAC_BYTES = 6;
+    /// The largest Ethernet frame that fits into one UDP datagram after encryption.
     private static final int FRAME_BYTES_MAX = UdpSocket.DATAGRAM_BYTES_MAX - Frames.HEADER_BYTES - Frames.TAG_BYTES;
 
+    /// The UDP socket, buffers and local addresses that all encrypted overlays share.
     private final SharedResources shared;
+    /// The overlay's TAP interface, through which plaintext frames are read and written.
     private final TunnelDevice device;
+    /// The network ID, VXLAN ID and random session ID of this encrypted overlay.
     private final Peer.Context context;
+    /// The handshake state and frame keys of each other node, by node address.
     private final Map<InetAddress, Peer> peers = new HashMap<>();
+    /// The IPsec tunnels to other nodes; empty if this node does not use kernel encryption.
     private final Optional<KernelTunnels> kernelTunnels;
     /// Caches the keys that authenticate handshakes, by generation of the network key. Any host can send
     /// handshakes, so rejecting a forgery must be cheap.
     private final Map<Integer, byte[]> handshakeKeys = new HashMap<>();
+    /// The overlay's current keys and remote endpoints, as sent by the leader.
     private EncryptedNetwork desired;
 
     /// The socket, buffers and settings that all encrypted networks of a node share.
@@ -44,8 +53,11 @@ final class ActiveNetwork {
 
     /// The reusable buffers for the plaintext frame and the encrypted packet that are being processed.
     static final class Buffers {
+        /// The off-heap buffer for reading and writing frames at the TAP interface.
         final MemorySegment nativeFrame;
+        /// The plaintext Ethernet frame that is being processed.
         final byte[] frame = new byte[UdpSocket.DATAGRAM_BYTES_MAX];
+        /// The UDP payload that is being processed: an encrypted frame or a handshake.
         final byte[] packet = new byte[UdpSocket.DATAGRAM_BYTES_MAX];
 
         Buffers(Arena arena) {
@@ -69,14 +81,17 @@ final class ActiveNetwork {
                 : Optional.empty();
     }
 
+    /// Returns the network ID of this encrypted overlay.
     String id() {
         return context.network();
     }
 
+    /// Returns the VXLAN ID of this encrypted overlay.
     int vni() {
         return context.vni();
     }
 
+    /// Returns the overlay's TAP interface, through which plaintext frames are read and written.
     TunnelDevice device() {
         return device;
     }
@@ -85,9 +100,11 @@ final class ActiveNetwork {
     ///
     /// @param hosts the peers with which both sides use kernel IPsec
     record IpsecState(Set<InetAddress> hosts, KernelEncryption.InstalledState installed) {
+        /// The state of an overlay that uses kernel IPsec with no other node.
         static final IpsecState NONE = new IpsecState(Set.of(), KernelEncryption.InstalledState.NOTHING);
     }
 
+    /// Returns the nodes that are reached by kernel IPsec, and the installed security associations.
     IpsecState ipsecState() {
         return kernelTunnels
                 .map(tunnels -> new IpsecState(tunnels.confirmedPeers(), tunnels.expectedKernelState()))
@@ -113,6 +130,7 @@ final class ActiveNetwork {
         peers.values().forEach(this::refreshIpsecHandshake);
     }
 
+    /// Creates the encryption state for another node, before any handshake.
     private Peer newPeer(InetAddress host) {
         return new Peer(host.getAddress(), context, System.nanoTime());
     }
@@ -124,8 +142,8 @@ final class ActiveNetwork {
         }
     }
 
-    /// Repeats the handshake with an IPsec peer that has not been contacted recently. When the kernels exchange
-    /// all frames, no packet reveals a peer's restart to this process.
+    /// Detects restarts of an IPsec peer, by repeating the handshake if there was no recent contact. The kernel
+    /// handles all IPsec traffic, so this process would not otherwise notice a restart.
     private void refreshIpsecHandshake(Peer peer) {
         boolean isConfirmed = kernelTunnels
                 .filter(tunnels -> tunnels.isConfirmed(peer.host()))
@@ -142,6 +160,8 @@ final class ActiveNetwork {
         }
     }
 
+    /// Sends an authenticated handshake to another node, with a challenge, an echo of the node's challenge, or
+    /// both; 0 means none.
     private void sendHandshake(Peer peer, long challenge, long response) {
         OverlayKeys keys = desired.keys();
         KernelTunnels.IpsecStatus report =
@@ -177,6 +197,8 @@ final class ActiveNetwork {
         shared.datagrams().flush();
     }
 
+    /// Encrypts and sends a frame to the destination's node, or queues the frame until the handshake ends.
+    /// Responds to ARP and NDP requests locally.
     private void sendFrame(byte[] frame, int length) {
         if (length < 2 * MAC_BYTES + 2 || length > FRAME_BYTES_MAX) {
             return;
@@ -199,6 +221,7 @@ final class ActiveNetwork {
         }
     }
 
+    /// Encrypts an Ethernet frame with the current key, and queues the UDP packet for another node.
     private void encryptAndSend(Peer peer, byte[] frame, int length) {
         OverlayKeys keys = desired.keys();
         byte[] packet = shared.buffers().packet;
@@ -207,6 +230,7 @@ final class ActiveNetwork {
                 .send(packet, encrypted, peer.address(), shared.local().port());
     }
 
+    /// Returns the HMAC key for handshakes under one version of the network key; empty if that version is unknown.
     private Optional<byte[]> handshakeKey(int generation) {
         return desired.keys()
                 .secret(generation)
@@ -214,11 +238,13 @@ final class ActiveNetwork {
                         generation, _ -> KeyDerivation.handshakeKey(secret, desired.id())));
     }
 
+    /// Returns an Ethernet frame's destination address in the lower 48 bits.
     private static long destinationMac(byte[] frame) {
         ByteBuffer bytes = ByteBuffer.wrap(frame);
         return ((bytes.getShort(0) & 0xffffL) << 32) | (bytes.getInt(2) & 0xffffffffL);
     }
 
+    /// Delivers a plaintext frame to the local overlay through the TAP interface.
     private void writeToTap(byte[] frame, int length) {
         MemorySegment.copy(frame, 0, shared.buffers().nativeFrame, ValueLayout.JAVA_BYTE, 0, length);
         device.tap().write(shared.buffers().nativeFrame, length);

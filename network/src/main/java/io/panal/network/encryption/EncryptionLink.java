@@ -33,19 +33,30 @@ public final class EncryptionLink implements Closeable {
     private static final System.Logger LOG = System.getLogger(EncryptionLink.class.getName());
     private static final int EPOLL_EVENTS_MAX = 16;
 
+    /// Owns the off-heap frame buffer until this link is closed.
     private final Arena arena = Arena.ofShared();
+    /// Generates handshake challenges and session IDs.
     private final SecureRandom random = new SecureRandom();
+    /// Waits for data on the UDP socket and the TAP interfaces.
     private final Epoll epoll;
+    /// The UDP socket for encrypted frames and handshakes between nodes.
     private final UdpSocket datagrams;
+    /// The UDP socket, buffers and local addresses that all encrypted overlays share.
     private final ActiveNetwork.SharedResources shared;
+    /// The callback for changes of the set of nodes that are reached by kernel IPsec.
     private final Runnable onDirectPeers;
+    /// The starts, updates and stops of networks that wait for the encryption thread.
     private final Queue<Runnable> pendingActions = new ConcurrentLinkedQueue<>();
+    /// The encrypted overlays that have been started, and have neither stopped nor failed.
     private final Set<String> activeNetworkIds = ConcurrentHashMap.newKeySet();
+    /// The IPsec peers and security associations by network ID, published for other threads.
     private final Map<String, ActiveNetwork.IpsecState> ipsecStateByNetwork = new ConcurrentHashMap<>();
+    /// The single thread that encrypts and decrypts all overlay frames.
     private final Thread thread = LastingThreads.platform("encryption").unstarted(this::runEventLoop);
     /// The running encrypted networks by network ID. Confined to the encryption thread.
     private final Map<String, ActiveNetwork> networks = new HashMap<>();
 
+    /// Makes the encryption thread exit.
     private volatile boolean closed;
 
     private EncryptionLink(UdpSocket datagrams, Epoll epoll, LocalEndpoint local, KernelOffload kernel) {
@@ -115,6 +126,7 @@ public final class EncryptionLink implements Closeable {
         return ipsecStateOf(network).hosts();
     }
 
+    /// Returns the last published IPsec peers and security associations for a network ID.
     private ActiveNetwork.IpsecState ipsecStateOf(String network) {
         return ipsecStateByNetwork.getOrDefault(network, ActiveNetwork.IpsecState.NONE);
     }
@@ -161,6 +173,7 @@ public final class EncryptionLink implements Closeable {
         submit(() -> removeKeys(network, vni));
     }
 
+    /// Deletes an overlay's IPsec state from the kernel, and only logs a failure.
     private void removeKeys(String network, int vni) {
         try {
             if (shared.kernel().isPresent()) {
@@ -203,6 +216,8 @@ public final class EncryptionLink implements Closeable {
         epoll.wake();
     }
 
+    /// Starts or restarts an encrypted overlay: polls the TAP interface, and begins the handshakes with other
+    /// nodes.
     private void activateNetwork(EncryptedNetwork desired, TunnelDevice device) {
         close(desired.id());
         activeNetworkIds.add(desired.id());
@@ -217,6 +232,7 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
+    /// Builds the encryption state of an overlay, and closes `device` on failure.
     private ActiveNetwork create(EncryptedNetwork desired, TunnelDevice device) throws IOException {
         try {
             return new ActiveNetwork(desired, device, shared);
@@ -226,12 +242,14 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
+    /// Stops encrypting the overlay with this ID, and closes the overlay's TAP interface.
     private void close(String network) {
         activeNetworkIds.remove(network);
         ipsecStateByNetwork.remove(network);
         Optional.ofNullable(networks.remove(network)).ifPresent(EncryptionLink::close);
     }
 
+    /// Closes an encrypted overlay's TAP interface and socket, and only logs a failure.
     private static void close(ActiveNetwork network) {
         try {
             network.device().close();
@@ -248,6 +266,7 @@ public final class EncryptionLink implements Closeable {
         close(network);
     }
 
+    /// Handles incoming packets, outgoing frames and queued network changes, until the link is closed.
     private void runEventLoop() {
         int[] ready = new int[EPOLL_EVENTS_MAX];
         try {
@@ -267,12 +286,14 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
+    /// Executes the queued starts, updates and stops of encrypted overlays.
     private void runPendingActions() {
         for (Runnable task = pendingActions.poll(); task != null; task = pendingActions.poll()) {
             task.run();
         }
     }
 
+    /// Handles an epoll event: receives packets from the UDP socket, or encrypts frames from a TAP interface.
     private void onReadable(int descriptor) throws IOException {
         if (descriptor == datagrams.descriptor()) {
             receivePackets();
@@ -290,6 +311,8 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
+    /// Reads a batch of UDP packets from other nodes, and passes each packet to the encrypted overlay to which the
+    /// packet belongs.
     private void receivePackets() throws IOException {
         byte[] sender = new byte[4];
         int count = datagrams.receive();
@@ -314,6 +337,7 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
+    /// Finds a running encrypted overlay by VXLAN ID.
     private Optional<ActiveNetwork> network(int vni) {
         return networks.values().stream()
                 .filter(network -> network.vni() == vni)

@@ -15,11 +15,14 @@ import javax.crypto.spec.SecretKeySpec;
 final class Frames {
     /// The first byte of a packet that contains an encrypted frame rather than a handshake.
     static final byte PACKET_TYPE = 1;
+    /// The size of the plaintext header in front of each encrypted frame.
     static final int HEADER_BYTES = 24;
+    /// The size of the Poly1305 authentication tag after each encrypted frame.
     static final int TAG_BYTES = 16;
 
     private static final String CIPHER = "ChaCha20-Poly1305";
     private static final int NONCE_BYTES = 12;
+    /// The width of the VXLAN ID, which follows the packet's type byte.
     private static final int VNI_BITS = 24;
 
     private Frames() {}
@@ -40,6 +43,7 @@ final class Frames {
             return Optional.of(new Header(vni, bytes.getInt(4), bytes.getLong(8), bytes.getLong(16)));
         }
 
+        /// Serializes this header into the first 24 bytes of a packet.
         private void write(byte[] packet) {
             ByteBuffer.wrap(packet)
                     .putInt((PACKET_TYPE << VNI_BITS) | vni)
@@ -51,6 +55,7 @@ final class Frames {
 
     /// Encrypts frames with a single key. The caller must never reuse a sequence number.
     static final class Encryptor {
+        /// The ChaCha20-Poly1305 key and cipher for outgoing frames.
         private final KeyedCipher key;
 
         Encryptor(byte[] key) {
@@ -76,7 +81,9 @@ final class Frames {
 
     /// Decrypts frames with a single key, and rejects replayed sequence numbers.
     static final class Decryptor {
+        /// The ChaCha20-Poly1305 key and cipher for incoming frames.
         private final KeyedCipher key;
+        /// Tracks the accepted sequence numbers, to reject replayed frames.
         private final ReplayWindow window = new ReplayWindow();
 
         Decryptor(byte[] key) {
@@ -107,6 +114,7 @@ final class Frames {
     private static final class KeyedCipher {
         private final SecretKeySpec key;
         private final Cipher cipher;
+        /// The reusable nonce buffer, whose last eight bytes are the frame's sequence number.
         private final ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES);
 
         KeyedCipher(byte[] key) {

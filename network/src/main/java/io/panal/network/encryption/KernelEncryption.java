@@ -22,7 +22,9 @@ public final class KernelEncryption implements Closeable {
     /// The high byte of Panal's XFRM interface IDs, which separates Panal from other programs that use IPsec.
     private static final int INTERFACE_ID_PREFIX = 0x50 << 24;
 
+    /// The netlink socket for IPsec security associations and policies.
     private final Netlink xfrm;
+    /// The subscription to changes of the kernel's IPsec state.
     private final KernelNotifications notifications;
 
     private KernelEncryption(Netlink xfrm, KernelNotifications notifications) {
@@ -34,6 +36,7 @@ public final class KernelEncryption implements Closeable {
     ///
     /// @param tunnels the number of peers
     record InstalledState(Set<Xfrm.Association> associations, int tunnels) {
+        /// The state of a network without IPsec associations or tunnels.
         static final InstalledState NOTHING = new InstalledState(Set.of(), 0);
 
         InstalledState {
@@ -83,6 +86,7 @@ public final class KernelEncryption implements Closeable {
         return INTERFACE_ID_PREFIX | vni;
     }
 
+    /// Returns the netlink socket for IPsec security associations and policies.
     Netlink xfrm() {
         return xfrm;
     }

@@ -22,19 +22,26 @@ import java.util.stream.Stream;
 final class KernelTunnels {
     private static final System.Logger LOG = System.getLogger(EncryptionLink.class.getName());
 
+    /// The UDP port to which test packets are sent through an IPsec tunnel.
     private static final int DISCARD_PORT = 9;
 
+    /// Installs and removes the overlay's IPsec state.
     private final KernelEncryption kernel;
+    /// This host's source address for IPsec packets.
     private final Inet4Address local;
+    /// The overlay's network ID and VXLAN ID, and this node's random session ID.
     private final Peer.Context context;
+    /// Sends UDP packets through IPsec, to test that the tunnel reaches a peer.
     private final DatagramChannel testPacketSocket;
+    /// The IPsec tunnel to each other node, by node address.
     private final Map<InetAddress, KernelTunnel> tunnels = new HashMap<>();
-    /// The peer run IDs for which keys have been installed. A run ID is never accepted twice, because the sequence
-    /// numbers would restart under the same keys.
+    /// The peers' run IDs (random numbers chosen at each start) from which IPsec keys have been derived. No ID is
+    /// accepted twice, because the sequence numbers would restart under the same keys.
     private final Set<Long> usedPeerRunIds = new HashSet<>();
     /// The security associations of a previous daemon. These keep decrypting a peer's packets until the peer has
     /// negotiated new associations with this daemon.
     private List<Xfrm.Association> staleAssociations;
+    /// The overlay's current keys, from which the IPsec keys are derived; empty before the first update.
     private Optional<OverlayKeys> keys = Optional.empty();
 
     private KernelTunnels(LocalSide ends, Peer.Context context, List<Xfrm.Association> staleAssociations) {
@@ -51,6 +58,8 @@ final class KernelTunnels {
     /// @param inside a socket in the overlay's namespace, whose packets can leave only through IPsec
     record LocalSide(KernelEncryption kernel, Inet4Address local, DatagramChannel inside) {}
 
+    /// Installs an overlay's inbound IPsec policy, and finds the security associations that a previous daemon
+    /// left.
     static KernelTunnels open(LocalSide ends, Peer.Context context) throws IOException {
         int interfaceId = KernelEncryption.interfaceId(context.vni());
         ends.kernel().xfrm().send(Xfrm.inboundPolicy(interfaceId));
@@ -74,6 +83,7 @@ final class KernelTunnels {
         keys = Optional.of(next);
     }
 
+    /// Deletes leftover IPsec security associations from the kernel.
     private void remove(List<Xfrm.Association> associations) throws IOException {
         kernel.xfrm().send(associations.stream().map(Xfrm::remove).toList());
         staleAssociations = staleAssociations.stream()
@@ -81,9 +91,10 @@ final class KernelTunnels {
                 .toList();
     }
 
-    /// Installs an IPsec tunnel after a handshake has confirmed a peer's run ID, replacing the tunnel from before
-    /// the peer's restart.
+    /// Installs an IPsec tunnel to a peer after a successful handshake. If the peer's daemon has restarted,
+    /// replaces the previous tunnel.
     ///
+    /// @param peerRun the ID of the current run of the peer's daemon
     /// @return whether this kernel has just become able to decrypt the peer's packets
     boolean onPeerRunConfirmed(Inet4Address peer, long peerRun) {
         KernelTunnel previous = tunnels.get(peer);
@@ -142,9 +153,10 @@ final class KernelTunnels {
 
     /// The state of this node's IPsec tunnel, as reported to the peer in a handshake.
     ///
-    /// @param peerRun the run ID of the peer whose packets the kernel decrypts; 0 for none
+    /// @param peerRun the random session ID of the peer whose packets the kernel decrypts; 0 for none
     /// @param hasReceived whether such a packet has arrived
     record IpsecStatus(long peerRun, boolean hasReceived) {
+        /// The status that is reported to a peer for which this node has no IPsec tunnel.
         static final IpsecStatus NONE = new IpsecStatus(0, false);
     }
 
@@ -161,6 +173,7 @@ final class KernelTunnels {
         return new IpsecStatus(tunnel.peerRunId(), tunnel.hasReceived());
     }
 
+    /// Sends one byte through the IPsec tunnel, so that the peer can confirm that IPsec packets arrive.
     private void sendTestPacket(InetAddress peer) {
         try {
             testPacketSocket.send(ByteBuffer.allocate(1), new InetSocketAddress(peer, DISCARD_PORT));
@@ -185,6 +198,7 @@ final class KernelTunnels {
                 tunnels.size());
     }
 
+    /// Returns whether a node has confirmed receiving and decrypting this node's IPsec packets.
     boolean isConfirmed(InetAddress peer) {
         KernelTunnel tunnel = tunnels.get(peer);
         return tunnel != null && tunnel.peerState() == KernelTunnel.PeerState.CONFIRMED;

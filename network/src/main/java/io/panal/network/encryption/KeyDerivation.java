@@ -10,22 +10,24 @@ import javax.crypto.spec.HKDFParameterSpec;
 /// Derives a separate key for each purpose from an overlay's secret, using HKDF with SHA-256 (RFC 5869).
 final class KeyDerivation {
     private static final int KEY_BYTES = 32;
+    /// The length of the derived material for one IPsec association: the key and a four-byte SPI.
     private static final int ASSOCIATION_BYTES = Xfrm.KEY_BYTES + Integer.BYTES;
 
     private KeyDerivation() {}
 
-    /// Derives the key for a network's frames from a sender's run ID to a receiver's run ID. Each pair of daemon
-    /// runs has a separate key, so no nonce repeats under a key.
+    /// Derives the key for an overlay's frames from one node to another. `sender` and `receiver` are random run
+    /// IDs that change at each daemon start, so no nonce repeats under a key.
     static byte[] frameKey(byte[] secret, String network, long sender, long receiver) {
         return derive(secret, runIdSalt(sender, receiver), utf8("panal frames " + network), KEY_BYTES);
     }
 
-    /// Derives the material for an IPsec security association between two daemon runs: the key, followed by four
-    /// bytes for the receiver's SPI.
+    /// Derives the key of an IPsec security association between two nodes, followed by four bytes for the
+    /// receiver's SPI. `sender` and `receiver` are the session IDs of the two running daemons.
     static byte[] ipsecKeyMaterial(byte[] secret, String network, long sender, long receiver) {
         return derive(secret, runIdSalt(sender, receiver), utf8("panal associations " + network), ASSOCIATION_BYTES);
     }
 
+    /// Concatenates both nodes' random session IDs into the HKDF salt.
     private static byte[] runIdSalt(long sender, long receiver) {
         return ByteBuffer.allocate(16).putLong(sender).putLong(receiver).array();
     }
@@ -39,6 +41,7 @@ final class KeyDerivation {
         return purpose.getBytes(StandardCharsets.UTF_8);
     }
 
+    /// Derives key material of the given length with HKDF-SHA256; `purpose` is HKDF's info string.
     static byte[] derive(byte[] secret, byte[] salt, byte[] purpose, int bytes) {
         try {
             return KDF.getInstance("HKDF-SHA256")

@@ -10,15 +10,23 @@ final class NeighbourReplies {
     private static final int ETHER_TYPE_OFFSET = 12;
     private static final int ETHER_TYPE_ARP = 0x0806;
     private static final int ETHER_TYPE_IPV6 = 0x86dd;
+    /// The size of an ARP frame, including the Ethernet header.
     private static final int ARP_BYTES = 42;
     private static final int ARP_REQUEST = 1;
     private static final int ARP_REPLY = 2;
+    /// The minimum size of an Ethernet frame with an IPv6 neighbour solicitation.
     private static final int SOLICITATION_BYTES = 78;
+    /// The size of an Ethernet frame with an IPv6 neighbour advertisement and a MAC option.
     private static final int ADVERTISEMENT_BYTES = 86;
+    /// The IP protocol number of ICMPv6.
     private static final int ICMPV6 = 58;
+    /// The ICMPv6 message type of a neighbour solicitation.
     private static final byte SOLICITATION = (byte) 135;
+    /// The ICMPv6 message type of a neighbour advertisement.
     private static final byte ADVERTISEMENT = (byte) 136;
+    /// The flags that mark a neighbour advertisement as a reply that replaces a cached MAC.
     private static final int SOLICITED_AND_OVERRIDE = 0x60000000;
+    /// The bytes `02:42` with which each container's MAC in an overlay begins.
     private static final long ENDPOINT_MAC_PREFIX = 0x0242L << 32;
 
     private NeighbourReplies() {}
@@ -40,6 +48,7 @@ final class NeighbourReplies {
         return isSolicitation ? neighbourAdvertisement(frame, isRemoteMac) : Optional.empty();
     }
 
+    /// Builds the reply to an ARP request for a container on another node; empty for any other request.
     private static Optional<byte[]> arpReply(byte[] frame, LongPredicate isRemoteMac) {
         ByteBuffer request = ByteBuffer.wrap(frame);
         long mac = mac(request.getInt(38));
@@ -56,6 +65,8 @@ final class NeighbourReplies {
         return Optional.of(reply.array());
     }
 
+    /// Builds the reply to an IPv6 neighbour solicitation for a container on another node; empty for any other
+    /// request.
     private static Optional<byte[]> neighbourAdvertisement(byte[] frame, LongPredicate isRemoteMac) {
         ByteBuffer request = ByteBuffer.wrap(frame);
         long mac = mac(request.getInt(74));
@@ -97,6 +108,7 @@ final class NeighbourReplies {
         return ENDPOINT_MAC_PREFIX | Integer.toUnsignedLong(address);
     }
 
+    /// Appends the lower 48 bits of `mac` to a frame as an Ethernet address.
     private static void putMac(ByteBuffer frame, long mac) {
         frame.putShort((short) (mac >>> 32)).putInt((int) mac);
     }

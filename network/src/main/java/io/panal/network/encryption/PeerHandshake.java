@@ -34,10 +34,15 @@ record PeerHandshake(
     /// The first byte of a packet that contains a handshake rather than an encrypted frame.
     static final byte PACKET_TYPE = 2;
 
+    /// The size of a handshake message without the HMAC tag.
     private static final int CONTENT_BYTES = 45;
+    /// The size of the truncated HMAC at the end of a handshake message.
     private static final int TAG_BYTES = 16;
+    /// The exact size of a handshake's UDP payload, including the HMAC tag.
     private static final int PACKET_BYTES = CONTENT_BYTES + TAG_BYTES;
+    /// The width of the VXLAN ID, which follows the packet's type byte.
     private static final int VNI_BITS = 24;
+    /// The size of the sender's IPv4 address in a handshake message.
     private static final int ADDRESS_BYTES = 4;
 
     /// Parses a handshake message, or returns empty for any other packet. The content is untrusted until verified
@@ -76,6 +81,7 @@ record PeerHandshake(
         return MessageDigest.isEqual(actual, Arrays.copyOf(computeHmac(key, packet, receiver), TAG_BYTES));
     }
 
+    /// Computes HMAC-SHA256 over a handshake's content and the receiver's IP address.
     private static byte[] computeHmac(byte[] key, byte[] packet, byte[] receiver) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");

@@ -8,9 +8,12 @@ final class ReplayWindow {
     /// The size of the window in sequence numbers, which limits the tolerated reordering. Must be a power of two.
     static final int WIDTH = 4096;
 
+    /// The number of 64-bit words in the bitmap of accepted sequence numbers.
     private static final int WORDS = WIDTH / 64;
 
+    /// A ring buffer with a set bit for each recently accepted sequence number.
     private final long[] acceptedBitmap = new long[WORDS];
+    /// The highest authenticated sequence number so far, the upper edge of the window.
     private long highestAccepted;
 
     /// Returns whether a sequence number is positive, not too old for the window, and not yet accepted.
@@ -34,10 +37,12 @@ final class ReplayWindow {
         acceptedBitmap[wordIndex(number)] |= bitMask(number);
     }
 
+    /// Returns the index of the bitmap word that holds a sequence number's bit.
     private static int wordIndex(long number) {
         return (int) (number >>> 6) & (WORDS - 1);
     }
 
+    /// Returns the mask for a sequence number's bit within a bitmap word.
     private static long bitMask(long number) {
         return 1L << (number & 63);
     }

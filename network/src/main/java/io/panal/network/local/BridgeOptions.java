@@ -15,16 +15,22 @@ import java.util.Optional;
 /// @param bindingAddress the default host address for published ports; empty for all addresses
 /// @param mtu the MTU in bytes; 0 for the kernel's default
 record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, String bindingAddress, int mtu) {
+    /// The key of the driver option that sets the bridge's interface name.
     static final String NAME = "com.docker.network.bridge.name";
+    /// The key of the driver option that lets containers on the bridge reach each other.
     static final String ICC = "com.docker.network.bridge.enable_icc";
+    /// The key of the driver option that enables source NAT for outbound traffic.
     static final String MASQUERADE = "com.docker.network.bridge.enable_ip_masquerade";
+    /// The key of the driver option that sets the default host address for published ports.
     static final String BINDING = "com.docker.network.bridge.host_binding_ipv4";
+    /// The key of the driver option that sets the bridge's MTU.
     static final String MTU = "com.docker.network.driver.mtu";
     /// The key of the gateway mode option, without the final `4` or `6`.
     private static final String GATEWAY_MODE_PREFIX = "com.docker.network.bridge.gateway_mode_ipv";
 
     /// The key of the option for the source NAT address, without the final `4` or `6`.
     private static final String HOST_IP_PREFIX = "com.docker.network.host_ipv";
+    /// The accepted values of Docker's `gateway_mode_ipv4` and `gateway_mode_ipv6` options.
     private static final Map<String, BridgeNetwork.Mode> MODES = Map.of(
             "nat", BridgeNetwork.Mode.NAT,
             "nat-unprotected", BridgeNetwork.Mode.NAT_UNPROTECTED,
@@ -90,6 +96,7 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
                         "failed to parse %s value: %s (%s)".formatted(key, text, Booleans.parseError(text))));
     }
 
+    /// Parses the default IPv4 address for published ports; returns an empty string for all addresses.
     private static String parseBindingAddress(String text) throws InvalidNetworkException {
         if (text.isEmpty()) {
             return "";
@@ -101,6 +108,7 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
         return address.isAnyLocalAddress() ? "" : address.getHostAddress();
     }
 
+    /// Parses the value of the MTU option; 0 if unset.
     private static int parseMtu(String text) throws InvalidNetworkException {
         if (text.isEmpty()) {
             return 0;

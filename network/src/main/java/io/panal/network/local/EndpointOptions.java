@@ -14,8 +14,11 @@ import java.util.regex.Pattern;
 /// @param device the interface name; empty for the first free name
 /// @param settings the sysctl values by path below `/proc/sys/net`, where `IFNAME` stands for the interface
 public record EndpointOptions(String device, Map<String, String> settings) {
+    /// The common start of the keys of Docker's per-interface driver options.
     private static final String OPTION_PREFIX = "com.docker.network.endpoint.";
+    /// Matches the names that the `ifname` option accepts for a container's interface.
     private static final Pattern INTERFACE_NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]{0,14}");
+    /// Matches a per-interface sysctl, such as `net.ipv4.conf.IFNAME.log_martians=1`.
     private static final Pattern SYSCTL_ASSIGNMENT =
             Pattern.compile("net\\.([a-z0-9]+)\\.([a-z]+)\\.IFNAME\\.([a-z0-9_]+)=(.*)");
 

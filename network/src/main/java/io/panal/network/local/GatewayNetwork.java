@@ -17,6 +17,7 @@ import java.util.Optional;
 ///
 /// Not thread-safe.
 final class GatewayNetwork {
+    /// The network's name in the Docker API: `docker_gwbridge`.
     static final String NAME = Sandbox.GATEWAY_NETWORK;
 
     private static final System.Logger LOG = System.getLogger(GatewayNetwork.class.getName());
@@ -26,7 +27,9 @@ final class GatewayNetwork {
     private static final Map<String, String> ACCEPTED_OPTIONS =
             Map.of(BridgeOptions.NAME, NAME, BridgeOptions.ICC, "false", BridgeOptions.MASQUERADE, "true");
 
+    /// Stores the bridge address that a user chose for `docker_gwbridge`.
     private final DurableFile addressFile;
+    /// Creates the bridge in the kernel; empty if this daemon cannot configure networks.
     private final Optional<Dataplane> dataplane;
 
     /// Creates a handle for the network, without reading or changing anything.

@@ -34,10 +34,12 @@ final class LocalLeases {
         return owners;
     }
 
+    /// Marks IP addresses in a network as allocated to a container or task.
     void recordLease(String owner, String networkId, List<Cidr> addresses) {
         byOwner.computeIfAbsent(owner, _ -> new HashMap<>()).put(networkId, List.copyOf(addresses));
     }
 
+    /// Frees all IP addresses of the container or task with this ID.
     void release(String owner) {
         byOwner.remove(owner);
     }
@@ -123,6 +125,7 @@ final class LocalLeases {
         return SubnetUsage.of(whole.toString(), taken, part.bits() - part.prefix(), within);
     }
 
+    /// Returns a network's unavailable IP addresses: allocated, gateway and auxiliary addresses.
     private Set<InetAddress> usedAddresses(LocalNetwork network) {
         Set<InetAddress> used = new HashSet<>();
         for (Map<String, List<Cidr>> leases : byOwner.values()) {
@@ -154,6 +157,8 @@ final class LocalLeases {
                                         network.id())));
     }
 
+    /// Verifies that a container's static IP is free and inside a subnet, and returns the address with the prefix
+    /// length.
     private static Cidr validateRequestedAddress(
             List<LocalNetwork.Subnet> subnets, String requestedIp, Set<InetAddress> used)
             throws InvalidNetworkException {

@@ -43,7 +43,9 @@ public record LocalNetwork(
     /// The driver name of configuration-only networks (`--config-only`).
     public static final String CONFIG_ONLY_DRIVER = "null";
 
+    /// The destination of the IPv4 default route, for ipvlan's l3 modes.
     private static final Cidr ALL_IPV4 = Cidr.of("0.0.0.0/0");
+    /// The destination of the IPv6 default route, for ipvlan's l3 modes.
     private static final Cidr ALL_IPV6 = Cidr.of("::/0");
 
     public LocalNetwork {
@@ -66,6 +68,7 @@ public record LocalNetwork(
             return Cidr.of(cidr);
         }
 
+        /// Returns the part of the subnet from which containers get addresses (`--ip-range`).
         Cidr rangeCidr() {
             return Cidr.of(range);
         }
@@ -146,6 +149,7 @@ public record LocalNetwork(
                         kind.internal(), bridge.isIccEnabled(), bridge.masquerade(), gateway(false), gateway(true)));
     }
 
+    /// Returns this bridge network's gateway mode and source NAT address for IPv6 or IPv4.
     private BridgeNetwork.Gateway gateway(boolean ipv6) {
         try {
             return BridgeOptions.parseGateway(hasGatewayOptions ? options : Map.of(), ipv6, kind.internal());
@@ -187,8 +191,8 @@ public record LocalNetwork(
         return isRouted(family -> family == ipv6);
     }
 
-    /// Returns whether the network has any of the selected address families, and all such families use the gateway
-    /// mode `routed`.
+    /// Returns whether the network uses the gateway mode `routed` for all selected IP versions. Only versions with
+    /// a subnet count; without any, returns false.
     ///
     /// @param families the selector, called with true for IPv6 and false for IPv4
     private boolean isRouted(Predicate<Boolean> families) {
@@ -212,8 +216,8 @@ public record LocalNetwork(
                 .toList();
     }
 
-    /// Returns the keys of the options that Docker honours but that have no effect here, in a network created by
-    /// release 0.1.0.
+    /// Returns the keys of this network's options that work in Docker but have no effect here. Networks created by
+    /// Panal 0.1.0 can have such options.
     List<String> ineffectiveOptions() {
         if (isDefault()) {
             // The daemon has written its options, as Docker's does.

@@ -28,15 +28,24 @@ import java.util.stream.Stream;
 /// The default network is created lazily, with the first other network or the first attached container.
 public final class LocalNetworks {
     private static final System.Logger LOG = System.getLogger(LocalNetworks.class.getName());
+    /// The shortest ID prefix by which a network can be looked up.
     private static final int ID_PREFIX_LENGTH_MIN = 3;
+    /// The interface name of the default bridge, Panal's equivalent of `docker0`.
     private static final String DEFAULT_DEVICE = "panal0";
 
+    /// Sets the networks up in the kernel; if empty, networks are only stored.
     private final Optional<Dataplane> dataplane;
+    /// The daemon's address pools and default bridge options.
     private final NetworkDefaults defaults;
+    /// Guards the networks and the allocated IP addresses.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Stores each network's definition as a JSON file.
     private final NetworkFiles files;
+    /// The host's bridge, macvlan, ipvlan and configuration-only networks, by ID.
     private final Map<String, LocalNetwork> networks = new LinkedHashMap<>();
+    /// The IP addresses that are allocated to containers and tasks.
     private final LocalLeases leases = new LocalLeases();
+    /// Manages `docker_gwbridge`, which gives swarm tasks outbound access.
     private final GatewayNetwork gateway;
 
     private LocalNetworks(Path directory, Optional<Dataplane> dataplane, NetworkDefaults defaults) {
@@ -73,6 +82,7 @@ public final class LocalNetworks {
         return withoutDataplane(directory, NetworkDefaults.DEFAULT);
     }
 
+    /// Loads the stored networks without configuring the kernel. Networks can be created and listed, but not used.
     static LocalNetworks withoutDataplane(Path directory, NetworkDefaults defaults) throws IOException {
         LocalNetworks opened = new LocalNetworks(directory, Optional.empty(), defaults);
         opened.load();
@@ -98,6 +108,7 @@ public final class LocalNetworks {
         }
     }
 
+    /// Reads the stored networks from disk, and logs a warning for options without effect.
     private void load() throws IOException {
         gateway.load();
         for (LocalNetwork network : files.load()) {
@@ -171,6 +182,7 @@ public final class LocalNetworks {
         }
     }
 
+    /// Builds the definition of the default network `bridge`, without storing the definition.
     private LocalNetwork newDefault() throws IOException {
         return buildNetwork(
                 defaults.requestForDevice(DEFAULT_DEVICE), NetworkIds.fromName(LocalNetwork.DEFAULT), DEFAULT_DEVICE);
@@ -281,8 +293,10 @@ public final class LocalNetworks {
         }
     }
 
-    /// Releases the addresses in swarm-scoped networks of all tasks that the predicate rejects, and removes
-    /// networks left without tasks. Idempotent.
+    /// Releases obsolete tasks' addresses in this host's swarm-scoped networks, and removes the networks left
+    /// without tasks. Idempotent.
+    ///
+    /// @param isKept whether a task keeps the addresses
     public void retainTasks(Predicate<String> isKept) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             for (LocalNetwork network : List.copyOf(networks.values())) {
@@ -375,6 +389,7 @@ public final class LocalNetworks {
         }
     }
 
+    /// Deletes a network from disk and from the kernel, without checking for attached containers.
     private void removeNetwork(LocalNetwork network) throws IOException {
         networks.remove(network.id());
         files.remove(network.id());

@@ -10,6 +10,7 @@ import java.util.Map;
 final class NetworkConflicts {
     private NetworkConflicts() {}
 
+    /// Rejects a new network whose name the `other` network already has.
     static void checkName(LocalNetwork other, NetworkRequest request) throws InvalidNetworkException {
         if (other.name().equals(request.name())) {
             throw new InvalidNetworkException(

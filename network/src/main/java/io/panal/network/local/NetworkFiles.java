@@ -29,6 +29,7 @@ record NetworkFiles(Path directory) {
         return found;
     }
 
+    /// Parses one network's JSON file; logs an error and returns empty if the file is corrupt.
     private static Optional<LocalNetwork> read(Path file) {
         try {
             return new DurableFile(file).load().map(bytes -> Codec.JSON.read(bytes, LocalNetwork.class));
@@ -41,14 +42,17 @@ record NetworkFiles(Path directory) {
         }
     }
 
+    /// Writes a network's definition durably to a JSON file.
     void save(LocalNetwork network) throws IOException {
         file(network.id()).save(Codec.JSON.write(network));
     }
 
+    /// Deletes the JSON file of the network with this ID.
     void remove(String id) throws IOException {
         file(id).remove();
     }
 
+    /// Returns the JSON file that stores the network with this ID.
     private DurableFile file(String id) {
         return new DurableFile(directory.resolve(id + FILE_SUFFIX));
     }

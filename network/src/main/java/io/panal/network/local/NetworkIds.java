@@ -11,6 +11,7 @@ public final class NetworkIds {
 
     private NetworkIds() {}
 
+    /// Returns a new random ID of 64 hexadecimal digits.
     static String random() {
         byte[] bytes = new byte[ID_BYTES];
         RANDOM.nextBytes(bytes);

@@ -9,16 +9,21 @@ import java.util.Map;
 ///
 /// @param isRoutedByHost whether the host routes the containers' packets (ipvlan modes l3 and l3s)
 record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost) {
+    /// The key of the driver option that names the host interface of a macvlan or ipvlan network.
     private static final String PARENT = "parent";
+    /// The name of the loopback interface, which is rejected as a macvlan or ipvlan parent.
     private static final String LOOPBACK = "lo";
     private static final int VLAN_ID_MAX = 4094;
+    /// The kernel's constant for the macvlan mode that uses the parent interface exclusively.
     private static final int MACVLAN_MODE_PASSTHRU = 8;
 
     /// Maps each `macvlan_mode` value to the constant from `linux/if_link.h`. The empty string stands for Docker's
     /// default.
     private static final Map<String, Integer> MACVLAN_MODES =
             Map.of("", 4, "bridge", 4, "private", 1, "vepa", 2, "passthru", MACVLAN_MODE_PASSTHRU);
+    /// Maps each `ipvlan_mode` value to the kernel's constant; the empty string is the default.
     private static final Map<String, Integer> IPVLAN_MODES = Map.of("", 0, "l2", 0, "l3", 1, "l3s", 2);
+    /// Maps each `ipvlan_flag` value to the kernel's constant; the empty string is the default.
     private static final Map<String, Integer> IPVLAN_FLAGS = Map.of("", 0, "bridge", 0, "private", 1, "vepa", 2);
 
     /// Parses the parent, mode and flag options of a macvlan or ipvlan network.
@@ -59,6 +64,8 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
         return number;
     }
 
+    /// Interprets the `parent` option of macvlan or ipvlan: a host interface, a VLAN such as `eth0.10`, or empty
+    /// for an isolated network.
     private static Parent parseParent(String driver, String device, String id) throws InvalidNetworkException {
         if (device.isEmpty()) {
             return new Parent.Isolated(InterfaceNames.parent(id));

@@ -8,6 +8,7 @@ import java.util.List;
 /// @param ipv6 the IPv6 address; empty for automatic allocation
 /// @param linkLocal the additional link-local addresses
 public record RequestedAddresses(String ipv4, String ipv6, List<String> linkLocal) {
+    /// Requests no static IP, so that all addresses are allocated automatically.
     public static final RequestedAddresses ANY = new RequestedAddresses("", "", List.of());
 
     public RequestedAddresses {
@@ -25,6 +26,8 @@ public record RequestedAddresses(String ipv4, String ipv6, List<String> linkLoca
         }
     }
 
+    /// Rejects a container's static IP unless the address lies in a user-configured subnet of a user-defined
+    /// network.
     private static void check(LocalNetwork network, String requestedIp, boolean ofIpv6) throws InvalidNetworkException {
         if (requestedIp.isEmpty()) {
             return;

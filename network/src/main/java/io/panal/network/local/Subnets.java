@@ -56,6 +56,7 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return chosen;
     }
 
+    /// Validates the user's subnets and appends each to `chosen`; rejects overlapping subnets.
     private void addRequested(List<LocalNetwork.Subnet> chosen, List<NetworkRequest.Subnet> requestedSubnets)
             throws InvalidNetworkException {
         for (NetworkRequest.Subnet requestedSubnet : requestedSubnets) {
@@ -67,16 +68,20 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         }
     }
 
+    /// Returns the IP ranges that a new automatic subnet must avoid: other networks, and the host's addresses and
+    /// routes.
     private List<Cidr> usedRanges() {
         List<Cidr> taken = new ArrayList<>(networks);
         taken.addAll(host);
         return taken;
     }
 
+    /// Picks a free IPv6 subnet from the address pools, or else derives a private /64 from the network ID.
     private LocalNetwork.Subnet allocateIpv6(String id) {
         return pools.freeIpv6(usedRanges()).map(Subnets::automatic).orElseGet(() -> uniqueLocalSubnet(id));
     }
 
+    /// Picks a free IPv4 subnet from the address pools, and fails if none is left.
     private LocalNetwork.Subnet allocateIpv4() throws InvalidNetworkException {
         Cidr found = pools.freeIpv4(usedRanges())
                 .orElseThrow(
@@ -122,6 +127,7 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return new LocalNetwork.Subnet(subnet.toString(), range.toString(), gateway, true, requestedSubnet);
     }
 
+    /// Parses the value of `--ip-range`, which must lie within `subnet`.
     private static Cidr parseIpRange(String text, Cidr subnet) throws InvalidNetworkException {
         Cidr range = parseCidr(text)
                 .map(Cidr::network)
@@ -138,6 +144,7 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return range;
     }
 
+    /// Parses the addresses reserved by `--aux-address`, which must lie within `subnet`.
     private static Set<InetAddress> parseAuxiliaryAddresses(NetworkRequest.Subnet requestedSubnet, Cidr subnet)
             throws InvalidNetworkException {
         Set<InetAddress> addresses = new HashSet<>();
@@ -152,6 +159,7 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return addresses;
     }
 
+    /// Verifies that `--gateway` is an unreserved host address of the subnet, and returns the normalized address.
     private static String validateGateway(String text, Cidr subnet, Set<InetAddress> auxiliary)
             throws InvalidNetworkException {
         InetAddress gateway = BridgeOptions.parseAddress(text)

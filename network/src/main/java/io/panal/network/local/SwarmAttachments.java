@@ -37,27 +37,41 @@ import java.util.function.BooleanSupplier;
 /// without a lease request a new lease.
 public final class SwarmAttachments {
     private static final Logger LOG = System.getLogger(SwarmAttachments.class.getName());
+    /// The longest wait for a container's overlay address from the leader, including the network's setup on this
+    /// node.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    /// Connects containers to networks in the kernel; empty if this daemon cannot configure networks.
     private final Optional<Dataplane> dataplane;
+    /// The host-local networks, whose containers need no address from the leader.
     private final LocalNetworks local;
-    /// Records that a reconciliation is queued. The queued run reads the newest orders, so a second run is not
-    /// needed.
+    /// Indicates that a comparison of overlay addresses with attached containers is queued. The queued run reads
+    /// the newest state, so a second run is not needed.
     private final AtomicBoolean isReconcilePending = new AtomicBoolean();
+    /// Releases unused overlay addresses and requests missing addresses in the background.
     private final ExecutorService reconcileExecutor = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("swarm-attachments").daemon().factory());
+    /// Guards the state received from the leader, and the pending address requests.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes the threads that wait for a response or a new desired state from the leader.
     private final Condition changed = lock.newCondition();
     /// Stays true during startup, while the daemon may still rejoin a swarm.
     private boolean isStarting = true;
+    /// The channel for messages to the swarm's leader; empty outside a swarm.
     private Optional<Leader> leader = Optional.empty();
+    /// The overlay networks and container addresses that the leader last assigned to this node.
     private NetworkOrders orders = NetworkOrders.NONE;
+    /// Indicates that the leader has sent the desired network state since this node joined or restarted.
     private boolean hasOrders;
+    /// Indicates that this node is connected to the leader.
     private boolean hasSession;
-    /// The address leases that this node has released, but that are still in the leader's orders.
+    /// The overlay addresses that this node has released but the leader still lists, by attachment ID.
     private final Set<Id<Guest>> releasedLeases = new HashSet<>();
-    /// The lease requests that await a response. Each new session with the leader resends these requests.
+    /// The unanswered requests to the leader for containers' overlay IP addresses, by attachment ID. The requests
+    /// are resent whenever this node reconnects to the leader.
     private final Map<Id<Guest>, Upward.Hosts> pendingRequests = new LinkedHashMap<>();
+    /// The leader's responses to overlay address requests, by attachment ID, until the requesting thread takes the
+    /// response.
     private final Map<Id<Guest>, Downward.Hosted> responses = new HashMap<>();
     /// The containers whose attachment is in progress, with an entry for each concurrent call.
     private final List<String> attaching = new ArrayList<>();
@@ -90,7 +104,8 @@ public final class SwarmAttachments {
         this.local = local;
     }
 
-    /// Creates an instance without a swarm. Lease requests wait until [#onStartupComplete] is called.
+    /// Creates an instance without a swarm. Requests for overlay addresses wait until [#onStartupComplete] is
+    /// called.
     public SwarmAttachments(Dataplane dataplane, LocalNetworks local) {
         this(Optional.of(dataplane), local);
     }
@@ -100,7 +115,8 @@ public final class SwarmAttachments {
         return new SwarmAttachments(Optional.empty(), local);
     }
 
-    /// Sets the channel to the leader and discards earlier orders, after this node has joined or rejoined a swarm.
+    /// Sets the channel to the leader and discards the previous desired network state, after this node has joined
+    /// or rejoined a swarm.
     public void onSwarmJoined(Leader newLeader) {
         updateAndSignal(() -> {
             leader = Optional.of(newLeader);
@@ -110,12 +126,14 @@ public final class SwarmAttachments {
         });
     }
 
-    /// Unblocks lease requests, once the daemon has determined whether this node is still in a swarm.
+    /// Unblocks containers' requests for overlay addresses, once the daemon has determined whether this node is
+    /// still in a swarm.
     public void onStartupComplete() {
         updateAndSignal(() -> isStarting = false);
     }
 
-    /// Discards the leader and the orders, when this node leaves the swarm or the daemon stops.
+    /// Discards the channel to the leader and the desired network state, when this node leaves the swarm or the
+    /// daemon stops.
     public void onSwarmLeft() {
         updateAndSignal(() -> {
             leader = Optional.empty();
@@ -125,8 +143,8 @@ public final class SwarmAttachments {
         });
     }
 
-    /// Resends all pending lease requests on a new session with the leader, because messages of the previous
-    /// session may have been lost.
+    /// Resends all pending requests for overlay addresses on a new session with the leader, because messages of
+    /// the previous session may have been lost.
     public void onSessionOpened() {
         updateAndSignal(() -> {
             hasSession = true;
@@ -138,8 +156,8 @@ public final class SwarmAttachments {
     public void onSessionClosed() {
         updateAndSignal(() -> hasSession = false);
     }
-    /// Passes the leader's response to the thread that requested the lease. Ignores responses to requests that are
-    /// no longer pending.
+    /// Passes the leader's response to the thread that requested a container's overlay address. Ignores responses
+    /// to requests that are no longer pending.
     public void onResponse(Downward.Hosted response) {
         updateAndSignal(() -> {
             if (pendingRequests.remove(response.guest()) != null) {
@@ -148,7 +166,8 @@ public final class SwarmAttachments {
         });
     }
 
-    /// Stores the desired network state from the leader, and schedules a reconciliation of leases and containers.
+    /// Stores the desired network state from the leader, and schedules a comparison of the allocated overlay
+    /// addresses with the attached containers.
     public void onOrders(NetworkOrders next) {
         updateAndSignal(() -> {
             orders = next;
@@ -163,6 +182,7 @@ public final class SwarmAttachments {
         }
     }
 
+    /// Runs a state change under the lock, and wakes the threads that wait for the leader.
     private void updateAndSignal(Runnable change) {
         try (var _ = HeldLock.lock(lock)) {
             change.run();
@@ -177,7 +197,7 @@ public final class SwarmAttachments {
         }
     }
 
-    /// Returns the swarm's networks from the leader's orders, in the form that users see.
+    /// Returns the swarm networks that the leader has sent to this node, in the form that users see.
     public List<Network> swarmNetworks() {
         try (var _ = HeldLock.lock(lock)) {
             return orders.known();
@@ -220,6 +240,8 @@ public final class SwarmAttachments {
         return lease;
     }
 
+    /// Returns a container's existing overlay addresses, or requests addresses from the leader and waits until
+    /// `deadline` (`System.nanoTime()`).
     private Lease leaseFromLeader(
             String owner,
             String network,
@@ -276,6 +298,7 @@ public final class SwarmAttachments {
                 InvalidNetworkException.Reason.MISSING, "network %s not found".formatted(network));
     }
 
+    /// Creates the error for a network attachment to which no manager responded in time.
     private static InvalidNetworkException timeoutError(String network) {
         return new InvalidNetworkException(
                 InvalidNetworkException.Reason.FAILED,
@@ -283,6 +306,7 @@ public final class SwarmAttachments {
                         .formatted(network, TIMEOUT.toSeconds()));
     }
 
+    /// Throws if the leader has rejected the request to attach a container to an overlay.
     private static void requireSuccess(Downward.Hosted response) throws InvalidNetworkException {
         InvalidNetworkException.Reason reason = switch (response.status()) {
             case 200 -> InvalidNetworkException.Reason.CONFLICT;
@@ -296,6 +320,7 @@ public final class SwarmAttachments {
         }
     }
 
+    /// Returns the overlay addresses that the leader has allocated to the attachment with this ID, if any.
     private Optional<Lease> find(Id<Guest> id) {
         return orders.guests().stream()
                 .filter(guest -> guest.id().equals(id))
@@ -303,6 +328,7 @@ public final class SwarmAttachments {
                 .flatMap(this::toLease);
     }
 
+    /// Returns a container's unreleased addresses in an overlay, if allocated with the same DNS names.
     private Optional<Lease> find(String owner, String network, List<String> names) {
         return orders.guests().stream()
                 .filter(guest -> !releasedLeases.contains(guest.id())
@@ -314,6 +340,8 @@ public final class SwarmAttachments {
                 .findFirst();
     }
 
+    /// Extracts the addresses and subnets of a standalone container's attachment; empty if the overlay is not on
+    /// this node.
     private Optional<Lease> toLease(Guest guest) {
         List<String> addresses = guest.attachment().addresses();
         return orders.overlays().stream()
@@ -338,8 +366,8 @@ public final class SwarmAttachments {
                 .toList();
     }
 
-    /// Marks the attachment begun with [#lease] as finished, successfully or not. From then on, the lease is kept
-    /// only if the data plane has the attachment.
+    /// Marks a container's overlay attachment, begun with [#lease], as finished, successfully or not. From then
+    /// on, the address stays allocated only while the container is attached.
     public void onAttachFinished(String owner) {
         updateAndSignal(() -> attaching.remove(owner));
     }
@@ -353,6 +381,7 @@ public final class SwarmAttachments {
                 .toList()));
     }
 
+    /// Requests that the leader free the overlay addresses of these container attachments.
     private void releaseLeases(List<Id<Guest>> ids) {
         if (hasSession) {
             releasedLeases.addAll(ids);
@@ -362,8 +391,8 @@ public final class SwarmAttachments {
         }
     }
 
-    /// Releases leases that have no attached container, and requests leases for attached containers that lack a
-    /// lease.
+    /// Releases overlay addresses that have no attached container, and requests an allocation for attached
+    /// containers that the leader does not list.
     private void reconcileLeases() {
         if (dataplane.isEmpty()) {
             return;
@@ -388,6 +417,7 @@ public final class SwarmAttachments {
         });
     }
 
+    /// Returns the current overlay interfaces of containers that belong to no service, by container and network.
     private Map<AttachmentKey, TaskNetwork.Attachment> standaloneOverlayAttachments(Dataplane plane) {
         Map<AttachmentKey, TaskNetwork.Attachment> attachments = new LinkedHashMap<>();
         for (TaskNetwork task : plane.tasks()) {
@@ -400,6 +430,8 @@ public final class SwarmAttachments {
         return attachments;
     }
 
+    /// Returns whether a container has lost its address allocation in an overlay network, according to the
+    /// leader's latest desired state.
     private boolean isWithoutLease(AttachmentKey key) {
         try (var _ = HeldLock.lock(lock)) {
             return hasOrders
@@ -410,8 +442,9 @@ public final class SwarmAttachments {
         }
     }
 
-    /// Requests a new lease for an attached container whose lease ended during a long disconnection of this node.
-    /// The container keeps the address if still free, and is detached if the leader rejects the request.
+    /// Requests a container's overlay address again, after the leader has freed the address during a long
+    /// disconnection of this node. The container keeps the address if still free, and is detached if the leader
+    /// rejects the request.
     private void renew(AttachmentKey key, TaskNetwork.Attachment attachment, Dataplane plane) {
         String address = Cidr.formatAddress(Cidr.of(attachment.addressCidr()).address());
         try {
@@ -433,6 +466,7 @@ public final class SwarmAttachments {
         }
     }
 
+    /// Disconnects a running container from one overlay network, and only logs a failure.
     private static void detach(AttachmentKey key, Dataplane plane) {
         for (TaskNetwork task : plane.tasks()) {
             if (task.taskId().equals(key.owner())) {

@@ -15,6 +15,7 @@ public final class DnsMessage {
     static final int TYPE_AAAA = 28;
 
     private static final int HEADER_BYTES = 12;
+    /// The record type of EDNS options, which announce the client's maximum UDP size.
     private static final int TYPE_OPT = 41;
     private static final int UDP_BYTES_WITHOUT_EDNS = 512;
     private static final int FLAG_RESPONSE = 0x8000;
@@ -32,9 +33,13 @@ public final class DnsMessage {
     private static final int QUESTION_NAME_POINTER = 0xc00c;
     private static final int LABEL_BYTES_MAX = 63;
 
+    /// The DNS query in wire format, as received.
     private final byte[] bytes;
+    /// The queried name in lower case, without a trailing dot.
     private final String name;
+    /// The queried record type, such as A or PTR.
     private final int type;
+    /// The offset of the first byte after the query's question section.
     private final int questionEnd;
     /// The largest UDP response that the client accepts.
     private final int limitBytes;
@@ -96,6 +101,7 @@ public final class DnsMessage {
         return type == (address.getAddress().length == 4 ? TYPE_A : TYPE_AAAA);
     }
 
+    /// Returns the queried record type, such as [#TYPE_A].
     int type() {
         return type;
     }

@@ -9,8 +9,8 @@ import java.util.List;
 /// @param removed the elements removed from the old list; after many changes, may include unchanged elements
 /// @param added the elements added to the new list; may likewise include unchanged elements
 public record ListChange<T>(List<T> removed, List<T> added) {
-    /// Limits the search for the next unchanged element, and so the length of a run of insertions that is
-    /// recognized.
+    /// Limits how far the list diff searches ahead for the next unchanged element. Longer runs of insertions are
+    /// not recognized.
     private static final int LOOKAHEAD = 16;
 
     /// Computes the difference between two lists in linear time, comparing elements by identity.

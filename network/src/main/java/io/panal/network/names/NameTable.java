@@ -36,11 +36,14 @@ public final class NameTable {
     /// external domain name matches.
     private static final Pattern SHORT_NAME = Pattern.compile("((all-)?tasks\\.)?[^._]+");
 
+    /// The table without networks or DNS names, used at startup.
     public static final NameTable EMPTY = new NameTable();
 
+    /// The DNS records of each network, by network ID.
     private final Map<String, LazyZone> zones = new HashMap<>();
-    /// The IDs of the networks whose names are completely known.
+    /// The IDs of the networks for which this table has all DNS records.
     private final Set<String> networks = new HashSet<>();
+    /// The overlays' subnets by network ID. Reverse queries for these addresses are never forwarded.
     private final Map<String, List<OverlayNetwork.Subnet>> subnets = new HashMap<>();
 
     /// The DNS names of a single network.
@@ -57,12 +60,14 @@ public final class NameTable {
             this(name, services, new HashMap<>(), new HashMap<>());
         }
 
+        /// Registers an address under a local container's case-insensitive DNS name.
         void add(String name, InetAddress address) {
             addresses
                     .computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new LinkedHashSet<>())
                     .add(address);
         }
 
+        /// Resolves a DNS name to the addresses of visible services and local containers in this network.
         Set<InetAddress> find(String name, Predicate<NameScope> isVisible) {
             Set<InetAddress> found =
                     services.addresses(name, isVisible).collect(Collectors.toCollection(LinkedHashSet::new));
@@ -76,6 +81,7 @@ public final class NameTable {
             return full.endsWith(suffix) ? full.substring(0, full.length() - suffix.length()) : full;
         }
 
+        /// Returns the name of the container or service with an IP address, for a reverse DNS query.
         Optional<String> nameOf(InetAddress address) {
             return Optional.ofNullable(names.get(address))
                     .or(() -> Optional.ofNullable(services.names().get(address)));
@@ -84,8 +90,12 @@ public final class NameTable {
 
     /// Builds a network's zone at the first query, because networks change more often than names are queried.
     private static final class LazyZone {
+        /// The service DNS records of the zone's previous version, reused for unchanged services.
         private final ServiceNames previousNames;
+        /// Builds the network's DNS zone on first use. The argument is the service records of the previous
+        /// version of the name table.
         private final Function<ServiceNames, Zone> factory;
+        /// The network's DNS records; null until the first query.
         private @Nullable Zone zone;
         /// Creates a zone that the factory builds on demand.
         ///
@@ -95,17 +105,21 @@ public final class NameTable {
             this.factory = factory;
         }
 
+        /// Returns the network's DNS records, built on the first call.
         synchronized Zone zone() {
             Zone known = zone == null ? factory.apply(previousNames) : zone;
             zone = known;
             return known;
         }
 
+        /// Returns the network's last built index of service DNS names, which may belong to the previous
+        /// version. Does not trigger the lazy build of the current DNS records.
         synchronized ServiceNames services() {
             return zone == null ? previousNames : zone.services();
         }
     }
 
+    /// Returns a network's DNS records; empty for an unknown network or the ingress network.
     private Optional<Zone> zone(String networkId) {
         return Optional.ofNullable(zones.get(networkId)).map(LazyZone::zone);
     }
@@ -136,8 +150,8 @@ public final class NameTable {
         return next;
     }
 
-    /// Returns a copy that falls back to a previous daemon's names. These names may be incomplete, so such
-    /// networks do not count for [#hasAll].
+    /// Returns a copy that also serves the DNS names saved by the previous daemon, for networks that this table
+    /// lacks. The saved names may be incomplete, so [#hasAll] does not count these networks as known.
     public NameTable withSavedNames(SavedDnsNames earlier) {
         NameTable next = new NameTable();
         for (SavedDnsNames.Zone old : earlier.zones()) {
@@ -157,6 +171,7 @@ public final class NameTable {
         return networks.containsAll(networkIds);
     }
 
+    /// Builds the DNS records of a host-local network from the aliases of the attached containers.
     private static Zone buildZone(HostNetwork network, List<TaskPlan> local) {
         Zone zone = new Zone(network.name(), ServiceNames.NONE);
         for (TaskPlan plan : local) {
@@ -170,6 +185,7 @@ public final class NameTable {
         return zone;
     }
 
+    /// Adds DNS records for a container's aliases. The first alias also serves reverse queries.
     private static void add(Zone zone, List<String> aliases, TaskEndpoint endpoint) {
         for (Cidr address : endpoint.addresses()) {
             if (!address.address().isLinkLocalAddress()) {
@@ -179,6 +195,8 @@ public final class NameTable {
         }
     }
 
+    /// Builds an overlay's DNS records from the services and the local tasks' aliases, and reuses unchanged
+    /// records of `before`.
     private static Zone buildZone(OverlayNetwork overlay, ServiceNames before, List<TaskPlan> local) {
         Zone zone = new Zone(overlay.name(), before.next(overlay.services()));
         for (TaskPlan plan : local) {
@@ -207,14 +225,14 @@ public final class NameTable {
                 .or(() -> resolveInForeignNetwork(name, networkIds));
     }
 
-    /// Returns a filter for the stack-scoped names that a task of the given stack can resolve. An unknown stack
-    /// can resolve all names.
+    /// Returns a filter that lets a task resolve the stack-private DNS names of only the task's own stack. If
+    /// `stack` is empty, the filter accepts all names.
     private static Predicate<NameScope> visibleToStack(Optional<String> stack) {
         return scope -> stack.map(scope.stack()::equals).orElse(true);
     }
 
-    /// Resolves a short name for a task that has joined a network owned by another, non-admin stack. The network
-    /// must be unambiguous: the task's only network with names, or named in the query.
+    /// Resolves a short DNS name in a network that belongs to another stack, run by a non-admin user. The query
+    /// must name the network, unless that network is the task's only network with DNS records.
     private Optional<List<InetAddress>> resolveInForeignNetwork(String name, List<String> networkIds) {
         long withNames = countWithNames(networkIds);
         return resolveInFirstZone(name, networkIds, (zone, bare) -> {
@@ -247,8 +265,9 @@ public final class NameTable {
         return Optional.empty();
     }
 
-    /// Returns whether a name belongs to the given networks even without an address, and so must not be forwarded
-    /// upstream. An alias with a dot is not reserved, because such an alias may also be a public name.
+    /// Returns whether a DNS name is internal to the given networks, so that queries must not be forwarded
+    /// upstream even while the name has no address. An alias with a dot is not internal, because such an alias may
+    /// also be a public name.
     public boolean isReserved(String name, List<String> networkIds, Optional<String> stack) {
         Optional<InetAddress> address = parseReverseName(name);
         if (address.isPresent()) {
@@ -276,19 +295,20 @@ public final class NameTable {
                         .anyMatch(form -> zone.services().isTaskName(form, visibleToStack(stack))));
     }
 
+    /// Returns the DNS zones of the given networks, and skips networks without a zone.
     private Stream<Zone> zones(List<String> networkIds) {
         return networkIds.stream().flatMap(id -> zone(id).stream());
     }
 
-    /// Counts the given networks that have or may have DNS names. Among the known networks, only the ingress
-    /// network has none.
+    /// Counts the given networks in which a DNS name could resolve. All networks count, including unknown
+    /// networks, except the ingress network.
     private long countWithNames(List<String> networkIds) {
         return networkIds.stream()
                 .filter(id -> zones.containsKey(id) || !networks.contains(id))
                 .count();
     }
 
-    /// Returns whether a network is known and has no ready task behind the given service name.
+    /// Returns whether the named service has no ready task in a network. False if the network is unknown.
     ///
     /// @param name the name in lower case
     boolean lacksReadyTask(String name, String networkId, Optional<String> stack) {
@@ -308,6 +328,7 @@ public final class NameTable {
                         .findFirst());
     }
 
+    /// Extracts the IP address from an `in-addr.arpa` or `ip6.arpa` name; empty for any other name.
     private static Optional<InetAddress> parseReverseName(String reverse) {
         if (reverse.endsWith(IPV4_REVERSE_SUFFIX)) {
             List<String> digits = reverseLabels(reverse, IPV4_REVERSE_SUFFIX);

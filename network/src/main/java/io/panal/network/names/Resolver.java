@@ -35,8 +35,10 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Each task has separate sockets, which identify the querying task. A single thread serves all sockets.
 public final class Resolver implements Closeable {
     static final System.Logger LOG = System.getLogger(Resolver.class.getName());
+    /// The address at which every container reaches the embedded DNS server.
     public static final InetAddress ADDRESS = InetAddress.ofLiteral("127.0.0.11");
 
+    /// The size of the largest possible DNS message.
     private static final int MESSAGE_BYTES_MAX = 65_535;
     /// The maximum memory that a TCP connection or a forwarded TCP query holds, apart from the query.
     private static final int TCP_CLIENT_BYTES = MESSAGE_BYTES_MAX + (8 << 10);
@@ -46,27 +48,38 @@ public final class Resolver implements Closeable {
     /// Limits a task's concurrent forwarded queries, so that no task can exhaust the threads and file descriptors
     /// that all tasks share.
     private static final int FORWARDED_QUERIES_PER_TASK_MAX = 1024;
+    /// Limits one container's concurrent DNS connections over TCP.
     private static final int TCP_CONNECTIONS_PER_TASK_MAX = 64;
     /// Limits the consecutive queries read from a task's UDP socket, so that other tasks are served in between.
     private static final int DATAGRAMS_PER_SELECT_MAX = 64;
+    /// The idle time after which a container's DNS connection over TCP is closed.
     private static final int STREAM_TIMEOUT_MILLIS = 10_000;
     /// The time for which a query waits until a restarted daemon has received the cluster's names. DNS clients
     /// retry after five seconds.
     private static final Duration NAMES_TIMEOUT = Duration.ofMillis(4500);
-    /// The time after startup in which a negative upstream response is held back until the cluster's names have
-    /// arrived. The limit keeps upstream responses usable while no manager is reachable.
+    /// The time after startup in which an error from an upstream DNS server is delayed, in case the name belongs
+    /// to the cluster. Afterwards such errors are returned at once, so DNS stays usable without a manager.
     private static final Duration STARTUP_GRACE_PERIOD = Duration.ofMinutes(1);
 
+    /// Waits for DNS queries on the sockets of all containers.
     private final Selector selector;
+    /// Forwards queries for external names to the host's or the container's DNS servers.
     private final UpstreamServers upstream;
+    /// Monitors whether the host's DNS servers respond.
     private final UpstreamWatch watch;
+    /// The UDP and TCP sockets that receive each task's DNS queries.
     private final Map<String, Sockets> socketsByTaskId = new ConcurrentHashMap<>();
+    /// The new or changed tasks whose DNS sockets the resolver thread must still register with the selector.
     private final ConcurrentLinkedQueue<Client> pendingRegistrations = new ConcurrentLinkedQueue<>();
     /// The memory budget for the TCP connections and forwarded queries of all tasks.
     private final Budget memory = Budget.ofMemory("DNS clients", 4, 1);
+    /// Guards waiting for, and replacing, the table of DNS records.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes the DNS queries that wait for the cluster's records after a daemon restart.
     private final Condition namesChanged = lock.newCondition();
+    /// The value of `System.nanoTime()` when the resolver was created.
     private final long startedNanos = System.nanoTime();
+    /// The current DNS records of services and containers.
     private volatile NameTable names = NameTable.EMPTY;
 
     private Resolver(Selector selector, UpstreamServers upstream) {
@@ -120,8 +133,9 @@ public final class Resolver implements Closeable {
                     : Optional.empty();
         }
 
-        /// Returns the task's own addresses if the name is the task's service name, and currently resolves to
-        /// the task.
+        /// Resolves the name of the querying task's own service to the task's own addresses. Applies if the
+        /// name is configured to always resolve this way, or the service has no ready task. Returns empty
+        /// otherwise.
         private Optional<List<InetAddress>> resolveToSelf(String name, NameTable table) {
             return ownNames.entrySet().stream()
                     .filter(entry -> entry.getKey().name().equalsIgnoreCase(name))
@@ -238,6 +252,7 @@ public final class Resolver implements Closeable {
         selector.close();
     }
 
+    /// Serves the DNS sockets of all containers, until the resolver is closed.
     private void run() {
         ByteBuffer buffer = ByteBuffer.allocateDirect(MESSAGE_BYTES_MAX);
         while (selector.isOpen()) {
@@ -263,6 +278,7 @@ public final class Resolver implements Closeable {
         }
     }
 
+    /// Adds a task's DNS sockets to the selector, unless the sockets are already closed.
     private void register(Client client) throws IOException {
         if (client.sockets().udp().isOpen() && client.sockets().tcp().isOpen()) {
             client.sockets().udp().register(selector, SelectionKey.OP_READ, client);
@@ -270,6 +286,7 @@ public final class Resolver implements Closeable {
         }
     }
 
+    /// Handles a task's pending UDP DNS queries, or accepts a TCP connection.
     private void onSocketReady(SelectionKey key, Client client, ByteBuffer buffer) {
         try {
             if (key.channel() instanceof DatagramChannel udp) {
@@ -293,6 +310,7 @@ public final class Resolver implements Closeable {
         }
     }
 
+    /// Responds to a UDP DNS query from the cluster's records, or forwards the query on a new thread.
     private void respondToDatagram(Client client, ByteBuffer message, SocketAddress from) throws IOException {
         Optional<DnsMessage> query = DnsMessage.parseQuery(message);
         if (query.isEmpty()) {
@@ -318,6 +336,7 @@ public final class Resolver implements Closeable {
         });
     }
 
+    /// Serves the DNS queries of one TCP connection, until the client disconnects or times out.
     private void respondToStream(Client client, SocketChannel stream) {
         try (stream;
                 Budget.Share share =
@@ -347,7 +366,8 @@ public final class Resolver implements Closeable {
         }
     }
 
-    /// Builds the response to a query from the cluster's names. Returns empty if the query must be forwarded.
+    /// Responds to a DNS query for a service or container of the cluster. Returns empty if the query must be
+    /// forwarded to an upstream server.
     private Optional<ByteBuffer> respondFromNames(Client client, DnsMessage query, boolean datagram) {
         if (!query.isStandardQuery()) {
             return Optional.of(query.notImplemented());
@@ -374,8 +394,8 @@ public final class Resolver implements Closeable {
                 .or(() -> client.negativeResponse(query, table));
     }
 
-    /// Waits until the names of the task's networks are available, and then responds from these names. Returns
-    /// SERVFAIL on timeout, and empty for a name outside the cluster.
+    /// Delays a DNS query until this node has the DNS records of the task's networks, and then responds from these
+    /// records. Returns SERVFAIL on timeout, and empty for a name outside the cluster.
     private Optional<ByteBuffer> awaitNames(Client client, DnsMessage query, boolean datagram) {
         long nanos = NAMES_TIMEOUT.toNanos();
         lock.lock();
@@ -428,6 +448,7 @@ public final class Resolver implements Closeable {
         }
     }
 
+    /// Forwards a task's query to external DNS servers; returns SERVFAIL if no server responds.
     private ByteBuffer queryUpstream(Client client, DnsMessage query, boolean datagram) {
         Optional<ByteBuffer> response = upstream.forward(query, client.upstreamServers(upstream), datagram);
         if (client.servers().isEmpty() && client.outside()) {

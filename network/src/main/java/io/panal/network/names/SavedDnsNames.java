@@ -10,9 +10,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// The service DNS records that a stopping daemon saves, and that the next daemon serves until the leader's first
-/// orders arrive. The corresponding virtual IPs likewise survive in the kernel.
+/// The service DNS records that are preserved across a daemon restart. The new daemon serves these records until
+/// the leader sends the desired state. The corresponding virtual IPs likewise survive in the kernel.
 public record SavedDnsNames(List<Zone> zones) {
+    /// The value for a start without DNS records from a previous daemon.
     public static final SavedDnsNames NONE = new SavedDnsNames(List.of());
 
     /// The maximum age of saved DNS records, which exceeds the duration of a restart. An older record may point to
@@ -30,8 +31,8 @@ public record SavedDnsNames(List<Zone> zones) {
         }
     }
 
-    /// Saves the overlays' services for the next daemon. A failure is only logged, because without the file,
-    /// queries merely wait.
+    /// Saves the services' DNS records, so that the daemon can resolve the names right after a restart. A failure
+    /// is only logged, because without the file, DNS queries merely wait for the leader's data.
     public static void save(List<OverlayNetwork> overlays, Path file) {
         List<Zone> zones = overlays.stream()
                 .filter(overlay -> !overlay.ingress())

@@ -30,6 +30,7 @@ record ServiceNames(
         List<OverlayNetwork.Service> services,
         PMap<String, List<RecordSet>> recordSets,
         PMap<InetAddress, String> names) {
+    /// The DNS index of a network without services.
     static final ServiceNames NONE = new ServiceNames(List.of(), HashTreePMap.empty(), HashTreePMap.empty());
     /// Matches `tasks.NAME` and `all-tasks.NAME`, which always belong to the cluster. Does not match
     /// `tasks.example.org`, which may exist externally.
@@ -79,7 +80,8 @@ record ServiceNames(
         return visibleRecordSets(name, isVisible).flatMap(recordSet -> recordSet.addresses().stream());
     }
 
-    /// Returns whether a name denotes a slot, a task or all tasks of a service, even if the name has no address.
+    /// Returns whether a DNS name refers to a service's tasks: one task, one replica slot, or all tasks. The name
+    /// need not currently have an address.
     boolean isTaskName(String name, Predicate<NameScope> isVisible) {
         Matcher task = TASK.matcher(name);
         return (task.matches()
@@ -89,13 +91,14 @@ record ServiceNames(
                                 || recordSet.service().slotNames().stream().anyMatch(name::equalsIgnoreCase));
     }
 
+    /// Returns each service's DNS records for a name, except aliases hidden from the querying stack.
     Stream<RecordSet> visibleRecordSets(String name, Predicate<NameScope> isVisible) {
         return recordSets.getOrDefault(name, List.of()).stream()
                 .filter(recordSet -> recordSet.scope().stream().allMatch(isVisible));
     }
 
-    /// Returns the full names of a service and the service's tasks. These names need no scope, because the leader
-    /// has validated that the names belong to the service's stack.
+    /// Returns the full DNS names of a service and the service's tasks. These names need no protection against
+    /// clashes between stacks, because the leader has validated that the names belong to the service's stack.
     private static Set<String> uniqueNames(OverlayNetwork.Service service) {
         // A task that is not ready comes as a service with the name `SERVICE.SLOT.ID`.
         String ofService = service.name().split("\\.", 2)[0];
@@ -107,6 +110,7 @@ record ServiceNames(
                 .collect(Collectors.toSet());
     }
 
+    /// Builds all DNS records of a service: the name, the aliases, `tasks.NAME` and the individual tasks' names.
     private static Map<String, Set<InetAddress>> addressesByName(OverlayNetwork.Service service) {
         Map<String, Set<InetAddress>> result = new HashMap<>();
         List<InetAddress> tasks = service.backends().stream()
@@ -129,11 +133,13 @@ record ServiceNames(
         return result;
     }
 
+    /// Adds addresses to `result` under a DNS name in lower case.
     private static void add(Map<String, Set<InetAddress>> result, String name, List<InetAddress> addresses) {
         result.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new LinkedHashSet<>())
                 .addAll(addresses);
     }
 
+    /// Builds the reverse DNS records for a service's virtual IPs and tasks.
     private static Map<InetAddress, String> nameByAddress(OverlayNetwork.Service service) {
         Map<InetAddress, String> names = new HashMap<>();
         service.vips().forEach(vip -> names.put(InetAddress.ofLiteral(vip), service.name()));

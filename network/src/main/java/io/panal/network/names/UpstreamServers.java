@@ -28,7 +28,9 @@ import java.util.stream.Stream;
 /// @param avoidedUntil the servers that recently failed to respond, each tried last until the given
 ///     [System#nanoTime]
 public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Server, Long> avoidedUntil) {
+    /// The standard DNS port.
     private static final int PORT = 53;
+    /// The longest wait for one DNS server before the next server is tried.
     private static final int TIMEOUT_MILLIS = 2_000;
     /// The time for which an unresponsive server is tried last.
     private static final Duration AVOIDANCE_PERIOD = Duration.ofSeconds(10);
@@ -36,7 +38,9 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
     /// retries over TCP.
     static final int UDP_RESPONSE_BYTES_MAX = 4096;
 
+    /// The position of the first flag byte in a DNS header.
     private static final int FLAGS_OFFSET = 2;
+    /// The TC bit of a DNS header, which makes the client retry over TCP.
     private static final byte TRUNCATED = 0x02;
 
     /// An upstream DNS server.

@@ -26,22 +26,31 @@ public final class UpstreamWatch {
     /// query fail.
     private static final byte[] ROOT_NS_QUERY = {0x50, 0x41, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1};
 
-    /// The time for which external queries must keep failing before tasks count as dependent on DNS. Many programs
-    /// merely check for updates at startup.
+    /// The time for which tasks' external DNS queries must keep failing before the node assumes that the tasks
+    /// need external DNS. A short burst is no evidence, because many programs merely check for updates at startup.
     private static final Duration SUSTAINED_FAILURE_PERIOD = Duration.ofSeconds(30);
 
     /// The longest gap between two failed queries that still belong to the same run of failures.
     private static final Duration FAILURE_GAP_MAX = Duration.ofSeconds(25);
-    /// The time after a successful query in which no probe is needed.
+    /// The time for which the host's DNS servers count as healthy after a successful query, and so are not probed.
     private static final Duration SUCCESS_VALIDITY = Duration.ofSeconds(10);
 
+    /// The host's DNS servers, whose health is monitored.
     private final UpstreamServers upstream;
+    /// The last external DNS query that got a usable response, reused as a fallback probe.
     private Optional<DnsMessage> lastSuccessfulQuery = Optional.empty();
+    /// The time until which the host's DNS servers count as healthy after a successful query. No probe is sent
+    /// before this time.
     private Deadline healthyUntil = Deadline.after(Duration.ZERO);
+    /// The time at which the current streak of failed DNS queries ends, unless another query fails first.
     private Deadline failureRunExpiry = Deadline.after(Duration.ZERO);
+    /// Measures how long the current series of failed DNS queries has lasted.
     private Stopwatch sinceFirstFailure = Stopwatch.start();
+    /// Indicates that tasks' external DNS queries have kept failing for at least 30 seconds.
     private boolean hasSustainedFailures;
+    /// Indicates that a test query to the host's DNS servers is in progress.
     private boolean isProbing;
+    /// The reason why the last test of the host's DNS servers failed; empty after a success.
     private String probeError = "";
 
     UpstreamWatch(UpstreamServers upstream) {
@@ -61,12 +70,15 @@ public final class UpstreamWatch {
         }
     }
 
+    /// Records that the host's DNS servers have responded, and so count as healthy for ten seconds. Keeps the
+    /// query for reuse as a health probe.
     private synchronized void recordSuccess(DnsMessage query) {
         lastSuccessfulQuery = Optional.of(query);
         healthyUntil = Deadline.after(SUCCESS_VALIDITY);
         probeError = "";
     }
 
+    /// Records a failed external DNS query, and updates whether the failures count as sustained.
     private synchronized void recordFailure() {
         sinceFirstFailure = failureRunExpiry.isOver() ? Stopwatch.start() : sinceFirstFailure;
         failureRunExpiry = Deadline.after(FAILURE_GAP_MAX);
@@ -93,6 +105,8 @@ public final class UpstreamWatch {
                         .withSubject("names"));
     }
 
+    /// Stores the result of testing the host's DNS servers, unless a query has succeeded meanwhile. An empty
+    /// message means success.
     private synchronized void onProbeFinished(String errorMessage) {
         isProbing = false;
         probeError = healthyUntil.isOver() ? errorMessage : "";

@@ -10,8 +10,10 @@ import java.util.stream.Stream;
 
 /// The address pools from which networks without a user-specified subnet get a subnet, in allocation order.
 public record AddressPools(List<Pool> pools) {
-    /// The default pools, which lie outside Docker's default pools, because a dockerd that starts later restores
-    /// networks without checking the host's routes. A /22 has about as many addresses as a bridge can have ports.
+    /// The default address pools, which avoid Docker's default pools. A dockerd that starts later would restore
+    /// overlapping networks without checking the host's routes.
+    ///
+    /// Each subnet is a /22, which roughly matches the maximum number of ports on a bridge.
     public static final AddressPools DEFAULT =
             new AddressPools(List.of(new Pool(Cidr.of("172.16.128.0/17"), 22), new Pool(Cidr.of("10.210.0.0/16"), 22)));
 
@@ -37,6 +39,7 @@ public record AddressPools(List<Pool> pools) {
             base = base.network();
         }
 
+        /// Enumerates the equally sized subnets of this pool in ascending order.
         private Stream<Cidr> subnets() {
             return Stream.iterate(new Cidr(base.address(), size), this::contains, Pool::nextSubnet);
         }
@@ -66,10 +69,12 @@ public record AddressPools(List<Pool> pools) {
         }
     }
 
+    /// Enumerates the IPv6 or IPv4 subnets of all pools, in allocation order.
     private Stream<Cidr> subnets(boolean ipv6) {
         return pools.stream().filter(pool -> pool.base().isIpv6() == ipv6).flatMap(Pool::subnets);
     }
 
+    /// Returns the first subnet that overlaps none of the `taken` ranges.
     private static Optional<Cidr> firstFree(Stream<Cidr> subnets, List<Cidr> taken) {
         return subnets.filter(candidate -> taken.stream().noneMatch(candidate::overlaps))
                 .findFirst();

@@ -52,6 +52,7 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
     ///
     /// @param source the source NAT address; empty to use the address of the outgoing interface
     public record Gateway(Mode mode, Optional<InetAddress> source) {
+        /// The gateway mode `nat`, with the outgoing interface's address as the source.
         public static final Gateway DEFAULT = new Gateway(Mode.NAT, Optional.empty());
     }
 
@@ -61,6 +62,8 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
     /// @param betweenContainers whether containers can reach each other
     /// @param masquerade whether outbound packets get the host's source address
     public record Traffic(boolean internal, boolean betweenContainers, boolean masquerade, Gateway ipv4, Gateway ipv6) {
+        /// The settings of a plain bridge network: external access with masquerading, and traffic between
+        /// containers allowed.
         public static final Traffic DEFAULT = new Traffic(false, true, true, Gateway.DEFAULT, Gateway.DEFAULT);
 
         /// Returns the gateway settings for IPv6 if the argument is true, and otherwise for IPv4.

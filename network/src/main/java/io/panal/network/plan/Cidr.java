@@ -101,6 +101,7 @@ public record Cidr(
         return address(bytes);
     }
 
+    /// Converts 4 or 16 bytes to an IP address, without a checked exception.
     private static InetAddress address(byte[] bytes) {
         try {
             return InetAddress.getByAddress(bytes);

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /// @param port the port number, 1 to 65,535
 /// @param address an address of this node; empty for all addresses
 public record HostPortKey(Protocol protocol, int port, String address) implements Comparable<HostPortKey> {
+    /// Sorts published ports by protocol, number and host address.
     private static final Comparator<HostPortKey> ORDER = Comparator.comparing(HostPortKey::protocol)
             .thenComparingInt(HostPortKey::port)
             .thenComparing(HostPortKey::address);
@@ -28,8 +29,8 @@ public record HostPortKey(Protocol protocol, int port, String address) implement
                 .findFirst();
     }
 
-    /// Returns the key of a task's host port, or empty if the protocol is unsupported or the port is routed and
-    /// needs no host port.
+    /// Identifies a task's host port by protocol, number and address. Returns empty for an unsupported protocol,
+    /// and for a routed port, which occupies no port on the host.
     public static Optional<HostPortKey> of(TaskNetwork.HostPort port) {
         return of(port.protocol(), port.publishedPort(), port.address())
                 .filter(key -> key.port() != TaskNetwork.HostPort.ROUTED);
@@ -50,6 +51,7 @@ public record HostPortKey(Protocol protocol, int port, String address) implement
         return prependAddress(Nftables.concatenate(Expression.port(port), Expression.host32(slot)));
     }
 
+    /// Prefixes an nftables key with the port's host IP, if the port is bound to a single address.
     private byte[] prependAddress(byte[] key) {
         return hasAddress()
                 ? Nftables.concatenate(InetAddress.ofLiteral(address).getAddress(), key)

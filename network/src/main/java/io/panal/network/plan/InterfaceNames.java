@@ -8,7 +8,9 @@ import java.util.UUID;
 /// Every name begins with `panal`, so that no name collides with Docker's, and a single firewall rule covers all
 /// interfaces. The kernel allows 15 bytes.
 public final class InterfaceNames {
+    /// The name prefix of the host ends of containers' veth pairs.
     private static final String VETH_PREFIX = "panalv";
+    /// The number of hex digits of an ID or hash that fit into an interface name after the prefix.
     private static final int ID_DIGITS = 9;
 
     private InterfaceNames() {}
@@ -24,7 +26,8 @@ public final class InterfaceNames {
         return "panalm" + networkId.substring(0, ID_DIGITS);
     }
 
-    /// Returns the name of the veth peer of a substitute [#parent] interface.
+    /// Returns the name of the other end of the veth pair that stands in for a [#parent] interface, in a macvlan
+    /// or ipvlan network that specifies no parent.
     public static String peer(String parent) {
         return "panalx" + parent.substring("panalm".length());
     }

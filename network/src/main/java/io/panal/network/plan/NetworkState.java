@@ -38,6 +38,7 @@ public record NetworkState(
         this(nodeAddress, dataPathPort, overlays, List.of());
     }
 
+    /// Returns the container-side ports of all ports that are published through the routing mesh.
     private static Set<HostPortKey> allTargets(List<OverlayNetwork> overlays) {
         return overlays.stream()
                 .flatMap(overlay -> overlay.published().stream())

@@ -89,7 +89,8 @@ public record OverlayNetwork(
                 .toList();
     }
 
-    /// Returns the backends without the avoided addresses, or all backends if none would remain.
+    /// Removes the tasks with an address in `avoided` from a load balancer's backends. Keeps all backends if none
+    /// would remain.
     private static <T> List<T> excludeUnlessEmpty(List<T> backends, Function<T, String> address, Set<String> avoided) {
         List<T> others = backends.stream()
                 .filter(backend -> !avoided.contains(address.apply(backend)))
@@ -115,8 +116,8 @@ public record OverlayNetwork(
         }
     }
 
-    /// Returns the stable addresses of service slots whose tasks run on other nodes. A local task with such an
-    /// address was replaced while this node was unreachable.
+    /// Returns the stable per-replica IP addresses that are now in use on other nodes. A local task with such an
+    /// address is stale: the task was replaced while this node was unreachable.
     public Set<InetAddress> remoteSlotAddresses() {
         return peers.stream()
                 .filter(peer -> !peer.task().isEmpty())

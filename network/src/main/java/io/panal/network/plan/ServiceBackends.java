@@ -16,10 +16,13 @@ import org.pcollections.PMap;
 /// @param changed the VIPs whose tasks may differ from the previous version
 public record ServiceBackends(
         long version, long previous, PMap<InetAddress, List<InetAddress>> tasks, Set<InetAddress> changed) {
+    /// The initial snapshot, without any virtual IP.
     public static final ServiceBackends NONE = new ServiceBackends(0, 0, HashTreePMap.empty(), Set.of());
 
-    /// Returns the VIPs whose backends may differ between two lists with a snapshot per network. The result is
-    /// usually a few of thousands, but contains all VIPs unless the versions are consecutive.
+    /// Returns the service VIPs whose backends may have changed. Each list holds one snapshot per network.
+    ///
+    /// For consecutive versions, the result is usually a few VIPs out of thousands. Otherwise all VIPs are
+    /// returned.
     public static Set<InetAddress> changedVips(List<ServiceBackends> before, List<ServiceBackends> after) {
         boolean isNextVersion = before.size() == after.size();
         Set<InetAddress> changed = new HashSet<>();

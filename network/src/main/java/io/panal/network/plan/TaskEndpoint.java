@@ -28,6 +28,7 @@ public record TaskEndpoint(
         onLinkSubnets = List.copyOf(onLinkSubnets);
     }
 
+    /// Describes a task's interface `device` from the desired attachment; `network` is empty for an overlay.
     static TaskEndpoint of(TaskNetwork.Attachment attachment, String device, Optional<HostNetwork> network) {
         return new TaskEndpoint(
                 attachment.networkId(),
@@ -61,6 +62,7 @@ public record TaskEndpoint(
             gateways = List.copyOf(gateways);
         }
 
+        /// Collects the gateways, MAC and route priority of a container's interface on a host-local network.
         private static Local of(HostNetwork network, TaskNetwork.Attachment attachment) {
             return new Local(
                     network.name(),

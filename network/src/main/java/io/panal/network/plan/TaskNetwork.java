@@ -19,6 +19,7 @@ public record TaskNetwork(
         List<HostPort> hostPorts,
         boolean gateway,
         Names names) {
+    /// The start of the substitute task ID of a container that belongs to no service.
     private static final String STANDALONE_ID_PREFIX = "run-";
 
     public TaskNetwork {
@@ -164,6 +165,7 @@ public record TaskNetwork(
             List<Link> links,
             @JsonProperty("Own") List<OwnName> ownNames,
             Optional<String> stack) {
+        /// The DNS settings without custom servers, search domains or `/etc/hosts` lines.
         public static final Names NONE = new Names(List.of(), List.of(), List.of(), List.of());
 
         /// Creates DNS settings without links, for a container outside any stack.
@@ -205,8 +207,8 @@ public record TaskNetwork(
     /// A DNS alias for `target` in a network, visible only to this task, as with `docker run --link`.
     public record Link(String networkId, String name, String target) {}
 
-    /// A name of the task's service in an overlay. For this task only, the name resolves to the task's own
-    /// addresses while the service has no ready task, so that a health check can use the name.
+    /// A service's DNS name that a task may resolve to the task's own overlay addresses, so that a health check
+    /// can use the name. Applies only to this task, and while the service has no ready task.
     ///
     /// @param isAlways whether the name resolves to this task even while other tasks are ready
     public record OwnName(String networkId, String name, boolean isAlways) {}

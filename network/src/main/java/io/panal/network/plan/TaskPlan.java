@@ -21,6 +21,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     /// The name prefix of the bridge ends of tasks' veth pairs in overlays.
     public static final String PORT_PREFIX = "t-";
 
+    /// The start of automatic interface names in a container, as in `eth0`.
     private static final String DEVICE_PREFIX = "eth";
     /// The name of the gateway bridge interface in a standalone container. The next `ethN` cannot be used, because
     /// such a container joins and leaves networks.
@@ -91,8 +92,8 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         return task.isStandalone() && task.taskId().equals(desired.taskId());
     }
 
-    /// Returns the plan for a changed set of networks. Unchanged endpoints keep the interface names, and new
-    /// endpoints get the first free names.
+    /// Returns the task's network configuration after networks were connected or disconnected. Unchanged endpoints
+    /// keep the interface names, and new endpoints get the first free names.
     public TaskPlan withNetworks(
             TaskNetwork desired, Function<String, Optional<HostNetwork>> networks, Optional<Cidr> newGatewayAddress) {
         List<TaskEndpoint> next = new ArrayList<>();
@@ -136,8 +137,8 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         return InterfaceNames.port(task.taskId(), STANDALONE_GATEWAY_DEVICE);
     }
 
-    /// Returns the name of the bridge end of an endpoint's veth pair. Host bridges share a namespace, so the name
-    /// there differs for each endpoint.
+    /// Returns the interface name of the bridge-side end of an endpoint's veth pair. On host bridges each endpoint
+    /// gets a different name, because those bridges share one network namespace.
     public String port(TaskEndpoint endpoint) {
         return endpoint.local().isEmpty() ? overlayPort() : InterfaceNames.port(task.taskId(), endpoint.device());
     }
@@ -149,7 +150,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         return ports;
     }
 
-    /// Returns the label `task ID`, which identifies this task in a [Deviation].
+    /// Returns the text `task ID`, which names this task in a report of network configuration drift ([Deviation]).
     public String owner() {
         return "task " + task.taskId();
     }

@@ -17,14 +17,15 @@ import java.util.TreeSet;
 /// Each chain has a single counter. If all services with the same number of tasks shared a chain, a client that
 /// alternates between two services would always reach the same task of each service.
 public final class BackendChains {
-    /// The number of chains over which services of equal size are spread. The number is prime, so that ports and
-    /// addresses with round differences get different chains.
+    /// The number of nftables load-balancing chains that services with the same number of backends share. The
+    /// number is prime, so that evenly spaced ports and addresses hash to different chains.
     private static final int CHAIN_BUCKETS = 61;
 
     private BackendChains() {}
 
     /// The backends removed and added between two lists, ignoring order.
     record Difference(Set<InetAddress> removed, List<InetAddress> added) {
+        /// Computes which backend addresses were removed and added between two lists.
         static Difference between(List<InetAddress> before, List<InetAddress> after) {
             Set<InetAddress> known = new HashSet<>(before);
             Set<InetAddress> removed = new HashSet<>(known);
@@ -38,19 +39,21 @@ public final class BackendChains {
             return new Difference(removed, added);
         }
 
+        /// Returns whether no backend was added or removed.
         boolean isEmpty() {
             return removed.isEmpty() && added.isEmpty();
         }
     }
 
-    /// Caches backend differences during a single update, because all tasks of a node apply the same differences
-    /// to individually ordered lists.
+    /// Caches which backend addresses a service has gained and lost, for the duration of one load balancer update.
+    /// Each task on the node has a separately ordered backend list, but all lists need the same changes.
     public static final class DifferenceCache {
         /// The computed differences, keyed by the identity of the old and the new list. Comparing the contents
         /// would cost as much as computing the difference.
         private final IdentityHashMap<List<InetAddress>, IdentityHashMap<List<InetAddress>, Difference>> cache =
                 new IdentityHashMap<>();
 
+        /// Returns the backend addresses removed and added between two lists, cached by the lists' identity.
         Difference between(List<InetAddress> before, List<InetAddress> after) {
             return cache.computeIfAbsent(before, _ -> new IdentityHashMap<>())
                     .computeIfAbsent(after, _ -> Difference.between(before, after));
@@ -62,8 +65,8 @@ public final class BackendChains {
     /// @param changed the indexes of the slots that differ from the previous order, including removed slots
     record Order(List<InetAddress> slots, Set<Integer> changed) {}
 
-    /// Applies a difference to the backend order with as few slot changes as possible. A freed slot gets an added
-    /// backend, or else the last backend.
+    /// Updates a service's round-robin list for added and removed backends, changing as few positions as possible.
+    /// A removed backend's position goes to an added backend, or else to the last backend.
     ///
     /// @param before the previous order
     /// @param seed the seed for shuffling the added backends

@@ -18,15 +18,22 @@ import java.io.IOException;
 /// The last four bytes of that node's MAC are the node's ingress address. These bytes are stored in the conntrack
 /// entry and become the packet mark of all replies, which [ReplyRouting] uses.
 final class ConnectionMarks {
+    /// The nftables table in a task's namespace that marks each connection with the node through which the
+    /// connection arrived.
     static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_mesh");
+    /// The nftables priority of the chains that set packet marks, after conntrack.
     private static final int MANGLE_PRIORITY = -150;
+    /// The nftables priority of the chain that assigns conntrack zones, before conntrack.
     private static final int RAW_PRIORITY = -300;
+    /// The standard nftables priority for source NAT chains.
     private static final int SNAT_PRIORITY = 100;
     /// Records whether this kernel supports the socket lookups that [EntryAddresses] needs.
     private static final boolean HAS_ENTRY_ADDRESSES = EntryAddresses.areSupported();
 
     private ConnectionMarks() {}
 
+    /// Writes the nftables rules that mark a task's ingress connections, so that replies return through the node
+    /// where the connection arrived.
     static void writeTable(Netlink netfilter) throws IOException {
         Nftables table = new Nftables(TABLE.family(), TABLE.name()).recreateTable();
         addZones(table);
@@ -53,8 +60,8 @@ final class ConnectionMarks {
         table.commit(netfilter);
     }
 
-    /// Assigns a conntrack zone to each entry node, numbered by the last two bytes of the node's MAC, because
-    /// connections through different nodes may have the same client address and port.
+    /// Gives each node through which connections arrive a separate conntrack zone. Connections through different
+    /// nodes may have the same client address and port. The zone's number is the last two bytes of the node's MAC.
     ///
     /// The empty `nat` chain makes the kernel rewrite the source port if the replies of two connections would be
     /// indistinguishable.

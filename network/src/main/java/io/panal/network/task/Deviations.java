@@ -9,11 +9,13 @@ import java.util.List;
 /// Collects the differences between the desired and the actual network configuration during a comparison. Also
 /// specifies the depth of the comparison, and whether differences are repaired immediately.
 public final class Deviations implements Closeable {
-    /// The description of the desired state for an object that was found `missing`.
+    /// The text shown as the expected value when a network configuration check reports a kernel object as
+    /// `missing`.
     public static final String PRESENT = "present";
-    /// The description of the desired state for an interface that was found `down`.
+    /// The text shown as the expected state when a network check finds an interface `down`.
     public static final String UP = "up";
 
+    /// The number of items that a drift report lists before "and N more".
     private static final int SUMMARY_NAMES_MAX = 3;
 
     /// The extent of the kernel's configuration that a comparison inspects.
@@ -26,9 +28,13 @@ public final class Deviations implements Closeable {
         ALL
     }
 
+    /// Enables repairing the differences, instead of only reporting.
     private final boolean shouldRepair;
+    /// The extent of the kernel's network configuration that is compared.
     private final Depth depth;
+    /// The mismatches between desired and actual network configuration found so far.
     private final List<Deviation> differences = new ArrayList<>();
+    /// Compares nftables tables with the desired content.
     private final TableCheck tables = new TableCheck();
 
     private Deviations(boolean shouldRepair, Depth depth) {
@@ -36,14 +42,14 @@ public final class Deviations implements Closeable {
         this.depth = depth;
     }
 
-    /// Creates a collector for applying a new desired state. Differences are expected, so callers repair without
-    /// reporting.
+    /// Creates the comparison settings for applying a new desired network state. Differences from the kernel's
+    /// state are expected, so callers repair without reporting.
     public static Deviations forUpdate() {
         return new Deviations(true, Depth.ORDERS);
     }
 
-    /// Creates a collector for repairing changes by other programs, in the tables and namespaces for which the
-    /// kernel has reported a change.
+    /// Creates the context for a check that repairs other programs' changes to the network configuration. The
+    /// check covers only the tables and namespaces for which the kernel has reported a change.
     public static Deviations forDriftRepair() {
         return new Deviations(true, Depth.CHANGED);
     }
@@ -60,8 +66,8 @@ public final class Deviations implements Closeable {
         return shouldRepair;
     }
 
-    /// Returns whether the comparison also looks for changes by other programs, rather than only applying a new
-    /// desired state.
+    /// Returns whether this network reconciliation also checks for configuration drift caused by other programs.
+    /// Otherwise the reconciliation only applies a new desired state.
     public boolean isDeep() {
         return depth != Depth.ORDERS;
     }
@@ -87,9 +93,10 @@ public final class Deviations implements Closeable {
         return shouldRepair;
     }
 
-    /// Records a difference unless the state is correct. The other parameters are as in [Deviation].
+    /// Records a mismatch between the desired and the actual network configuration if `isCorrect` is false. The
+    /// other parameters are as in [Deviation].
     ///
-    /// @return whether there is a difference that the caller should repair now
+    /// @return whether there is a mismatch that the caller should repair now
     public boolean reportUnless(boolean isCorrect, String where, String what, String found, String desired) {
         return !isCorrect && report(where, what, found, desired);
     }
@@ -104,12 +111,13 @@ public final class Deviations implements Closeable {
                                 names.size() - SUMMARY_NAMES_MAX);
     }
 
-    /// Returns the differences recorded so far, in order of discovery.
+    /// Returns the differences between the desired and the actual network configuration, in order of discovery.
     public List<Deviation> differences() {
         return List.copyOf(differences);
     }
 
-    /// Returns the comparer for nf_tables tables, which stays open until this collector is closed.
+    /// Returns the helper that compares the kernel's nf_tables tables with the desired content. The helper stays
+    /// open until this object is closed.
     public TableCheck tables() {
         return tables;
     }

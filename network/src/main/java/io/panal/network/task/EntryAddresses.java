@@ -25,13 +25,17 @@ import java.io.IOException;
 /// Separate addresses keep the connections distinct. This works only for programs that listen on the wildcard
 /// address.
 final class EntryAddresses {
+    /// The standard nftables priority for destination NAT chains.
     private static final int DNAT_PRIORITY = -100;
-    /// The reserved range (RFC 1112, section 4) of the per-node addresses. The last two bytes come from the entry
-    /// node's ingress address.
+    /// The range from which a task gets one extra local address for each node that forwards routing mesh
+    /// connections to the task. The last two bytes come from that node's ingress address. The range is reserved by
+    /// RFC 1112, section 4.
     private static final Cidr ADDRESS_RANGE = Cidr.of("247.112.0.0/16");
 
     private EntryAddresses() {}
 
+    /// Adds a DNAT rule that lets a task distinguish routing mesh TCP connections by the node that forwarded them.
+    /// Each forwarding node maps to a different local address of the task.
     static void add(Nftables table) {
         table.chain("entry_addresses", "nat", Nftables.Hook.PREROUTING, DNAT_PRIORITY);
         table.rule(
@@ -50,7 +54,8 @@ final class EntryAddresses {
                                 Expression.newDestination(Expression.FAMILY_IPV4, FIRST))));
     }
 
-    /// Returns the netlink request that makes the whole range of per-node addresses local to the task.
+    /// Returns the netlink request that adds a `local` route, so that a task accepts packets for all of its extra
+    /// addresses. A task has one extra address for each node that forwards routing mesh connections.
     static NetlinkMessage localRoute() {
         return Routes.localRoute(ADDRESS_RANGE.address(), ADDRESS_RANGE.prefix());
     }

@@ -17,13 +17,18 @@ import java.util.function.Predicate;
 ///
 /// Each node computes the aliases locally. Aliases appear neither in the managers' state nor in the Engine API.
 public final class Ipv6Aliases {
-    /// The unique local range of all aliases: `fd` followed by the ASCII codes of "panal".
+    /// The unique local IPv6 range for the addresses that are derived from tasks' IPv4 addresses (aliases). The
+    /// prefix is `fd` followed by the ASCII codes of "panal".
     private static final Cidr ALIAS_RANGE = Cidr.of("fd70:616e:616c::/96");
 
+    /// The IPv6 range from which the tasks' next-hop addresses are derived.
     private static final Cidr LINK_LOCAL = Cidr.of("fe80::/64");
+    /// A dummy port for testing whether the kernel accepts the IPv6 redirect rules.
     private static final int FEATURE_TEST_PORT = 1;
 
+    /// Reads the sysctls that show whether the host has IPv6 enabled.
     private final KernelSettings settings;
+    /// Indicates that the kernel has the nftables features for redirecting IPv6 clients to tasks.
     private final boolean areSupported;
 
     private Ipv6Aliases(KernelSettings settings, boolean areSupported) {
@@ -31,14 +36,18 @@ public final class Ipv6Aliases {
         this.areSupported = areSupported;
     }
 
-    /// Creates an instance after testing, in a temporary namespace, whether the kernel supports IPv6 aliases.
+    /// Creates an instance after testing whether this kernel can redirect IPv6 clients of published ports to
+    /// tasks. The test runs in a temporary namespace.
     ///
-    /// @param replyRouting the kernel's reply routing; replies to IPv6 clients need [ReplyRouting#HOOK]
+    /// @param replyRouting the kernel's mechanism for routing replies; replies to IPv6 clients need
+    ///     [ReplyRouting#HOOK]
     public static Ipv6Aliases ofThisKernel(KernelSettings settings, ReplyRouting replyRouting) throws IOException {
         return new Ipv6Aliases(
                 settings, replyRouting == ReplyRouting.HOOK && NetworkNamespace.inTemporary(Ipv6Aliases::canRelayHere));
     }
 
+    /// Tests in the calling thread's namespace whether the kernel accepts the nftables rules of the IPv6-to-IPv4
+    /// relay.
     private static boolean canRelayHere() throws IOException {
         try (Netlink netfilter = Netlink.netfilterHere()) {
             Ipv6Relay.writeTable(netfilter, FEATURE_TEST_PORT);
@@ -48,8 +57,8 @@ public final class Ipv6Aliases {
         }
     }
 
-    /// Returns the state with the alias subnets added to the ingress network, if both this host and that network
-    /// support IPv6.
+    /// Adds IPv6 subnets to the ingress network, so that the kernel can redirect IPv6 clients to tasks. Returns
+    /// the state unchanged unless both this host and that network support IPv6.
     ///
     /// @param canHaveIpv6 the test whether an overlay's MTU is large enough for IPv6
     public NetworkState withAliases(NetworkState state, Predicate<OverlayNetwork> canHaveIpv6) throws IOException {
@@ -61,10 +70,12 @@ public final class Ipv6Aliases {
                 .toList());
     }
 
+    /// Returns whether the sysctl `disable_ipv6` is 0; `interfaces` is `all` or `default`.
     private boolean isIpv6Enabled(String interfaces) throws IOException {
         return settings.read("ipv6/conf/" + interfaces + "/disable_ipv6").equals(Optional.of("0"));
     }
 
+    /// Returns the ingress network with a derived IPv6 subnet added for each IPv4 subnet.
     private static OverlayNetwork withAliases(OverlayNetwork ingress) {
         return ingress.withAdditionalSubnets(ingress.subnets().stream()
                 .map(subnet -> Cidr.of(subnet.cidr()))
@@ -73,18 +84,21 @@ public final class Ipv6Aliases {
                 .toList());
     }
 
-    /// Returns whether the endpoints of an overlay have IPv6 aliases.
+    /// Returns whether each IPv4 endpoint of an overlay also gets a derived IPv6 address, through which IPv6
+    /// clients reach tasks.
     public static boolean hasAliases(OverlayNetwork overlay) {
         return overlay.subnets().stream()
                 .anyMatch(subnet -> ALIAS_RANGE.contains(Cidr.of(subnet.cidr()).address()));
     }
 
-    /// Returns the IPv6 alias of an IPv4 address, which is embedded in the last four bytes.
+    /// Returns the additional IPv6 address (alias) under which IPv6 clients reach an IPv4 endpoint. The alias ends
+    /// with the four bytes of the IPv4 address.
     public static InetAddress of(InetAddress address) {
         return ALIAS_RANGE.endingWith(address);
     }
 
-    /// Returns the IPv6 alias of an IPv4 address, with the prefix length increased by 96.
+    /// Derives the IPv6 address at which IPv6 clients reach an IPv4 endpoint of the ingress network. The prefix
+    /// length increases by 96.
     public static Cidr of(Cidr address) {
         return new Cidr(of(address.address()), ALIAS_RANGE.prefix() + address.prefix());
     }
@@ -95,7 +109,8 @@ public final class Ipv6Aliases {
         return LINK_LOCAL.endingWith(node);
     }
 
-    /// Returns the first 12 bytes, which all IPv6 aliases share.
+    /// Returns the 12-byte prefix of the IPv6 addresses that are derived from the ingress network's IPv4
+    /// addresses.
     static byte[] prefix() {
         return Arrays.copyOf(ALIAS_RANGE.address().getAddress(), ALIAS_RANGE.prefix() / 8);
     }

@@ -31,24 +31,29 @@ import java.util.Optional;
 /// If no IPv6 socket listens on the port, a rule redirects the connection from the task's [alias][Ipv6Aliases] to
 /// this relay. The new destination address encodes the original port and the task's IPv4 address.
 final class Ipv6Relay implements Closeable {
+    /// The nftables table that redirects IPv6 connections without a listener to the relay.
     static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.IPV6, "panal_relay");
+    /// The IPv6 range to which relayed connections are redirected. Each address encodes the target's port and IPv4
+    /// address.
     private static final Cidr REDIRECT_RANGE = Cidr.of("fd70:616e:616c:1::/64");
     private static final int IPV6_DESTINATION_OFFSET = 24;
-    /// The port at which the downward search for a free relay port starts. Programs and ephemeral ports use lower
-    /// numbers.
+    /// The first port on which the relay tries to listen, before trying lower ports. Programs and ephemeral ports
+    /// use lower numbers.
     private static final int LAST_PORT = 65_535;
 
+    /// Accepts the redirected IPv6 connections, and proxies each to the task's IPv4 port.
     private final Acceptor relay;
 
     private Ipv6Relay(Acceptor relay) {
         this.relay = relay;
     }
 
-    /// Starts the relay in a task's namespace. The relay's thread is started outside the namespace, because a new
-    /// carrier thread would stay inside.
+    /// Starts relaying IPv6 TCP connections to a task's IPv4-only programs. The socket is opened in the task's
+    /// network namespace. The thread is started outside, because a newly created carrier thread would stay in the
+    /// namespace.
     ///
-    /// @param alias the task's IPv6 alias; connections to other addresses are rejected, because neighbours are
-    ///     untrusted
+    /// @param alias the task's IPv6 address, derived from the IPv4 address; connections to other addresses are
+    ///     rejected, because neighbours are untrusted
     static Ipv6Relay open(NetworkNamespace here, InetAddress alias) throws IOException {
         ServerSocketChannel listening = here.enter(ServerSocketChannel::open);
         try {
@@ -96,6 +101,7 @@ final class Ipv6Relay implements Closeable {
         return Routes.localRoute(REDIRECT_RANGE.address(), REDIRECT_RANGE.prefix());
     }
 
+    /// Writes the nftables rules that redirect IPv6 connections without a listener to this relay's port.
     void writeTable(Netlink netfilter) throws IOException {
         writeTable(netfilter, relay.port());
     }

@@ -23,10 +23,14 @@ public final class KernelSettings {
     public static final Setting HALF_CLOSED_TIMEOUT =
             new Setting("netfilter/nf_conntrack_tcp_timeout_close_wait", "900");
 
+    /// The directory of the network sysctls.
     private static final Path ROOT = Path.of("/proc/sys/net");
 
+    /// The network namespace whose sysctls are read and written.
     private final NetworkNamespace host;
+    /// Stores the values that sysctls had before Panal's changes, for restoring later.
     private final Path originalValuesFile;
+    /// The expected value of each sysctl that is watched for changes, by path below `/proc/sys/net`.
     private final Map<String, String> desired = new LinkedHashMap<>();
 
     /// Creates an accessor for the host's network sysctls.

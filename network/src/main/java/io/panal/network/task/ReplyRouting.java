@@ -20,9 +20,11 @@ public enum ReplyRouting {
     /// egress hook.
     ROUTES;
 
+    /// The nftables table whose egress rule sends a task's replies to the node where the connection arrived.
     static final TableCheck.Table TABLE_ID = new TableCheck.Table(Nftables.Family.NETDEV, "panal_mesh");
 
-    /// Returns the best mechanism that this kernel supports, as tested in a temporary namespace.
+    /// Selects how this kernel routes a task's replies back to the node through which the connection arrived.
+    /// Tests for the best supported mechanism in a temporary network namespace.
     public static ReplyRouting ofThisKernel() throws IOException {
         return NetworkNamespace.inTemporary(() -> {
             try (Netlink netfilter = Netlink.netfilterHere()) {
@@ -34,8 +36,9 @@ public enum ReplyRouting {
         });
     }
 
-    /// Adds the egress rule to an interface that copies the packet mark into the last four bytes of the
-    /// destination MAC.
+    /// Adds the nftables egress rule that sends a task's replies to the node through which the connection arrived.
+    /// The rule copies the packet mark, which identifies that node, into the last four bytes of the destination
+    /// MAC.
     static void addHook(Netlink netfilter, String device) throws IOException {
         Nftables table = new Nftables(TABLE_ID.family(), TABLE_ID.name()).recreateTable();
         table.egressChain("leaving", device);

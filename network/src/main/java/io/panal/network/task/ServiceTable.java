@@ -34,25 +34,35 @@ import java.util.stream.IntStream;
 /// Replies come directly from the backend, because the translation exists only in this namespace. The rules are
 /// fixed, and services are map elements. Start at [#reconcile].
 public final class ServiceTable {
+    /// The IP protocol number of ICMP.
     private static final byte ICMP = 1;
+    /// The ICMP message type "destination unreachable".
     private static final byte ICMP_UNREACHABLE = 3;
+    /// The TCP flag byte with which the kernel refuses a connection.
     private static final byte RST_ACK = 0x14;
 
+    /// The name of the nftables table that load-balances a task's connections to services.
     private static final String TABLE = "panal_services";
-    /// The number of backends from which a chain's slot count is rounded up to a power of two, leaving unused
-    /// slots.
+    /// The minimum number of backends of a large service. The size of a large service's load-balancing map is
+    /// rounded up to a power of two, so that adding a task rarely needs new rules.
     private static final int LARGE_SERVICE_BACKENDS_MIN = 65;
 
+    /// Identifies the nftables table that load-balances a task's connections to services.
     public static final TableCheck.Table TABLE_ID = new TableCheck.Table(Nftables.Family.INET, TABLE);
+    /// The nftables table that redirects a task's DNS queries to the embedded resolver.
     static final TableCheck.Table DNS_TABLE = new TableCheck.Table(Nftables.Family.IPV4, "panal_names");
 
+    /// The netfilter socket in the task's network namespace.
     private final Netlink netlink;
+    /// The per-task seed for shuffling backends, so that tasks do not all start with the same backend.
     private final long seed;
     /// The number of VIPs that use each existing load-balancing chain, by chain name.
     private final Map<String, Integer> chainReferenceCounts = new HashMap<>();
     /// The backends of each VIP in round-robin order. The order survives a rewrite of the table.
     private final Map<InetAddress, List<InetAddress>> backendOrderByVip = new HashMap<>();
+    /// The service VIPs and backends last written to nftables, with one snapshot for each network.
     private List<ServiceBackends> writtenBackends = List.of();
+    /// Indicates that the kernel's table matches the cached state, so that incremental updates are possible.
     private boolean isWritten;
     /// Records whether the kernel may already have a version of this table.
     private boolean mayExist;
@@ -74,8 +84,10 @@ public final class ServiceTable {
     /// @param offset the offset of the destination address in the IP header
     /// @param bytes the length of an address
     private record IpFamily(String digit, int number, int offset, int bytes, Nftables.Type type, Field field) {
+        /// The header offsets and nftables types for IPv4 rules.
         static final IpFamily IPV4 =
                 new IpFamily("4", Expression.FAMILY_IPV4, 16, 4, Nftables.Type.ADDRESS4, Field.DESTINATION4);
+        /// The header offsets and nftables types for IPv6 rules.
         static final IpFamily IPV6 =
                 new IpFamily("6", Expression.FAMILY_IPV6, 24, 16, Nftables.Type.ADDRESS6, Field.DESTINATION6);
 
@@ -89,6 +101,7 @@ public final class ServiceTable {
             return Expression.load(Expression.Base.NETWORK, offset, bytes, FIRST);
         }
 
+        /// Returns the first free nftables register after a loaded IP address.
         int nextRegister() {
             return FIRST + bytes / 4;
         }
@@ -156,6 +169,8 @@ public final class ServiceTable {
         return isFirst ? Set.of() : opened;
     }
 
+    /// Returns whether a VIP has the same task addresses as before, in any order. An empty optional means that the
+    /// VIP does not exist.
     private static boolean hasSameBackends(
             Optional<List<InetAddress>> old,
             Optional<List<InetAddress>> now,
@@ -195,8 +210,8 @@ public final class ServiceTable {
         }
     }
 
-    /// Updates the map elements that assign a VIP's slots to backends. Adding or removing a task changes at most
-    /// two elements, even among a thousand tasks.
+    /// Updates the nftables map that load-balances a virtual IP across backend tasks. Adding or removing a task
+    /// changes at most two map elements, even among a thousand tasks.
     private void updateBackends(
             Nftables change, InetAddress address, List<InetAddress> before, BackendChains.Order next) {
         IpFamily kind = IpFamily.of(address);
@@ -249,24 +264,29 @@ public final class ServiceTable {
         }
     }
 
-    /// Returns, for each rule of a load-balancing chain, the number of slots from which the rule selects.
+    /// Returns the number of backend positions (slots) among which each rule of a load-balancing chain chooses.
     ///
-    /// A small service has a slot per task, used round-robin. Large services share the chain for the next power of
-    /// two, so that an additional task needs no new rules. If a rule selects an unused slot, the next rule selects
-    /// again, and the last rule selects only from slots that are always used.
+    /// A small service has one rule, which chooses round-robin among one slot per task. For large services, the
+    /// slot count is rounded up to a power of two and the chain is shared, so that an additional task needs no new
+    /// rules. If a rule chooses an unused slot, the next rule chooses again. The last rule chooses only among
+    /// slots that are always used.
     private static List<Integer> slotCountsPerRule(int backends) {
         int slots = slotCount(backends);
         return backends < LARGE_SERVICE_BACKENDS_MIN ? List.of(slots) : List.of(slots, slots, slots, slots / 2 + 1);
     }
 
+    /// Returns the modulus of the round-robin counter that picks a service's backend. The modulus is the number of
+    /// backends. With more than 64 backends, that number is rounded up to a power of two.
     private static int slotCount(int backends) {
         return backends < LARGE_SERVICE_BACKENDS_MIN ? backends : Integer.highestOneBit(backends - 1) << 1;
     }
 
+    /// Returns the round-robin positions from 0 to `slots - 1`.
     private static List<Integer> slotIndexes(int slots) {
         return IntStream.range(0, slots).boxed().toList();
     }
 
+    /// Returns the name of the nftables chain that load-balances a VIP; empty without backends.
     private static Optional<String> chainName(InetAddress address, int backends) {
         return backends == 0
                 ? Optional.empty()
@@ -274,12 +294,14 @@ public final class ServiceTable {
                         "of" + IpFamily.of(address).digit(), slotCount(backends), address.hashCode()));
     }
 
-    /// Returns the name of the fallback chain, which always selects the backend in slot 0.
+    /// Returns the name of the load balancer's fallback nftables chain, which always sends a connection to the
+    /// service's first backend.
     private static String fallbackChainName(IpFamily kind) {
         return "first" + kind.digit();
     }
 
-    /// Returns the rule that distributes connections round-robin over a VIP's slots by DNAT.
+    /// Returns the DNAT rule that distributes connections to a service's virtual IP round-robin over the backend
+    /// tasks.
     private static Expression[] balance(IpFamily kind, int backends) {
         // The family is known by then, but without it `nft` does not list the destination as an address.
         return all(
@@ -291,6 +313,8 @@ public final class ServiceTable {
                         Expression.newDestination(kind.number(), FIRST)));
     }
 
+    /// Adds the fixed maps and rules that redirect connections from service VIPs to tasks, and reject VIPs without
+    /// tasks.
     private static void addRules(Nftables table) {
         table.chain("connecting", "nat", Nftables.Hook.OUTPUT, -100);
         for (IpFamily kind : List.of(IpFamily.IPV4, IpFamily.IPV6)) {

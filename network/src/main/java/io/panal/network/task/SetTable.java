@@ -15,9 +15,13 @@ import java.util.stream.Collectors;
 /// Maintains an nf_tables table with fixed rules and changing set elements. A restarted daemon replaces the table
 /// in a single transaction.
 public final class SetTable {
+    /// The netlink socket in the namespace of the nftables table.
     private final Netlink netfilter;
+    /// The family and name of the maintained nftables table.
     private final TableCheck.Table table;
+    /// Adds the fixed sets, chains and rules whenever the nftables table is recreated.
     private final Consumer<Nftables> rules;
+    /// Detects changes that other programs make to nftables.
     private final TableWatch watch;
     /// The elements last written to the kernel; empty if the whole table must be rewritten.
     private Optional<Set<Member>> written = Optional.empty();
@@ -77,6 +81,7 @@ public final class SetTable {
         }
     }
 
+    /// Commits the changed set elements to nftables, or recreates the whole table if `before` is absent.
     private void write(Netlink into, Optional<Set<Member>> before, Set<Member> desired) throws IOException {
         Nftables change = new Nftables(table.family(), table.name());
         if (before.isEmpty()) {

@@ -14,11 +14,15 @@ import java.util.Optional;
 /// The desired table is written into a scratch namespace and read back, because the stored form of rules depends
 /// on the kernel. An open socket keeps that namespace alive.
 public final class TableCheck implements Closeable {
-    /// The description of a table's desired state in a `Deviation`.
+    /// The text shown as the expected state when an nftables table differs from this daemon's configuration; used
+    /// in a `Deviation`.
     public static final String AS_WRITTEN = "as this node writes it";
 
+    /// The MTU of the placeholder `eth0` in the scratch namespace, which egress chains require.
     private static final int DUMMY_INTERFACE_MTU = 1500;
 
+    /// The socket in a temporary namespace where desired nftables tables are written for comparison; empty until
+    /// needed.
     private Optional<Netlink> scratchSocket = Optional.empty();
     /// Identifies an nf_tables table by family and name.
     public record Table(Nftables.Family family, String name) {
@@ -52,6 +56,8 @@ public final class TableCheck implements Closeable {
         return differences.isEmpty() ? Optional.empty() : Optional.of(differences);
     }
 
+    /// Returns a netfilter socket in a temporary network namespace, where the desired nftables table is built for
+    /// comparison with the real table. Creates the namespace on first use.
     private Netlink openScratchNamespace() throws IOException {
         if (scratchSocket.isEmpty()) {
             scratchSocket = Optional.of(NetworkNamespace.inTemporary(() -> {

@@ -7,9 +7,13 @@ import java.io.IOException;
 /// Detects nf_tables changes by other programs in a namespace. Compares the kernel's generation counter, which
 /// counts all transactions, with this daemon's transaction count in [Netlink].
 public final class TableWatch {
+    /// The socket through which this daemon changes nftables, and reads the kernel's transaction counter.
     private final Netlink netfilter;
+    /// The kernel's count of nftables transactions at the last check.
     private int lastGeneration;
+    /// The number of nftables transactions that this daemon had sent at the last check.
     private int lastOwnBatchCount;
+    /// Indicates that another program has changed nftables since the last [#reset].
     private boolean hasChanged;
     /// Starts watching from the kernel's current nf_tables generation.
     ///
@@ -31,7 +35,7 @@ public final class TableWatch {
         return hasChanged;
     }
 
-    /// Clears the change flag, after the tables have been compared.
+    /// Marks the detected nftables changes by other programs as handled, after the tables have been checked.
     public void reset() {
         hasChanged = false;
     }

@@ -33,24 +33,36 @@ import java.util.stream.Collectors;
 /// Creates, configures and repairs a task's network namespace, and holds the daemon's sockets inside the
 /// namespace. Start at [#create].
 public final class TaskNamespace implements Closeable {
+    /// The interface index of `lo` in every network namespace.
     private static final int LOOPBACK_INDEX = 1;
     private static final int IPV6_HOST_PREFIX_LENGTH = 128;
-    /// The number of the routing table for marked replies to ingress connections.
+    /// The number of the routing table for replies to connections that arrived through the ingress network. A
+    /// firewall mark selects these packets.
     private static final int MARKED_TABLE = 100;
+    /// The name of a task's interface in the ingress network.
     static final String INGRESS_DEVICE = "eth0";
     /// The value of the sysctl `addr_gen_mode` that disables IPv6 link-local addresses.
     private static final String NO_LINK_LOCAL = "1";
 
+    /// The handle through which a thread enters the task's network namespace.
     private final NetworkNamespace namespace;
+    /// The netlink socket for nftables and conntrack in the task's namespace.
     private final Netlink netfilter;
+    /// The sockets on 127.0.0.11 that receive the task's DNS queries.
     private final Resolver.Sockets resolverSockets;
+    /// The subscription to changes of the task's interfaces, addresses and routes.
     private final KernelNotifications notifications;
+    /// Detects changes that other programs make to the task's nftables.
     private final TableWatch tables;
-    /// The ingress addresses of the nodes for which a reply route has been added.
+    /// The nodes to which this task has a route for replying to connections that entered the swarm there. Each
+    /// node is identified by the address in the ingress network.
     private final Set<InetAddress> entryNodes = new HashSet<>();
+    /// The additional subnets for which an on-link route has already been added.
     private final Set<Cidr> addedSubnets = new HashSet<>();
+    /// Indicates that the task's interfaces, addresses or routes may have changed since the last repair.
     private boolean haveLinksChanged;
-    /// The relay from IPv6 clients to IPv4 listeners; present if the task has an [IPv6 alias][Ipv6Aliases].
+    /// Proxies IPv6 connections to programs in the task that listen only on IPv4. Present if the task has an
+    /// [extra IPv6 address in the ingress network][Ipv6Aliases].
     private Optional<Ipv6Relay> relay = Optional.empty();
 
     /// Wraps a namespace and the sockets opened there.
@@ -73,7 +85,8 @@ public final class TaskNamespace implements Closeable {
     /// @param replyRouting the mechanism that routes marked replies
     public record OutboundRoutes(
             List<TaskPlan.NextHop> nextHops, boolean isMarked, ReplyRouting replyRouting, Optional<Ipv6Alias> alias) {}
-    /// The [IPv6 alias][Ipv6Aliases] of the task address to which published ports are redirected.
+    /// The task address to which published ports redirect IPv6 clients. The address is
+    /// [derived from the task's IPv4 address][Ipv6Aliases].
     ///
     /// @param hop the next hop towards IPv6 clients
     public record Ipv6Alias(InetAddress address, TaskPlan.NextHop hop) {}
@@ -199,7 +212,8 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
-    /// Configures the address, routes and relay of the task's IPv6 alias, unless this daemon has already done so.
+    /// Lets IPv6 clients reach the task's published ports: configures the derived IPv6 address (the alias), routes
+    /// and relay, unless this daemon has already done so.
     ///
     /// @param wereReenabled whether aliases are enabled again after an interruption, in which the kernel dropped
     ///     the routes
@@ -229,6 +243,8 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
+    /// Enables IPv6 on the interface through which IPv6 clients reach the task. The interface gets no link-local
+    /// address.
     private void enableIpv6(Ipv6Alias alias) throws IOException {
         String device = "ipv6/conf/" + alias.hop().device();
         boolean _ = namespace.enter(() -> {
@@ -240,7 +256,7 @@ public final class TaskNamespace implements Closeable {
     }
 
     /// Returns the sysctls that enable or disable IPv6 in a task. As in Docker, IPv6 is disabled if no network has
-    /// IPv6, unless the task has an IPv6 alias.
+    /// IPv6. The exception is a task with an extra IPv6 address (alias) for IPv6 clients of published ports.
     private static List<KernelSettings.Setting> ipv6Sysctls(TaskPlan plan, boolean hasAlias) {
         String off = plan.isIpv4Only() && !hasAlias ? "1" : "0";
         KernelSettings.Setting setting = new KernelSettings.Setting("ipv6/conf/default/disable_ipv6", off);
@@ -249,8 +265,8 @@ public final class TaskNamespace implements Closeable {
                 : List.of(setting);
     }
 
-    /// Returns the netlink requests that configure a task's IPv6 alias, including a permanent neighbour entry for
-    /// the next hop.
+    /// Returns the netlink requests that give a task an extra IPv6 address, through which IPv6 clients reach
+    /// published ports. Includes a permanent neighbour entry for the next hop.
     ///
     /// The address is assigned to `lo`, because on any other interface the kernel would announce the address to
     /// all neighbours.
@@ -285,6 +301,7 @@ public final class TaskNamespace implements Closeable {
         return netfilter;
     }
 
+    /// Brings a task's interfaces up, and adds the IP addresses, on-link routes and default routes.
     private static void configureAddressesAndRoutes(Netlink route, TaskPlan plan, Optional<OutboundRoutes> outbound)
             throws IOException {
         List<NetlinkMessage> messages = new ArrayList<>();
@@ -335,11 +352,12 @@ public final class TaskNamespace implements Closeable {
         return haveLinksChanged || haveTablesChanged;
     }
 
-    /// Reconciles the namespace's interfaces and nf_tables tables, except the service table, with the plan.
+    /// Detects and repairs drift in the interfaces and nf_tables tables of a task's network namespace. Skips the
+    /// table for service load balancing.
     ///
-    /// A task may be allowed to change routes, so routes are repaired only together with an interface.
+    /// Routes are repaired only together with an interface, because a task may be allowed to change routes.
     ///
-    /// @return whether the tables were compared; the caller must then compare the service table too
+    /// @return whether the tables were checked; the caller must then check the load balancing table too
     public boolean reconcile(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings) throws IOException {
         if (!hasChanged() && !findings.isThorough()) {
             return false;
@@ -365,6 +383,8 @@ public final class TaskNamespace implements Closeable {
         return true;
     }
 
+    /// Compares one of the task's nftables tables with the output of `writer`, and rewrites a differing table if
+    /// repairs are enabled.
     private void reconcileTable(TaskPlan plan, TableCheck.Table table, TableCheck.Writer writer, Deviations findings)
             throws IOException {
         Optional<String> difference = findings.tables().difference(netfilter, table, writer);
@@ -374,6 +394,8 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
+    /// Reports the task's interfaces that are down or lack an address, and restores addresses and routes if
+    /// repairs are enabled.
     private void reconcileInterfaces(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings)
             throws IOException {
         try (Netlink route = Netlink.route(namespace)) {
@@ -406,6 +428,7 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
+    /// Formats an interface's desired state for a drift report, such as `up with 10.0.0.5/24`.
     private static String describeDesiredInterface(List<Cidr> addresses) {
         return "up with " + addresses.stream().map(Cidr::toString).collect(Collectors.joining(", "));
     }
@@ -424,6 +447,7 @@ public final class TaskNamespace implements Closeable {
                 .findFirst();
     }
 
+    /// Returns the IP addresses that each of a task's interfaces should have, by interface name.
     private static Map<String, List<Cidr>> addressesByInterface(TaskPlan plan, Optional<OutboundRoutes> outbound) {
         Map<String, List<Cidr>> devices = new LinkedHashMap<>();
         plan.endpoints().forEach(endpoint -> devices.put(endpoint.device(), endpoint.addresses()));
@@ -433,8 +457,9 @@ public final class TaskNamespace implements Closeable {
         return devices;
     }
 
-    /// Maintains the reply routes of [ReplyRouting#ROUTES]: a default route per node, in a routing table numbered
-    /// by the node's packet mark.
+    /// Routes a task's replies back through the node on which each ingress connection arrived; see
+    /// [ReplyRouting#ROUTES]. Maintains a default route per node, in a routing table numbered by the node's packet
+    /// mark.
     ///
     /// @param desired the ingress addresses of all nodes; addresses of other endpoints are harmless
     public void reconcileReplyRoutes(Set<InetAddress> desired) throws IOException {
@@ -473,7 +498,8 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
-    /// Returns the packet mark for an entry node: the node's ingress address as an integer in native byte order.
+    /// Returns the packet mark (fwmark) that identifies the node through which a connection arrived, for policy
+    /// routing. The mark is that node's ingress address as an integer in native byte order.
     private static int markOf(InetAddress entry) {
         return ByteBuffer.wrap(entry.getAddress())
                 .order(ByteOrder.nativeOrder())

@@ -13,8 +13,8 @@ import java.util.Optional;
 /// A userspace TCP proxy that accepts connections in a network namespace, and relays the bytes to another address
 /// in that namespace.
 public final class TcpRelay {
-    /// The memory budget for the relayed connections of all ports and tasks. Larger than other budgets, because
-    /// this budget limits the clients of users' services.
+    /// Limits the memory of all TCP connections that the daemon proxies in user space. The limit is comparatively
+    /// high, because these connections come from the clients of users' services.
     private static final Budget CONNECTION_BUDGET = Budget.ofMemory("relayed connections", 4, Acceptor.RELAY_BYTES);
 
     private TcpRelay() {}

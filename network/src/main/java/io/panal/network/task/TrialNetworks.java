@@ -23,11 +23,17 @@ import java.util.stream.Stream;
 ///
 /// Only file descriptors and containers keep the namespaces alive, so a killed daemon leaves no mount behind.
 public final class TrialNetworks implements Closeable {
+    /// The MTU of the isolated bridges on which a restored backup is tested.
     private static final int MTU = 1500;
+    /// The prefix length of each isolated network in which a restored backup is tested.
     private static final int SUBNET_PREFIX_LENGTH = 24;
+    /// Limits the services and the networks in a backup's test run, because each index must fit into one byte of
+    /// an IP address.
     private static final int SERVICES_OR_NETWORKS_MAX = 250;
 
+    /// The services that are test-run on a restored backup.
     private final List<Assignment> services;
+    /// The overlays that isolated bridges replace during a backup's test run.
     private final List<Id<Network>> networks;
     /// The open namespaces: first the namespace with the bridges, then a namespace per attached service.
     private final List<OpenDescriptor> namespaces = new ArrayList<>();
@@ -39,11 +45,11 @@ public final class TrialNetworks implements Closeable {
                 services.stream().flatMap(TrialNetworks::networksOf).distinct().toList();
     }
 
-    /// Creates a network namespace for a service of the backup trial, connected to the service's substitute
-    /// networks.
+    /// Creates the network namespace for a service that is test-run on a restored backup. Connects the namespace
+    /// to isolated bridges that replace the service's overlay networks.
     ///
     /// @return the path of the namespace
-    /// @throws IOException if the trial has more than 250 services or networks
+    /// @throws IOException if the test run has more than 250 services or networks
     public Path attach(Assignment service) throws IOException {
         if (Math.max(services.size(), networks.size()) > SERVICES_OR_NETWORKS_MAX) {
             throw new IOException("a trial has room for %d services and networks".formatted(SERVICES_OR_NETWORKS_MAX));
@@ -96,10 +102,13 @@ public final class TrialNetworks implements Closeable {
         return service.attachments().stream().map(Task.Attachment::network);
     }
 
+    /// Returns a service's IP address during a backup's test run, derived from the network's and the service's
+    /// indexes.
     private InetAddress address(Assignment service, Id<Network> network) {
         return InetAddress.ofLiteral("10.0.%d.%d".formatted(networks.indexOf(network), services.indexOf(service) + 2));
     }
 
+    /// Creates an unmounted network namespace, which stays open until this object is closed.
     private OpenDescriptor createNamespace() throws IOException {
         namespaces.add(NetworkNamespace.inTemporary(() -> {
             KernelSettings.writeHere(List.of(new KernelSettings.Setting("ipv4/ip_unprivileged_port_start", "0")));

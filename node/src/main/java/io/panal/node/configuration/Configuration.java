@@ -110,6 +110,7 @@ public record Configuration(ObjectNode values) {
         return new Configuration(JsonNodeFactory.instance.objectNode());
     }
 
+    /// Fails if a dockerd setting requests behaviour that Panal does not support.
     private void rejectUnsupported() throws IOException {
         for (Map.Entry<String, JsonNode> value : values.properties()) {
             Key key = Keys.find(value.getKey()).orElseThrow();

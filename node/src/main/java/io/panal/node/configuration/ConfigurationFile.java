@@ -50,6 +50,7 @@ final class ConfigurationFile {
         return new IOException("unable to configure the daemon with file %s: %s".formatted(file, reason));
     }
 
+    /// Parses the text of `daemon.json` as a JSON object. `file` appears only in error messages.
     private static ObjectNode parse(Path file, String text) throws IOException {
         JsonMapper mapper = JsonMapper.builder()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -92,6 +93,7 @@ final class ConfigurationFile {
         return values;
     }
 
+    /// Rejects unknown settings and values of the wrong type in `daemon.json`.
     private static void validateKeys(Path file, ObjectNode values) throws IOException {
         List<String> unknown = new ArrayList<>();
         for (Map.Entry<String, JsonNode> value : values.properties()) {

@@ -26,7 +26,9 @@ final class ContainerSettings {
     private static final LogDriverOptions.ContainerMetadata SAMPLE_CONTAINER =
             new LogDriverOptions.ContainerMetadata("0".repeat(64), "name", "image", "id", Map.of(), List.of());
 
+    /// The field of a `runtimes` entry in `daemon.json` that names the OCI runtime's executable.
     private static final String RUNTIME_PATH_KEY = "path";
+    /// The field of a `runtimes` entry in `daemon.json` that names a containerd shim.
     private static final String RUNTIME_TYPE_KEY = "runtimeType";
 
     private ContainerSettings() {}
@@ -59,6 +61,7 @@ final class ContainerSettings {
                         .toList();
     }
 
+    /// Parses the settings `runtimes` and `default-runtime`, and rejects an unknown default.
     private static Runtimes runtimes(Configuration configuration) throws IOException {
         Map<String, String> programs = new TreeMap<>();
         for (Map.Entry<String, JsonNode> runtime :
@@ -110,6 +113,7 @@ final class ContainerSettings {
         return options;
     }
 
+    /// Parses the setting `default-ulimits`, and rejects a soft limit above the hard limit.
     private static List<ContainerLimits.Ulimit> ulimits(JsonNode named) throws IOException {
         List<ContainerLimits.Ulimit> ulimits = new ArrayList<>();
         for (Map.Entry<String, JsonNode> limit : named.properties()) {
@@ -124,6 +128,7 @@ final class ContainerSettings {
         return ulimits;
     }
 
+    /// Parses the containers' DNS defaults from `dns`, `dns-search` and `dns-opts`.
     static NamesPlan parseDnsSettings(Configuration configuration) throws IOException {
         for (String server : configuration.list("dns")) {
             try {
@@ -150,6 +155,7 @@ final class ContainerSettings {
         return group.filter(path -> !path.equals("/"));
     }
 
+    /// Parses `reserved-memory`, the bytes that containers must leave to the daemon and the host; empty if unset.
     static Optional<Long> reservedMemory(Configuration configuration) throws IOException {
         Optional<String> text = configuration.text("reserved-memory");
         Optional<Long> bytes = text.flatMap(Sizes::parse).filter(size -> size == 0 || size >= 1 << 20);

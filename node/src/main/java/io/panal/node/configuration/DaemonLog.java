@@ -26,6 +26,7 @@ public record DaemonLog(Level level, boolean isJson) {
     /// loggers.
     private static final Logger PANAL_LOGGER = Logger.getLogger("io.panal");
 
+    /// The path of this process's stderr, inspected to detect systemd's journal.
     private static final Path STDERR = Path.of("/proc/self/fd/2");
 
     /// Parses the settings `log-level`, `log-format` and `debug`.
@@ -74,6 +75,7 @@ public record DaemonLog(Level level, boolean isJson) {
         }
     }
 
+    /// Maps a Java log level to `error`, `warn`, `info` or `debug`.
     private static String levelName(Level level) {
         int value = level.intValue();
         return value >= Level.SEVERE.intValue()

@@ -123,6 +123,8 @@ public final class Keys {
 
     private Keys() {}
 
+    /// Builds the sorted definitions of all daemon settings from the tables of supported, ignored and rejected
+    /// settings.
     private static List<Key> parseTables() {
         List<Key> keys = new ArrayList<>();
         HONOURED.lines().forEach(line -> keys.add(parseRow(line, Treatment.HONOURED)));
@@ -132,6 +134,7 @@ public final class Keys {
         return List.copyOf(keys);
     }
 
+    /// Parses one line of a settings table into the definition of a daemon setting.
     private static Key parseRow(String line, Treatment treatment) {
         String[] cells = line.split("\\s*\\|\\s*", -1);
         String[] names = cells[0].split("/", -1);
@@ -151,6 +154,7 @@ public final class Keys {
         return ALL.stream().filter(key -> key.name().equals(name)).findFirst();
     }
 
+    /// Returns all keys that are known in `daemon.json`.
     static List<String> names() {
         return ALL.stream().map(Key::name).toList();
     }

@@ -11,12 +11,17 @@ import java.util.regex.Pattern;
 
 /// Parses the daemon settings for the Engine API's sockets, TLS and the metrics address.
 final class ListenerSettings {
+    /// Splits a `--host` value into the scheme and the remainder.
     private static final Pattern ADDRESS = Pattern.compile("(unix|tcp|fd)://(.*)");
     private static final Pattern HOST_AND_PORT = Pattern.compile("\\[?([^\\[\\]]*?)]?:([0-9]{1,5})");
+    /// The names of the daemon settings for the CA, certificate and key files, in that order.
     private static final List<String> TLS_FILES = List.of("tlscacert", "tlscert", "tlskey");
 
     private ListenerSettings() {}
 
+    /// Parses the settings for the daemon's listen addresses, TLS and socket group.
+    ///
+    /// @param run the directory of the default `docker.sock`
     static DaemonOptions.Sockets sockets(Configuration configuration, Path run) throws IOException {
         Optional<DaemonOptions.TlsFiles> tls = tls(configuration);
         List<String> hosts = new ArrayList<>();
@@ -30,6 +35,7 @@ final class ListenerSettings {
                 metrics(configuration));
     }
 
+    /// Parses `metrics-addr`, the listen address for Prometheus metrics; empty if unset.
     private static Optional<InetSocketAddress> metrics(Configuration configuration) throws IOException {
         Optional<String> text = configuration.text("metrics-addr");
         if (text.isEmpty()) {
@@ -44,6 +50,7 @@ final class ListenerSettings {
         return Optional.of(new InetSocketAddress(name, Integer.parseInt(address.group(2))));
     }
 
+    /// Returns the `unix://` URL of `docker.sock` in the given runtime directory.
     private static String defaultSocket(Path run) {
         return "unix://" + run.resolve("docker.sock");
     }
@@ -67,6 +74,7 @@ final class ListenerSettings {
         };
     }
 
+    /// Returns the configured CA, certificate and key files, or empty if TLS is off.
     private static Optional<DaemonOptions.TlsFiles> tls(Configuration configuration) throws IOException {
         if (!configuration.isOn("tls", false) && !configuration.isOn("tlsverify", false)) {
             return Optional.empty();

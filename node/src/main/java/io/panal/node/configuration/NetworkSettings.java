@@ -18,6 +18,7 @@ final class NetworkSettings {
 
     private NetworkSettings() {}
 
+    /// Parses the daemon settings for address pools, the default bridge and default driver options.
     static NetworkDefaults defaults(Configuration configuration) throws IOException {
         Optional<Cidr> ipv6 = cidr(configuration, "fixed-cidr-v6", true);
         List<NetworkRequest.Subnet> subnets = new ArrayList<>();
@@ -31,6 +32,7 @@ final class NetworkSettings {
                 parseBridgeOptions(configuration.value("default-network-opts")));
     }
 
+    /// Parses `default-address-pools`. An empty list yields the built-in pools.
     private static AddressPools pools(JsonNode listed) throws IOException {
         List<AddressPools.Pool> pools = new ArrayList<>();
         for (JsonNode pool : listed) {
@@ -82,6 +84,7 @@ final class NetworkSettings {
                         Map.of()));
     }
 
+    /// Parses the named setting as a CIDR of the required IP version; empty if unset.
     private static Optional<Cidr> cidr(Configuration configuration, String key, boolean isIpv6) throws IOException {
         Optional<String> text = configuration.text(key);
         if (text.isEmpty()) {
@@ -99,6 +102,7 @@ final class NetworkSettings {
         throw new IOException("%s: %s has the wrong IP version".formatted(key, text.get()));
     }
 
+    /// Parses `default-network-opts`, and rejects every driver except `bridge`.
     private static Map<String, String> parseBridgeOptions(JsonNode byDriver) throws IOException {
         for (String driver : byDriver.propertyNames()) {
             if (!driver.equals("bridge")) {

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 final class NodeSettings {
     private NodeSettings() {}
 
+    /// Parses the daemon settings that apply in a swarm, such as engine labels and the advertise address.
     static NodeOptions options(Configuration configuration) throws IOException {
         return new NodeOptions(
                 labels(configuration.list("labels")),
@@ -24,6 +25,7 @@ final class NodeSettings {
                 transferPort(configuration));
     }
 
+    /// Parses `swarm-transfer-port`, the port for data transfers between nodes.
     private static int transferPort(Configuration configuration) throws IOException {
         long port = configuration.value("swarm-transfer-port").asLong(Node.TRANSFER_PORT);
         if (port < 1 || port > 65_535) {
@@ -32,6 +34,7 @@ final class NodeSettings {
         return (int) port;
     }
 
+    /// Parses `name=value` engine labels, and rejects conflicting duplicates.
     private static Map<String, String> labels(List<String> texts) throws IOException {
         Map<String, String> labels = new TreeMap<>();
         for (String text : texts) {
@@ -45,6 +48,9 @@ final class NodeSettings {
         return labels;
     }
 
+    /// Splits `name=value` at the first equals sign.
+    ///
+    /// @param key the setting's name, for the error message
     private static String[] splitNameValue(String key, String text) throws IOException {
         String[] pair = text.split("=", 2);
         if (pair.length < 2 || pair[0].isEmpty()) {

@@ -15,11 +15,13 @@ import java.util.regex.Pattern;
 
 /// Parses the daemon settings for registries, proxies and image garbage collection.
 final class RegistrySettings {
+    /// Matches an IPv4 or IPv6 range in `insecure-registries`.
     private static final Pattern CIDR = Pattern.compile(
             "((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])(\\.(?!/)|(?=/))){4}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]*:[0-9a-fA-F:]*:[0-9a-fA-F]*/(12[0-8]|1[01][0-9]|[1-9]?[0-9])");
 
     private RegistrySettings() {}
 
+    /// Parses the daemon settings for insecure registries, mirrors, HTTP proxies and image garbage collection.
     static DaemonOptions.Registries registries(Configuration configuration) throws IOException {
         return new DaemonOptions.Registries(
                 parseInsecureRegistries(configuration),
@@ -29,6 +31,7 @@ final class RegistrySettings {
                 parseImageBudget(configuration));
     }
 
+    /// Parses the `image-gc-*` settings, which limit the disk space of unused images.
     private static ImageBudget parseImageBudget(Configuration configuration) throws IOException {
         ImageBudget defaults = ImageBudget.DEFAULT;
         long percent = configuration.value("image-gc-disk-percent").asLong(defaults.diskPercent());
@@ -63,6 +66,7 @@ final class RegistrySettings {
         return named;
     }
 
+    /// Returns the validated URLs of `registry-mirrors`.
     private static List<String> mirrors(Configuration configuration) throws IOException {
         for (String mirror : configuration.list("registry-mirrors")) {
             if (!mirror.matches("https?://[^/?#@]+/?")) {

@@ -6,9 +6,13 @@ import java.util.Optional;
 
 /// Holds the daemon's current settings, and reloads the configuration file at runtime.
 public final class ReloadableSettings {
+    /// The daemon's flags, which each reload merges with the configuration file.
     private final Configuration.CommandLine commandLine;
+    /// The raw settings of the last successful load.
     private volatile Configuration configuration;
+    /// The validated settings of the last successful load.
     private volatile DaemonOptions options;
+    /// The configured log level and format.
     private volatile DaemonLog log;
 
     /// Reads and validates all settings, without applying any.
@@ -61,10 +65,12 @@ public final class ReloadableSettings {
                 changed.stream().filter(name -> !isReloadable(name)).toList());
     }
 
+    /// Returns whether a change of the named setting applies without a daemon restart.
     private static boolean isReloadable(String name) {
         return treatment(name).filter(Key.Treatment.RELOADED::equals).isPresent();
     }
 
+    /// Returns how the daemon handles the named setting, such as reloading or ignoring; empty for an unknown name.
     private static Optional<Key.Treatment> treatment(String name) {
         return Keys.find(name).map(Key::treatment);
     }

@@ -37,7 +37,9 @@ public enum SettingType {
     /// An arbitrary JSON object, such as `{"name": {...}}`. The flag syntax is `name=path`.
     OBJECT("map", "an object, as {\"name\": ...}");
 
+    /// The type name that the command line shows for a flag, such as `int`.
     private final String flagType;
+    /// The expected form of a value, worded for error messages.
     private final String description;
 
     SettingType(String flagType, String description) {
@@ -55,6 +57,7 @@ public enum SettingType {
         return description;
     }
 
+    /// Returns whether a value from `daemon.json` has the JSON shape of this type.
     boolean accepts(JsonNode value) {
         return switch (this) {
             case SWITCH -> value.isBoolean();
@@ -71,10 +74,12 @@ public enum SettingType {
         };
     }
 
+    /// Returns whether every value in a JSON array or object passes the check.
     private static boolean all(JsonNode values, Predicate<JsonNode> check) {
         return values.valueStream().allMatch(check);
     }
 
+    /// Returns whether the JSON is an address pool, with exactly `base` and `size`.
     private static boolean isPool(JsonNode value) {
         return value.size() == 2
                 && value.path("base").isString()
@@ -114,6 +119,7 @@ public enum SettingType {
         };
     }
 
+    /// Converts an address pool flag, such as `base=10.10.0.0/16,size=24`, to JSON.
     private static ObjectNode parsePool(String text) {
         ObjectNode pool = JsonMapper.shared().createObjectNode();
         for (String part : text.split(",", -1)) {

@@ -124,16 +124,26 @@ public final class Engine implements Handler, AutoCloseable {
             ImageSource taskImages,
             VolumeCarrier carrier) {}
 
+    /// Maps each HTTP method and path to an endpoint.
     private final Router router;
+    /// The endpoints for swarm objects, such as services and nodes.
     private final ClusterCalls cluster;
     private final AuditLog audit;
+    /// Authorizes and audits API requests.
     private final Gate gate;
+    /// The TLS listener on which a manager serves the API to remote users.
     private final UserPort users;
+    /// This host's containers, whose restart supervision stops when the engine closes.
     private final Containers containers;
+    /// Serves the BuildKit protocol for image builds.
     private final Buildkit buildkit;
+    /// The endpoints `/metrics` and `/healthz`.
     private final MetricCalls metrics;
+    /// Forwards requests about a task's container to the task's node.
     private final RemoteTasks remote;
+    /// The endpoints for temporary URLs from which a new host installs Panal and joins the swarm.
     private final InvitationCalls invitations;
+    /// The endpoints that back up and restore the swarm's state.
     private final BackupCalls backups;
 
     /// Registers all API routes, removes leftovers of earlier uploads and builds, and starts supervising container

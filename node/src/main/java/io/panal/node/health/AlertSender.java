@@ -24,14 +24,22 @@ import java.util.function.Supplier;
 final class AlertSender {
     private static final System.Logger LOG = System.getLogger(AlertSender.class.getName());
 
+    /// The time between checks for due alerts.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
+    /// The time limit for recording the sent alerts in the cluster state.
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(3);
 
+    /// The local manager, through which the cluster state is read and updated.
     private final ManagerRole role;
+    /// The Raft term of this node's leadership; the sender stops when the term ends.
     private final long term;
+    /// The ID of the swarm secret that defines the alert webhook.
     private final Id<Secret> secret;
+    /// Supplies the swarm's current health problems, which trigger alerts.
     private final Supplier<List<Problem>> problems;
+    /// The monotonic clock for scheduling alerts and retries.
     private final Stopwatch uptime = Stopwatch.start();
+    /// Decides which alert is due next, and tracks the delivered alerts.
     private final AlertPlan plan;
 
     AlertSender(ManagerRole role, long term, Secret secret, Supplier<List<Problem>> problems) {
@@ -54,8 +62,8 @@ final class AlertSender {
         }
     }
 
-    /// Returns the receiver from the cluster state; empty if the receiver was removed or the leader's term has
-    /// ended.
+    /// Returns the alert webhook's settings from the cluster state; empty if the webhook was removed or the
+    /// leader's term has ended.
     private Optional<Receiver> receiver() {
         return role.view().alertSecrets().stream()
                 .filter(stored -> stored.id().equals(secret) && term > 0 && role.term() == term)
@@ -114,9 +122,10 @@ final class AlertSender {
         return Optional.of(reason);
     }
 
-    /// Saves the plan's delivery state in the receiver's secret, if the state has changed.
+    /// Records in the cluster state which alerts were sent, if that has changed. The record is part of the
+    /// webhook's secret.
     ///
-    /// A failure is retried at the next poll; until then, only a new leader would send an alert twice.
+    /// A failed write is retried at the next poll. A leader change before then could duplicate an alert.
     private void storeDeliveryState() throws InterruptedException {
         Optional<Receiver> stale =
                 receiver().filter(stored -> !stored.sentAlerts().equals(plan.state()));

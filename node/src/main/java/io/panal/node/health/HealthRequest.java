@@ -74,6 +74,7 @@ sealed interface HealthRequest {
         };
     }
 
+    /// Deserializes the leader's response to a health request, if present.
     private static Optional<Reply> parseReply(Optional<byte[]> response) throws IOException {
         try {
             return response.map(bytes -> Codec.BINARY.read(bytes, Reply.class));

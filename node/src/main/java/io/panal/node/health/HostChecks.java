@@ -33,9 +33,11 @@ final class HostChecks implements AutoCloseable {
     /// fault is reported within 30 s.
     private static final Duration HEALTHY_INTERVAL = Duration.ofSeconds(15);
 
+    /// The time between health checks while the host has a fault.
     private static final Duration FAULTY_INTERVAL = Duration.ofSeconds(2);
     /// The duration after which a running check is reported as hanging.
     private static final Duration CHECK_LIMIT = Duration.ofSeconds(15);
+    /// The longest wait for an on-demand run of the health checks.
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(5);
 
     /// A health check of one aspect of the host, such as the disks.
@@ -44,16 +46,25 @@ final class HostChecks implements AutoCloseable {
         List<Condition> run() throws IOException;
     }
 
+    /// Debounces the detected faults across runs of the checks.
     private final ConditionHistory history = new ConditionHistory();
+    /// The monotonic clock for measuring how long a fault has lasted.
     private final Stopwatch uptime = Stopwatch.start();
+    /// Wakes the health check thread for an immediate run.
     private final Semaphore checkRequests = new Semaphore(0);
+    /// Signals the end of each run of the health checks.
     private final ChangeSignal checksFinished = new ChangeSignal();
+    /// The checks whose last run threw an exception.
     private final Set<Kind> failingChecks = EnumSet.noneOf(Kind.class);
+    /// The host's health checks by topic, in execution order.
     private final Map<Kind, Check> checks;
+    /// The callback for a change in the host's detected faults.
     private final Runnable onChange;
+    /// Runs the health checks periodically.
     private final Thread thread = LastingThreads.platform("checks").unstarted(this::run);
     /// The thread that provides spare carrier threads for virtual threads.
     private final Thread carriers = LastingThreads.platform("carriers").unstarted(SpareCarriers::monitor);
+    /// The host's faults and warnings from the last completed run.
     private volatile List<Condition> conditions = List.of();
 
     HostChecks(Map<Kind, Check> checks, Runnable onChange) {
@@ -61,17 +72,19 @@ final class HostChecks implements AutoCloseable {
         this.onChange = onChange;
     }
 
+    /// Starts the periodic health checks and the monitor of virtual-thread carriers.
     void start() {
         thread.start();
         carriers.start();
     }
 
-    /// Returns the conditions found by the last completed run of the checks. A check that hangs is reported by
-    /// [StallMonitor].
+    /// Returns the faults that the last completed run of this host's health checks found. A check that hangs is
+    /// not included, and is reported by [StallMonitor] instead.
     List<Condition> conditions() {
         return conditions;
     }
 
+    /// Triggers an immediate run of the health checks, without waiting.
     void requestCheck() {
         checkRequests.release();
     }
@@ -83,6 +96,7 @@ final class HostChecks implements AutoCloseable {
         boolean _ = checksFinished.await(seen, REFRESH_TIMEOUT);
     }
 
+    /// Repeats all health checks until interrupted, more often while the host has a fault.
     private void run() {
         try {
             while (true) {
@@ -137,6 +151,8 @@ final class HostChecks implements AutoCloseable {
         checksFinished.signal();
     }
 
+    /// Returns the health conditions in `all` that are missing from `others`, compared by key. Used to find the
+    /// conditions that have begun or ended.
     private static Stream<Condition> without(List<Condition> all, List<Condition> others) {
         return all.stream()
                 .filter(condition ->

@@ -25,23 +25,31 @@ import java.util.function.Supplier;
 /// each alert receiver.
 final class LeaderHealth {
 
-    /// The factor between the time to compute a large swarm's list of problems and the time for which that list is
-    /// cached.
+    /// Limits the leader's time spent on computing a large swarm's problem list. The list stays cached for this
+    /// many times as long as the computation took.
     private static final int CACHE_TIME_FACTOR = 10;
-    /// The computation time below which the list of problems is never cached.
+    /// The minimum time that computing the swarm's list of problems must take for the list to be cached.
     private static final Duration CACHE_THRESHOLD = Duration.ofMillis(200);
 
-    /// The number of tasks, or of list entries in specs, above which a slow list of problems is attributed to the
-    /// swarm's size rather than to a busy host.
+    /// The threshold above which a swarm is large enough to cache the list of health problems. Compared with the
+    /// number of tasks, and with the number of list entries in specs.
+    ///
+    /// The list is cached only if the computation is also slow. In a smaller swarm, slowness is attributed to a
+    /// busy host.
     private static final int LARGE_SWARM_SIZE = 10_000;
 
     /// Identifies an [AlertSender] by the leader's Raft term and the receiver's secret.
     private record SenderKey(long term, Id<Secret> receiver) {}
 
+    /// The local manager, which supplies the cluster state and the Raft term.
     private final ManagerRole role;
+    /// Supplies the current faults of the leader's own host.
     private final Supplier<List<Condition>> leaderConditions;
+    /// The running alert senders, by Raft term and webhook.
     private final Map<SenderKey, AlertSender> senders = new ConcurrentHashMap<>();
+    /// The swarm's health problems as last computed.
     private List<Problem> cachedProblems = List.of();
+    /// The time at which the swarm's problem list must be recomputed.
     private Deadline cacheExpiry = Deadline.after(Duration.ZERO);
 
     LeaderHealth(ManagerRole role, Supplier<List<Condition>> leaderConditions) {
@@ -49,6 +57,7 @@ final class LeaderHealth {
         this.leaderConditions = leaderConditions;
     }
 
+    /// Handles a manager's request for problems, autoscaling status, traffic statistics or a test alert.
     Reply reply(HealthRequest question) {
         return switch (question) {
             case HealthRequest.ListProblems _ -> new Reply(Problems.truncate(problems()), "", "");
@@ -59,6 +68,7 @@ final class LeaderHealth {
         };
     }
 
+    /// Returns a service's autoscaling status as JSON; empty if the service is not autoscaled.
     private String scaling(Id<Service> service) {
         return new String(role.scaling(service).map(Codec.JSON::write).orElse(new byte[0]), StandardCharsets.UTF_8);
     }
@@ -77,6 +87,8 @@ final class LeaderHealth {
                 .orElse("there is no receiver %s: see `panal alert ls`".formatted(name));
     }
 
+    /// Returns the swarm's health problems, including the faults of the leader's host. The list may be cached in a
+    /// large swarm.
     private synchronized List<Problem> problems() {
         Observation observation = role.observe();
         if (cacheExpiry.isOver()) {
@@ -107,6 +119,7 @@ final class LeaderHealth {
         }
     }
 
+    /// Returns the alert sender for a webhook and Raft term, and starts the sender if missing.
     private AlertSender ensureSender(SenderKey key, Secret secret) {
         return senders.computeIfAbsent(key, _ -> {
             var sender = new AlertSender(role, key.term(), secret, this::problems);

@@ -58,18 +58,26 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration TEST_ALERT_TIMEOUT = Duration.ofSeconds(40);
-    /// The duration of stalled work after which the daemon exits, except for work whose duration depends on the
-    /// host's data.
+    /// The time for which an internal operation may hang before the daemon exits. Operations whose duration
+    /// depends on the host's data are exempt.
     private static final Duration FATAL_STALL = Duration.ofMinutes(10);
 
+    /// Manages the floating IP addresses on this node.
     private final MovingAddresses addresses;
+    /// Terminates the daemon with the given reason.
     private final Consumer<String> onFatalError;
+    /// Tracks how long swarm membership faults, such as a lost leader, have lasted.
     private final ConditionHistory membershipHistory = new ConditionHistory();
+    /// The monotonic clock for measuring how long a fault has lasted.
     private final Stopwatch uptime = Stopwatch.start();
+    /// The host's health monitors; empty before [#start].
     private volatile Optional<Monitors> running = Optional.empty();
+    /// The latest information about peer nodes and the clock offset from the leader.
     private volatile Surroundings surroundings = Surroundings.NONE;
 
+    /// Supplies the Engine API's health warnings, such as an unwritable audit log.
     private volatile Supplier<List<Condition>> engineConditions = List::of;
+    /// The callback for a possible change of the swarm's user accounts.
     private volatile Runnable usersChanged = () -> {};
 
     /// The node and the host monitors, which exist only after [NodeHealth#start].
@@ -83,7 +91,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         this.onFatalError = onFatalError;
     }
 
-    /// Starts the periodic checks of the host, and the handling of this node's moving addresses.
+    /// Starts the periodic health checks of the host, and the handling of this node's floating IP addresses.
     public void start(WatchedHost host, SwarmNode node) {
         host.proxy().watchSwarmContact(node::session, () -> surroundings);
         var directories = host.options().directories();
@@ -107,8 +115,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         addresses.submitOrders(List.of(), false);
     }
 
-    /// Adds the Engine API's conditions to the checks. This is a separate step because the engine is created after
-    /// the checks have started.
+    /// Includes the Engine API's problems in this node's health checks. This is a separate step because the engine
+    /// is created after the checks have started.
     ///
     /// @param onUsersChanged the callback for when the users in a manager's state may have changed; must not block
     public void watchEngine(Supplier<List<Condition>> conditions, Runnable onUsersChanged) {
@@ -131,8 +139,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         return found;
     }
 
-    /// Describes overdue work as a critical condition, and terminates the daemon if the work has exceeded
-    /// [#FATAL_STALL].
+    /// Converts a stalled operation of the daemon to a critical health condition. Terminates the daemon if the
+    /// stall has exceeded [#FATAL_STALL].
     private Condition conditionOf(StallMonitor.Stall late) {
         if (late.longest().compareTo(FATAL_STALL) > 0
                 && !List.of("membership", "checks").contains(late.worker())) {
@@ -212,6 +220,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                                         .toList()));
     }
 
+    /// Returns the node's manager role if the node is a voting Raft member.
     private static Optional<ManagerRole> votingManager(SwarmNode node) {
         return node.manager().filter(role -> role.memberStatus() == NodeFacts.Member.LISTED);
     }
@@ -231,8 +240,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         return Optional.empty();
     }
 
-    /// Returns the conditions that explain why this node has no list of the swarm's problems, such as a lost
-    /// leader or a locked swarm; empty if that is normal for the node's role.
+    /// Explains why this node cannot report the swarm's health, such as a lost leader or a locked swarm. Returns
+    /// an empty list if the node's role normally has no such report.
     private static List<Condition> membershipConditions(SwarmNode node, Optional<ManagerRole> voter) {
         if (voter.isPresent()) {
             ManagerRole role = voter.get();
@@ -301,6 +310,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         return askLeader(new HealthRequest.ShowTraffic(service), LEADER_TIMEOUT).traffic();
     }
 
+    /// Sends a health request to the leader, or fails with 503 without a leader.
     private HealthRequest.Reply askLeader(HealthRequest question, Duration timeout)
             throws IOException, InterruptedException {
         SwarmNode node = running.orElseThrow().node();

@@ -115,6 +115,9 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 .toList();
     }
 
+    /// Returns a warning if this node's clock differs from the leader's.
+    ///
+    /// @param ahead the offset; negative if this node is behind
     private static List<Condition> checkClockSkew(Duration ahead) {
         return ahead.isZero()
                 ? List.of()
@@ -150,6 +153,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         return found;
     }
 
+    /// Returns a health warning for each failure in this host's network data plane.
     private List<Condition> checkNetworks() {
         return dataplane.problems().stream()
                 .map(reason -> Condition.warning(Kind.NETWORKS, reason, Remedy.REMOVE_NETWORK_CAUSE.text())
@@ -157,6 +161,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 .toList();
     }
 
+    /// Reports a failure of the HTTPS reverse proxy, and routes whose backend port is closed.
     private List<Condition> checkRoutes() {
         List<Condition> found = new ArrayList<>();
         proxy.problem()

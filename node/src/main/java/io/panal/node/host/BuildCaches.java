@@ -24,12 +24,16 @@ import java.util.concurrent.locks.ReentrantLock;
 ///
 /// A new cache is filled under a temporary name, so that an existing cache is always complete. Thread-safe.
 public final class BuildCaches {
+    /// The name prefix of cache directories that are being filled or deleted.
     private static final String TEMPORARY_PREFIX = "new-";
     /// The use count that marks a cache as locked by a single build.
     private static final int EXCLUSIVE = -1;
 
+    /// The parent directory of all `RUN --mount=type=cache` directories.
     private final Path root;
+    /// Guards the use counts and the renaming of cache directories.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes the waiting builds when a cache directory is released.
     private final Condition freed = lock.newCondition();
     /// The number of builds that use each cache, or [#EXCLUSIVE] for exclusive use.
     private final Map<String, Integer> useCounts = new HashMap<>();
@@ -41,18 +45,21 @@ public final class BuildCaches {
         this.root = root;
     }
 
+    /// Returns the parent directory of all build cache mounts.
     Path root() {
         return root;
     }
 
-    /// A build's hold on a cache directory. Closing the handle releases the cache.
+    /// A build's lock on a directory for `RUN --mount=type=cache`. Closing the handle releases the directory.
     final class Handle implements AutoCloseable {
+        /// The name of the acquired cache directory.
         private final String name;
 
         private Handle(String name) {
             this.name = name;
         }
 
+        /// Returns the host path of the acquired build cache.
         Path directory() {
             return root.resolve(name);
         }
@@ -104,6 +111,8 @@ public final class BuildCaches {
         }
     }
 
+    /// Fills a new cache directory under a temporary name, and renames the directory atomically unless another
+    /// build was faster.
     private void createCache(Build.Mount.Cache requested, Path directory) throws IOException {
         Path temporary = Files.createDirectories(root.resolve(TEMPORARY_PREFIX + UUID.randomUUID()));
         try {
@@ -168,6 +177,7 @@ public final class BuildCaches {
         }
     }
 
+    /// Lists all cache directories, including temporary directories.
     private List<Path> listDirectories() throws IOException {
         List<Path> places = new ArrayList<>();
         if (Files.isDirectory(root)) {

@@ -25,23 +25,33 @@ import java.util.Optional;
 public final class BuildCommandRunner implements Build.CommandRunner {
     private static final Logger LOG = System.getLogger(BuildCommandRunner.class.getName());
 
+    /// Gives access to this host's containers, networks and build caches.
     private final ContainerServices host;
     private final Containers containers;
+    /// Creates the container for each `RUN` command.
     private final ContainerCreation creation;
+    /// The value of `docker build --network`, used unless a `RUN` command selects a network.
     private final String networkMode;
+    /// Allows `RUN` commands to use the host's network if true.
     private final boolean hasHostNetwork;
+    /// The resource limits and other settings of the build's containers.
     private final HostConfig options;
+    /// Selects the intermediate containers to keep after a `RUN` command.
     private Retention retention = Retention.NONE;
 
     /// Selects the intermediate containers that stay after the build command has exited, until the daemon's next
     /// start.
     public enum Retention {
+        /// Removes every intermediate container.
         NONE,
+        /// Keeps only the container of a failed build command.
         FAILED,
+        /// Keeps every intermediate container, as with `--rm=false`.
         ALL
     }
 
-    /// Creates a runner for builds whose client can allow the host's network only through the network mode.
+    /// Creates a runner for a build's `RUN` commands. The host's network is allowed only if the network `mode` is
+    /// `host`.
     public BuildCommandRunner(ContainerServices host, String mode, HostConfig options) {
         this(host, mode, false, options);
     }
@@ -128,6 +138,7 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         }
     }
 
+    /// Creates the container for a `RUN` command, attached to the requested network.
     private void create(String id, String name, Build.Command command, List<MountPlan> mounts) throws IOException {
         String requestedNetwork = command.network().isEmpty() ? networkMode : command.network();
         Optional<NetworkPlan> attached = switch (requestedNetwork) {
@@ -164,6 +175,7 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         }
     }
 
+    /// Copies a build container's output to the receiver, and only logs a failure.
     private static void forward(Attachment attachment, OutputReceiver output) {
         try {
             attachment.forward(output);

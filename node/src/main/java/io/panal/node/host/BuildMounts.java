@@ -19,8 +19,11 @@ import java.util.Map;
 /// Holds the `RUN --mount` mounts of one build command, and releases the caches and secrets when the command ends.
 /// Not thread-safe.
 public final class BuildMounts implements AutoCloseable {
+    /// The tmpfs directory for the build command's secret files.
     private final Path secrets;
+    /// The mounts for the build command's container.
     private final List<MountPlan> plans = new ArrayList<>();
+    /// The acquired cache directories, by cache ID.
     private final Map<String, BuildCaches.Handle> caches = new HashMap<>();
 
     /// Prepares the requested mounts. Blocks while another build uses a requested cache exclusively.
@@ -45,6 +48,7 @@ public final class BuildMounts implements AutoCloseable {
         this.secrets = secrets;
     }
 
+    /// Returns the mounts for the build command's container.
     List<MountPlan> plans() {
         return List.copyOf(plans);
     }
@@ -69,6 +73,7 @@ public final class BuildMounts implements AutoCloseable {
         }
     }
 
+    /// Converts a `RUN --mount` option to a container mount, and writes the file for a secret.
     private MountPlan plan(Build.Mount requested) throws IOException {
         return switch (requested) {
             case Build.Mount.Files(Path source, String target, boolean readOnly) ->
@@ -86,6 +91,7 @@ public final class BuildMounts implements AutoCloseable {
         };
     }
 
+    /// Writes a build secret to a private tmpfs, and returns the file.
     private Path writeSecret(Build.Mount.Secret secret) throws IOException {
         if (!Files.exists(secrets)) {
             // Secrets must never be written to a disk, and all users may write to /dev/shm.

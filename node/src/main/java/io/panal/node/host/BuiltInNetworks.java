@@ -16,6 +16,7 @@ public final class BuiltInNetworks {
             new BuiltInNetwork("host", "host"),
             new BuiltInNetwork("none", "null"));
 
+    /// This host's networks, for checking whether `docker_gwbridge` exists.
     private final LocalNetworks local;
 
     /// Creates a lookup that uses the host's networks to check whether `docker_gwbridge` exists.

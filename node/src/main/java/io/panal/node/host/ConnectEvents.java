@@ -15,6 +15,7 @@ import java.util.Map;
 ///
 /// Used only by [ContainerEventPublisher], on the thread of the container listener.
 public final class ConnectEvents {
+    /// Receives the network events for `docker events`.
     private final EventFeed feed;
     /// The connected networks, by container ID and network ID.
     private final Map<String, Map<String, ConnectedNetwork>> networksByContainer = new HashMap<>();
@@ -28,6 +29,7 @@ public final class ConnectEvents {
         this.feed = feed;
     }
 
+    /// Builds the Docker event for a container's network `connect` or `disconnect`.
     static EngineEvent event(ConnectedNetwork network, String action, String container, Instant at) {
         var details = Map.of("container", container, "name", network.name(), "type", network.type());
         return new EngineEvent("network", action, network.id(), details, "local", at);
@@ -54,6 +56,8 @@ public final class ConnectEvents {
         }
     }
 
+    /// Returns a task's overlay networks, or else the default bridge; empty for host networking and non-task
+    /// containers.
     private static List<ConnectedNetwork> taskNetworks(ContainerDetails details) {
         if (!details.isOfTask() || details.networkMode().equals("host")) {
             return List.of();
@@ -83,6 +87,7 @@ public final class ConnectEvents {
         }
     }
 
+    /// Records that a container is connected to a network.
     private void add(String container, ConnectedNetwork network) {
         networksByContainer
                 .computeIfAbsent(container, _ -> new LinkedHashMap<>())

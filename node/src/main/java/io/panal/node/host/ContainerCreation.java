@@ -47,16 +47,21 @@ import java.util.regex.Pattern;
 /// tasks, hooks and builds are all created here, so the same rules apply to every container.
 public final class ContainerCreation {
     private static final Pattern VALID_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
-    /// Limits the labels of an image, because each container of the image holds a table of the labels.
+    /// The maximum number of labels on an image from which a container is created. The limit exists because each
+    /// container holds a separate table of the image's labels.
     private static final int IMAGE_LABELS_MAX = 1024;
 
+    /// The default size of a container's `/dev/shm`, in bytes.
     private static final long DEFAULT_SHARED_MEMORY = 64L << 20;
 
     private final Containers containers;
+    /// Resolves other containers that a create request refers to.
     private final ContainerLookup lookup;
     private final ContainerNetworks networks;
     private final ContainerVolumes volumes;
+    /// Resolves image names and IDs in the local store.
     private final ImageNames names;
+    /// The source of generated container names.
     private final SecureRandom random = new SecureRandom();
 
     /// Creates an instance that uses this host's images, networks and volumes.
@@ -122,6 +127,7 @@ public final class ContainerCreation {
         }
     }
 
+    /// Returns the creation parameters for a standalone container, which has no daemon-supplied network or mounts.
     private static Prepared prepareForUser(CreateContainer body, String id, String name) {
         return new Prepared(
                 id, name, new Owner.User(), body.config().image(), Optional.empty(), Optional.empty(), List.of());
@@ -248,6 +254,7 @@ public final class ContainerCreation {
                         + lookup.requireReferenced(name).id();
     }
 
+    /// Converts a local network ID or `default` to the network's name, and returns other values unchanged.
     private String resolveNetworkName(String network) {
         String known = network.equals("default") ? LocalNetwork.DEFAULT : network;
         return networks.local().find(known).map(LocalNetwork::name).orElse(known);
@@ -271,6 +278,7 @@ public final class ContainerCreation {
                 environment);
     }
 
+    /// Derives the container's command, environment, user and terminal settings from a create request.
     private static ProcessPlan processPlan(ContainerConfig config, HostConfig host, StoredImage image) {
         ContainerConfig.Command process = config.command();
         boolean keepsCommand = process.cmd().isEmpty() && process.entrypoint().equals(Optional.of(List.of()));
@@ -292,6 +300,7 @@ public final class ContainerCreation {
         return value.isEmpty() ? Optional.empty() : Optional.of(value);
     }
 
+    /// Returns the requested log driver and options, merged with the daemon's defaults.
     private LogDriverOptions logOptions(HostConfig host) {
         LogDriverOptions requested = host.logConfig()
                 .map(log -> new LogDriverOptions(log.type(), log.config()))
@@ -299,6 +308,8 @@ public final class ContainerCreation {
         return containers.defaults().applyLogDefaults(requested);
     }
 
+    /// Derives the container's DNS, network, security, resource, logging and health check settings from a create
+    /// request.
     private HostPlan hostPlan(Prepared prepared, ContainerDetails details, StoredImage image) throws IOException {
         String id = prepared.id();
         HostConfig host = details.hostConfig();
@@ -333,6 +344,7 @@ public final class ContainerCreation {
                 IsolationOptions.of(host, options));
     }
 
+    /// Validates a requested health check, and converts the check to the runtime's format.
     private static HealthPlan healthPlan(ContainerSpec.HealthConfig config) throws ContainersException {
         if (config.retries() < 0) {
             throw ContainersException.invalid("Retries in Healthcheck cannot be negative");
@@ -384,6 +396,7 @@ public final class ContainerCreation {
         }
     }
 
+    /// Selects the container's network namespace according to the network mode.
     private NetworkPlan networkPlan(String id, ContainerDetails details) throws IOException {
         String mode = details.networkMode();
         if (mode.startsWith("container:")) {
@@ -405,6 +418,7 @@ public final class ContainerCreation {
         };
     }
 
+    /// Collects the container's privileges, capabilities, seccomp flag, groups and sysctls.
     private static SecurityPlan securityPlan(HostConfig host, SecurityOptions options) {
         HostConfig.Rights rights = host.rights();
         return new SecurityPlan(

@@ -18,6 +18,7 @@ import java.util.Optional;
 
 /// Reads the create request that is stored with a container, and derives changed copies of the request.
 public record ContainerDetails(ContainerOrigin origin) {
+    /// Docker's default time between the stop signal and SIGKILL.
     private static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
 
     /// Returns the details of a container's stored create request.
@@ -50,6 +51,7 @@ public record ContainerDetails(ContainerOrigin origin) {
         return origin.task().isPresent();
     }
 
+    /// Returns a copy with another `HostConfig` and other endpoint settings, keyed by network name.
     private ContainerDetails withSettings(HostConfig hostConfig, Map<String, EndpointConfig> networks) {
         return new ContainerDetails(
                 new ContainerOrigin(origin.owner(), config(), hostConfig, networks, origin.chosenPorts()));

@@ -19,7 +19,9 @@ import java.util.function.Consumer;
 ///
 /// Create this listener before [Containers]. The work runs on the listener thread, and never blocks.
 public final class ContainerEventPublisher implements ContainerListener {
+    /// Delivers the events to the clients of `docker events`.
     private final EventFeed feed;
+    /// Tracks each container's networks, in order to publish `disconnect` events on exit.
     private final ConnectEvents connections;
     /// Runs an action after the container events that are already queued.
     private volatile Consumer<Runnable> afterEvents = Runnable::run;
@@ -30,12 +32,13 @@ public final class ContainerEventPublisher implements ContainerListener {
         this.connections = new ConnectEvents(feed);
     }
 
+    /// Returns the event stream behind `docker events`.
     EventFeed feed() {
         return feed;
     }
 
-    /// Begins to queue published events behind the events that containers have already caused, and records the
-    /// networks of the running containers.
+    /// Routes all later events through the container listener thread, which preserves the event order. Also
+    /// records the networks of the running containers.
     public void start(Containers containers, LocalNetworks networks) {
         afterEvents = containers::runOnListenerThread;
         containers.runOnListenerThread(() -> containers.list().stream()
@@ -72,6 +75,7 @@ public final class ContainerEventPublisher implements ContainerListener {
         }
     }
 
+    /// Returns the exit code and the run time in seconds, for a container's `die` event.
     private static Map<String, String> exitAttributes(Container container, ContainerEvent.Exited exited) {
         Map<String, String> attributes = new TreeMap<>(Map.of("exitCode", String.valueOf(exited.code())));
         if (container.state() instanceof ContainerState.Exited ended) {
@@ -83,6 +87,7 @@ public final class ContainerEventPublisher implements ContainerListener {
         return attributes;
     }
 
+    /// Publishes a `mount` or `unmount` event for each volume of a container.
     private void publishMounts(Container container, String action, Instant at) {
         for (MountPlan mount : container.plan().mounts()) {
             if (mount instanceof MountPlan.Volume volume) {
@@ -97,10 +102,12 @@ public final class ContainerEventPublisher implements ContainerListener {
         }
     }
 
+    /// Publishes a container event immediately, from the listener thread.
     private void publish(Container container, String action, Map<String, String> extraAttributes, Instant at) {
         feed.publish(event(container, action, extraAttributes, at));
     }
 
+    /// Builds a Docker container event with the container's image, name and labels.
     private static EngineEvent event(
             Container container, String action, Map<String, String> extraAttributes, Instant at) {
         Map<String, String> attributes = new TreeMap<>();
@@ -118,6 +125,7 @@ public final class ContainerEventPublisher implements ContainerListener {
                 "");
     }
 
+    /// Queues an event behind the pending container events, to preserve the order.
     private void publishLater(EngineEvent event) {
         afterEvents.accept(() -> {
             feed.publish(event);

@@ -15,6 +15,7 @@ public final class ContainerLookup {
         this.containers = containers;
     }
 
+    /// Returns all containers on this host, including stopped containers.
     List<Container> all() {
         return containers.list();
     }

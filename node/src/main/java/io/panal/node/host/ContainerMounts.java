@@ -35,8 +35,11 @@ final class ContainerMounts {
     private static final int IMAGE_VOLUMES_MAX = 256;
 
     private final ContainerVolumes volumes;
+    /// Resolves the container named in `--volumes-from`.
     private final ContainerLookup lookup;
+    /// Resolves the source of `--mount type=image`.
     private final ImageNames images;
+    /// The new anonymous volumes, to remove again if the container's creation fails.
     private final List<Volumes.Volume> createdAnonymousVolumes = new ArrayList<>();
 
     ContainerMounts(ContainerVolumes volumes, ContainerLookup lookup, ImageNames images) {
@@ -85,10 +88,11 @@ final class ContainerMounts {
         return List.copyOf(mounts.values());
     }
 
-    /// Returns whether the nearest mount above a path is a writable named volume.
+    /// Returns whether a container path lies inside a writable named volume, judging by the nearest mount above
+    /// the path.
     ///
-    /// An anonymous volume is deleted with the task, so an anonymous volume at such a path would lose the
-    /// service's data.
+    /// A task gets no anonymous volume at such a path, because that volume would be deleted with the task and lose
+    /// the service's data.
     private static boolean isInNamedVolume(String path, Map<String, MountPlan> mounts) {
         return mounts.entrySet().stream()
                 .filter(above -> path.startsWith(above.getKey() + "/"))
@@ -156,6 +160,7 @@ final class ContainerMounts {
         return new MountPlan.Memory(target, 0, 0, options.isEmpty() ? List.of() : List.of(options.split(",")));
     }
 
+    /// Adds a mount to a map keyed by normalized target, and rejects an invalid or duplicate target.
     private static void add(Map<String, MountPlan> mounts, MountPlan mount) throws ContainersException {
         MountRules.checkTarget(mount.target());
         if (mounts.putIfAbsent(normalizeTarget(mount.target()), mount) != null) {
@@ -173,6 +178,7 @@ final class ContainerMounts {
                 : Path.of("/").resolve(target).normalize().toString();
     }
 
+    /// Creates an anonymous volume for a container path that has no mount yet.
     private void addAnonymousIfAbsent(Map<String, MountPlan> mounts, String target) throws IOException {
         if (!mounts.containsKey(normalizeTarget(target))) {
             add(mounts, createAnonymousVolume(normalizeTarget(target)));
@@ -185,6 +191,9 @@ final class ContainerMounts {
         return new MountPlan.Volume(volume.data().toString(), target, false, true, Optional.empty(), true);
     }
 
+    /// Returns whether a bind mount's source exists.
+    ///
+    /// @param creates whether to first create a missing source as a directory
     private static boolean exists(Path source, boolean creates) throws IOException {
         if (creates && !Files.exists(source)) {
             Files.createDirectories(source);
@@ -192,6 +201,7 @@ final class ContainerMounts {
         return Files.exists(source);
     }
 
+    /// Returns whether mounts nested in a bind source are omitted, left writable, or treated like the bind mount.
     private static MountPlan.Submounts submountMode(ContainerSpec.Mount.BindOptions options)
             throws ContainersException {
         if (options.readOnlyForceRecursive() && !KernelVersion.ofHost().hasRecursiveReadOnly()) {
@@ -204,6 +214,7 @@ final class ContainerMounts {
         return options.readOnlyNonRecursive() ? MountPlan.Submounts.WRITABLE : MountPlan.Submounts.SAME;
     }
 
+    /// Resolves `--mount type=image` to a stored image's layers.
     private MountPlan planImageMount(ContainerSpec.Mount mount) throws IOException {
         String subpath = mount.imageOptions()
                 .map(ContainerSpec.Mount.ImageOptions::subpath)
@@ -230,6 +241,7 @@ final class ContainerMounts {
         };
     }
 
+    /// Converts `--mount type=tmpfs` to the runtime's mount description.
     private static MountPlan planTmpfs(ContainerSpec.Mount mount) {
         var options = mount.tmpfsOptions().orElse(new ContainerSpec.Mount.TmpfsOptions(0, 0, List.of()));
         List<String> words = new ArrayList<>();
@@ -240,6 +252,7 @@ final class ContainerMounts {
         return new MountPlan.Memory(mount.target(), options.sizeBytes(), options.mode(), words);
     }
 
+    /// Validates a bind mount's source path and propagation, and returns the runtime's mount description.
     private MountPlan planBindMount(ContainerSpec.Mount mount, ContainerSpec.Mount.BindOptions options)
             throws IOException {
         Path source = volumes.resolveBindSource(mount.source());
@@ -264,6 +277,7 @@ final class ContainerMounts {
                 Optional.of(overlaps));
     }
 
+    /// Creates the requested volume if missing, and returns the runtime's mount description.
     private MountPlan planVolumeMount(ContainerSpec.Mount mount) throws IOException {
         var request = Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions());
         Map<String, String> labels = mount.volumeOptions()

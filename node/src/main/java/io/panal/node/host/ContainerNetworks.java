@@ -30,8 +30,11 @@ import java.util.stream.Stream;
 
 /// Attaches standalone containers to networks, such as this host's bridges, and publishes the containers' ports.
 public final class ContainerNetworks {
+    /// Configures the kernel's networking; empty if containers get only a loopback device.
     private final Optional<Dataplane> dataplane;
+    /// The networks that exist only on this host, with address allocation.
     private final LocalNetworks local;
+    /// Allocates addresses in swarm networks for standalone containers.
     private final SwarmAttachments attachments;
 
     private ContainerNetworks(Optional<Dataplane> dataplane, LocalNetworks local, SwarmAttachments attachments) {
@@ -60,6 +63,7 @@ public final class ContainerNetworks {
         return attachments;
     }
 
+    /// Returns the key of a standalone container's network namespace and address allocations.
     private static String sandboxName(String containerId) {
         return TaskNetwork.standaloneId(containerId);
     }
@@ -131,11 +135,11 @@ public final class ContainerNetworks {
         return Optional.of(hasDns ? withNetworkDns(names, sandbox) : withSandboxHosts(names, sandbox));
     }
 
-    /// Rejects the start of a container that an interrupted Docker Compose run has left without the original
-    /// network and without aliases.
+    /// Rejects the start of a container that an interrupted Docker Compose run has left half-configured. Such a
+    /// container has no aliases, and the container's original network is gone.
     ///
-    /// Docker rejects every container whose network mode names a removed network, even if the container has joined
-    /// another network.
+    /// Docker is stricter, and rejects every container whose network mode names a removed network, even if the
+    /// container has joined another network.
     private void refuseWithoutComposeNetwork(ContainerDetails details) throws IOException {
         boolean isOfCompose =
                 details.canJoinNetworks() && details.config().labels().containsKey("com.docker.compose.config-hash");
@@ -240,6 +244,7 @@ public final class ContainerNetworks {
         }
     }
 
+    /// Rejects a custom MAC address on an ipvlan network.
     private static void rejectIpvlanMac(EndpointSettings endpoint, LocalNetwork network) throws ContainersException {
         if (!endpoint.mac().isEmpty() && network.driver().equals("ipvlan")) {
             throw ContainersException.invalid(
@@ -273,6 +278,7 @@ public final class ContainerNetworks {
         }
     }
 
+    /// Allocates a container's IP addresses in host-local networks, and returns the addresses by network ID.
     private Map<String, List<Cidr>> leaseLocalAddresses(String id, List<EndpointSettings> endpoints)
             throws IOException {
         List<LocalNetworks.LeaseRequest> requests = new ArrayList<>();
@@ -361,8 +367,8 @@ public final class ContainerNetworks {
                 .toList();
     }
 
-    /// Returns name settings that use the network's DNS server. The files then contain only the container's own
-    /// addresses and that server.
+    /// Returns the settings for a container's `/etc/hosts` and `resolv.conf` on a network with embedded DNS. The
+    /// files then contain only the container's own addresses and that DNS server.
     private static NamesPlan withNetworkDns(NamesPlan names, Sandbox sandbox) {
         return withSandboxHosts(names, sandbox)
                 .withDns(
@@ -371,6 +377,7 @@ public final class ContainerNetworks {
                         sandbox.resolvConfValues("options"));
     }
 
+    /// Returns the DNS settings with the `/etc/hosts` lines of the container's network namespace.
     private static NamesPlan withSandboxHosts(NamesPlan names, Sandbox sandbox) {
         return names.withHosts(sandbox.hosts());
     }
@@ -394,12 +401,14 @@ public final class ContainerNetworks {
         return dataplane.map(Dataplane::problems).orElse(List.of());
     }
 
-    /// Returns whether the host forwards packets of untrusted hosts because this daemon has enabled IP forwarding.
+    /// Returns whether this host routes packets for untrusted hosts, as a side effect of the daemon enabling IP
+    /// forwarding.
     public boolean isOpenRouter() {
         return dataplane.filter(Dataplane::isOpenRouter).isPresent();
     }
 
-    /// Returns the data plane's [NodeListeners], or [NodeListeners#NONE] on a host without a data plane.
+    /// Returns the handle for opening the daemon's own ports in the host firewall; [NodeListeners#NONE] on a host
+    /// without a data plane.
     public NodeListeners listeners() {
         return dataplane.map(Dataplane::listeners).orElse(NodeListeners.NONE);
     }

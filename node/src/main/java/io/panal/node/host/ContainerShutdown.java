@@ -42,6 +42,9 @@ public final class ContainerShutdown {
         runInParallel(hooked, announce, task -> Interrupts.runOrReturn(() -> hooks.runPreStop(task.id(), grace(task))));
     }
 
+    /// Applies an action to all containers concurrently, and waits for completion.
+    ///
+    /// @param announce a callback that first receives the longest stop timeout
     private static void runInParallel(List<Container> all, Consumer<Duration> announce, Consumer<Container> action) {
         all.stream().map(ContainerShutdown::grace).max(Duration::compareTo).ifPresent(announce);
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -49,11 +52,13 @@ public final class ContainerShutdown {
         }
     }
 
+    /// Returns a container's stop timeout, capped at a day.
     private static Duration grace(Container container) {
         Duration grace = ContainerDetails.of(container).stopGrace();
         return grace.isNegative() || grace.compareTo(LONGEST_GRACE) > 0 ? LONGEST_GRACE : grace;
     }
 
+    /// Stops a container for the host's shutdown, and only logs a failure.
     private static void stop(Containers containers, Container container) {
         try {
             containers.stopForHostShutdown(

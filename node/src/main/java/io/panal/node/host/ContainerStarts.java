@@ -18,17 +18,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Starts containers, and supplies the restart policies and networks of users' standalone containers. For tasks,
-/// the agent has that duty.
+/// Starts containers, and manages the restart policies and networks of users' standalone containers. The swarm
+/// agent manages the restarts and networks of tasks.
 public final class ContainerStarts implements Supervisor {
     private static final System.Logger LOG = System.getLogger(ContainerStarts.class.getName());
 
+    /// Docker's prefix for network errors during a container's start.
     private static final String NETWORK_SETUP_ERROR = "failed to set up container networking";
 
     private final Containers containers;
     private final ContainerNetworks networks;
+    /// Publishes network `connect` and `disconnect` events.
     private final ContainerEventPublisher watch;
+    /// Deletes the anonymous volumes of removed containers.
     private final ContainerVolumes volumes;
+    /// Implements legacy `--link` options on the default bridge.
     private final DefaultLinks links;
     private final HostPortAllocator ports = new HostPortAllocator();
 
@@ -66,6 +70,7 @@ public final class ContainerStarts implements Supervisor {
         }
     }
 
+    /// Rejects a manual start of a swarm task's container.
     private static void rejectTaskContainer(Container container) throws ContainersException {
         if (container.isOfTask()) {
             throw ContainersException.conflict(
@@ -197,6 +202,7 @@ public final class ContainerStarts implements Supervisor {
         return containers.find(container.id()).orElse(container);
     }
 
+    /// Returns the ports that the container's image exposes, as `port/protocol`.
     private List<String> portsOfImage(Container container) throws IOException {
         String image = containers
                 .images()

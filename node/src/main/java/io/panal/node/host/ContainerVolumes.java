@@ -21,11 +21,14 @@ import java.util.function.Supplier;
 public final class ContainerVolumes {
 
     private final Volumes volumes;
+    /// Receives the volume events for `docker events`.
     private final EventFeed events;
 
+    /// The swarm's callbacks that protect and track node-bound volumes; empty outside a swarm.
     private volatile Optional<PinnedVolumeHooks> pins = Optional.empty();
 
-    /// The callbacks through which the swarm protects and tracks the pinned volumes on this host.
+    /// The callbacks through which the swarm protects and tracks pinned volumes, the service volumes that are
+    /// bound to this node.
     public interface PinnedVolumeHooks {
         /// Returns the reason why a user may not remove a volume; empty if the removal is allowed.
         Optional<String> removalBlocker(String name) throws IOException;
@@ -37,7 +40,7 @@ public final class ContainerVolumes {
         void onVolumesChanged();
     }
 
-    /// Sets the swarm's callbacks for pinned volumes.
+    /// Sets the callbacks through which the swarm tracks the volumes bound to this node, and can forbid a removal.
     ///
     /// @param swarm the callbacks; empty while this node is in no swarm
     public void setPinHooks(Optional<PinnedVolumeHooks> swarm) {
@@ -60,6 +63,7 @@ public final class ContainerVolumes {
         remove(name);
     }
 
+    /// Publishes a volume event, and notifies the swarm if the volume is named.
     private void publish(String action, String name) {
         events.publishVolume(action, name);
         if (!Volumes.isAnonymous(name)) {
@@ -78,6 +82,7 @@ public final class ContainerVolumes {
         return volumes.resolveBindSource(source);
     }
 
+    /// Returns the daemon's data directory.
     Path dataRoot() {
         return volumes.dataRoot();
     }
@@ -102,9 +107,10 @@ public final class ContainerVolumes {
         return new KnownMounts(volumes).hasDriverOptions(mounts);
     }
 
-    /// Creates the stack volume that the task of a deployer (a non-admin user) mounts, or verifies that the
-    /// existing volume is a plain volume of that stack. Driver options could turn a volume into any directory of
-    /// the host.
+    /// Ensures that a non-admin user's task mounts only a plain volume of the task's stack, and creates a missing
+    /// volume.
+    ///
+    /// Driver options could turn a volume into any directory of the host.
     ///
     /// @throws ContainersException if only an administrator's service may mount the volume
     public void requireStackVolume(ContainerSpec.Mount mount) throws IOException {

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 
 /// Validates cpuset lists of CPU cores and memory nodes, in the kernel's format `0-2,4`.
 final class CpuLists {
+    /// Matches a cpuset list such as `0-2,4`.
     private static final Pattern LIST = Pattern.compile("[0-9]{1,4}(-[0-9]{1,4})?(,[0-9]{1,4}(-[0-9]{1,4})?)*");
 
     private CpuLists() {}
@@ -57,6 +58,7 @@ final class CpuLists {
         }
     }
 
+    /// Expands a cpuset list such as `0-2,4` into a set of numbers.
     private static BitSet parse(String list) {
         var numbers = new BitSet();
         for (String range : list.split(",", -1)) {

@@ -16,7 +16,9 @@ import java.util.Optional;
 /// On user-defined networks, a link is an additional DNS name, see [EndpointSettings#links].
 final class DefaultLinks {
 
+    /// Resolves the target containers of `--link`.
     private final ContainerLookup lookup;
+    /// Supplies the IP addresses of containers named in `--link`.
     private final ContainerNetworks networks;
 
     DefaultLinks(ContainerLookup lookup, ContainerNetworks networks) {
@@ -82,6 +84,7 @@ final class DefaultLinks {
         return lines;
     }
 
+    /// Returns a container's IP address on the default bridge; empty if not attached.
     Optional<String> defaultNetworkAddress(Container container) {
         String network = networks.local()
                 .find(LocalNetwork.DEFAULT)

@@ -36,9 +36,10 @@ public record EndpointSettings(String network, EndpointConfig asked) {
         return EndpointOptions.of(asked.driverOpts());
     }
 
-    /// Returns the MAC address that the user chose; empty if the address was derived from the IP address.
+    /// Returns the MAC address that the user chose; an empty string if there is none.
     ///
-    /// Clients that recreate a container send the previous container's MAC address from `inspect`.
+    /// A MAC address derived from the IP address does not count as chosen, because clients that recreate a
+    /// container copy such an address from `inspect`.
     public String mac() {
         String mac = asked.macAddress();
         String derivedMac = Stream.of(asked.ipAddress().split("\\."))
@@ -57,6 +58,7 @@ public record EndpointSettings(String network, EndpointConfig asked) {
                 .toList();
     }
 
+    /// Returns whether the endpoint is on the default bridge network.
     private boolean isDefault() {
         return network.equals(LocalNetwork.DEFAULT);
     }

@@ -41,6 +41,7 @@ public record EngineEvent(
         return all;
     }
 
+    /// Converts a change in the cluster to a Docker event with the scope `swarm`.
     static EngineEvent of(ClusterEvent event) {
         return new EngineEvent(
                 event.type(),

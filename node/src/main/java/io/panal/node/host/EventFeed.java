@@ -14,11 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Delivers the events of `docker events` to all listeners, and keeps the last 256 for `--since`, as dockerd does.
 public final class EventFeed {
+    /// The number of past events kept for `docker events --since`.
     private static final int HISTORY_SIZE = 256;
     private static final int LISTENER_QUEUE_CAPACITY = 4096;
 
+    /// The latest events, oldest first, for `docker events --since`.
     private final ArrayDeque<EngineEvent> history = new ArrayDeque<>();
     private final List<Listener> listeners = new ArrayList<>();
+    /// The number of events published since the daemon started.
     private long count;
 
     /// Publishes a swarm event to this daemon's listeners; every manager does so separately. Never blocks.
@@ -59,6 +62,7 @@ public final class EventFeed {
         publish(EngineEvent.ofPrune(type, bytes));
     }
 
+    /// Adds an event to the history and to every listener's queue. Never blocks.
     synchronized void publish(EngineEvent event) {
         count++;
         history.add(event);
@@ -102,9 +106,13 @@ public final class EventFeed {
     /// A subscription to the feed, with a bounded queue. A client that reads too slowly is disconnected, so that
     /// queued events do not fill the memory.
     public static final class Listener implements AutoCloseable {
+        /// The event source from which the listener unsubscribes on close.
         private final EventFeed feed;
+        /// Indicates that the subscriber has requested swarm task events.
         private final boolean wantsTasks;
+        /// The events that the subscriber has not read yet.
         private final BlockingQueue<EngineEvent> waiting = new LinkedBlockingQueue<>(LISTENER_QUEUE_CAPACITY);
+        /// Indicates that an event was dropped because the queue was full.
         private volatile boolean behind;
 
         private Listener(EventFeed feed, boolean wantsTasks) {
@@ -112,6 +120,7 @@ public final class EventFeed {
             this.wantsTasks = wantsTasks;
         }
 
+        /// Queues an event for the subscriber, or flags an overflow if the queue is full.
         private void add(EngineEvent event) {
             if (!waiting.offer(event)) {
                 behind = true;

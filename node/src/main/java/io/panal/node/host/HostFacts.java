@@ -37,10 +37,12 @@ public record HostFacts(
         return Files.exists(Path.of("/sys/fs/cgroup/cgroup.controllers"));
     }
 
+    /// Reads a single-line file, such as a sysctl, without surrounding whitespace.
     private static String readLine(String path) throws IOException {
         return Files.readString(Path.of(path)).strip();
     }
 
+    /// Returns a value from `/etc/os-release`, or `otherwise` if missing.
     private static String readOsRelease(String key, String otherwise) throws IOException {
         Path file = Path.of("/etc/os-release");
         if (!Files.exists(file)) {

@@ -26,8 +26,11 @@ import java.util.stream.IntStream;
 /// Validates the published ports of a request, and allocates host ports at each start where the user left the port
 /// open: `-p 80`, `-p 8000-8010:80`, `-P`.
 final class HostPortAllocator {
+    /// A binding that leaves both the host address and the host port unspecified.
     private static final PortBinding ANY_BINDING = new PortBinding("", "");
+    /// The regular expression for a port number.
     private static final String NUMBER = "[0-9]{1,5}";
+    /// The highest valid TCP or UDP port number.
     private static final int LAST_PORT = 65535;
 
     /// The ports reserved for containers that are starting, by container ID. The kernel still reports these ports
@@ -72,6 +75,7 @@ final class HostPortAllocator {
         reservedPorts.remove(id);
     }
 
+    /// Returns the host ports of the bindings that specify a single nonzero port.
     private static List<Integer> fixedHostPorts(List<PortBinding> bindings) {
         return bindings.stream()
                 .map(PortBinding::hostPort)
@@ -80,10 +84,12 @@ final class HostPortAllocator {
                 .toList();
     }
 
+    /// Returns whether a port string is a single nonzero number, rather than empty or a range.
     private static boolean isFixed(String published) {
         return published.matches(NUMBER) && Integer.parseInt(published) > 0;
     }
 
+    /// Returns whether a starting container has been allocated this host port.
     private boolean isReserved(int port) {
         return reservedPorts.values().stream().anyMatch(ports -> ports.contains(port));
     }
@@ -112,6 +118,7 @@ final class HostPortAllocator {
                         "failed to bind host port range %s: all ports are allocated".formatted(published)));
     }
 
+    /// Returns a free host port that no starting container has reserved.
     private int anyPort(String protocol) throws IOException {
         try {
             for (int attempt = 0; attempt < LAST_PORT; attempt++) {
@@ -167,6 +174,7 @@ final class HostPortAllocator {
         return !text.contains("/") && ExposedPorts.range(text).isPresent();
     }
 
+    /// Throws Docker's "invalid port specification" error if `wrong` is true.
     private static void rejectPortIf(boolean wrong, String port) throws ContainersException {
         if (wrong) {
             throw ContainersException.invalid("invalid port specification: \"%s\"".formatted(port));

@@ -92,6 +92,7 @@ public final class ImageNames {
         return name.isEmpty() ? Optional.empty() : store.find(name.get());
     }
 
+    /// Expands an image reference to the fully qualified name in the store; empty if invalid.
     static Optional<String> storedName(String text) {
         try {
             return Optional.of(Reference.parse(text).storeName());

@@ -22,13 +22,16 @@ import java.util.TreeSet;
 /// and security profiles.
 final class IsolationOptions {
     private static final int OOM_SCORE_ADJ_MAX = 1000;
+    /// The prefix of a mode that shares another container's namespace, as in `--pid container:ID`.
     static final String CONTAINER_MODE_PREFIX = "container:";
     private static final int BLKIO_WEIGHT_MIN = 10;
     private static final int BLKIO_WEIGHT_MAX = 1000;
+    /// The smallest allowed `--memory-reservation`.
     private static final long RESERVATION_BYTES_MIN = 6L << 20;
 
     private IsolationOptions() {}
 
+    /// Validates and collects a container's security profiles, namespaces, cgroup parent, devices and OOM score.
     static IsolationPlan of(HostConfig host, SecurityOptions options) throws ContainersException {
         int score = host.oomScoreAdj();
         if (Math.abs(score) > OOM_SCORE_ADJ_MAX) {
@@ -72,6 +75,9 @@ final class IsolationOptions {
         return Optional.of(further).filter(extras -> !extras.equals(IsolationPlan.ExtraSettings.NONE));
     }
 
+    /// Appends per-device I/O throttles to `limits`.
+    ///
+    /// @param limit the OCI field name, such as `throttleReadBpsDevice`
     private static void addDiskRates(
             List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> requested) {
         requested.forEach(device -> limits.add(new IsolationPlan.DiskRate(limit, device.path(), device.rate())));
@@ -87,6 +93,7 @@ final class IsolationOptions {
                 : Optional.empty();
     }
 
+    /// Validates and converts the requested PID, IPC, UTS and cgroup namespace modes.
     private static IsolationPlan.Namespaces namespaces(HostConfig.Namespaces requested) throws ContainersException {
         Set<String> ofHost = new TreeSet<>();
         Map<String, String> ofOthers = new TreeMap<>();

@@ -13,6 +13,7 @@ import java.util.Optional;
 /// Resolves the additional container names that `--link` creates on the default network: `/web/db` is the
 /// container that `web` links to as `db`.
 public final class LinkNames {
+    /// Resolves the containers involved in a `--link`.
     private final ContainerLookup lookup;
 
     /// Creates a resolver that finds the targets of links through `lookup`.
@@ -24,6 +25,7 @@ public final class LinkNames {
     ///
     /// @param target the linked container: any name in a request, and the ID once stored
     record Link(String target, String alias) {
+        /// Parses a container's `--link` options; empty unless the container uses the default bridge.
         static List<Link> of(HostConfig host) {
             return List.of("", "default", LocalNetwork.DEFAULT)
                             .contains(host.namespaces().networkMode())
@@ -37,6 +39,7 @@ public final class LinkNames {
             return new Link(parts[0], lastSegment(parts[parts.length - 1]));
         }
 
+        /// Formats the link as `target:alias`.
         String text() {
             return target + ":" + alias;
         }
@@ -57,6 +60,7 @@ public final class LinkNames {
                 .toList();
     }
 
+    /// Returns the name of a `--link`, in the form `/container/alias`.
     static String name(Container container, ResolvedLink link) {
         return "/%s/%s".formatted(container.plan().name(), link.alias());
     }
@@ -100,7 +104,8 @@ public final class LinkNames {
                 .toList();
     }
 
-    /// Returns a container by link name, or else as [ContainerLookup#require] does.
+    /// Finds a container by a `--link` name such as `/web/db`. Other names are resolved by
+    /// [ContainerLookup#require].
     public Container require(String name) throws ContainersException {
         Optional<Container> linked = isLink(name)
                 ? lookup.find(owner(name)).stream()

@@ -11,8 +11,9 @@ import java.util.Optional;
 /// Parses and validates the mounts of a create request, independently of the host's state. The messages are
 /// dockerd's.
 final class MountRules {
+    /// The regular expression for a mount propagation mode.
     private static final String PROPAGATION = "r?(private|shared|slave)";
-    /// The patterns of the options after the target of `-v`. At most one option from each group is allowed.
+    /// The groups of mutually exclusive `-v` mount options, such as `ro` and `rw`, as regular expressions.
     private static final List<String> OPTION_GROUPS =
             List.of("ro|rw", "z|Z", "nocopy", PROPAGATION, "consistent|cached|delegated");
 
@@ -54,6 +55,7 @@ final class MountRules {
         return mount;
     }
 
+    /// Converts the parts of `-v source:target:mode` to a bind or volume mount.
     private static Mount mount(String source, String target, String mode) {
         boolean isBind = source.startsWith("/");
         String propagation = options(mode, PROPAGATION).stream().findFirst().orElse("");
@@ -86,27 +88,32 @@ final class MountRules {
         return hasOption(mode, "ro");
     }
 
+    /// Returns whether the options of a `-v` value, such as `ro,z`, are all known and free of conflicts.
     private static boolean isValidMode(String mode) {
         long kinds =
                 OPTION_GROUPS.stream().filter(kind -> hasOption(mode, kind)).count();
         return mode.isEmpty() || kinds == mode.split(",", -1).length;
     }
 
+    /// Returns whether any comma-separated option in `mode` matches the regular expression `kind`.
     private static boolean hasOption(String mode, String kind) {
         return !options(mode, kind).isEmpty();
     }
 
+    /// Returns the comma-separated options in `mode` that match the regular expression `kind`.
     private static List<String> options(String mode, String kind) {
         return List.of(mode.split(",", -1)).stream()
                 .filter(option -> option.matches(kind))
                 .toList();
     }
 
+    /// Rejects a mount destination that is `/` or not a valid absolute path.
     static void checkTarget(String target) throws ContainersException {
         checkPath(target);
         rejectIf(Path.of(target).normalize().getNameCount() == 0, "invalid specification: destination can't be '/'");
     }
 
+    /// Rejects a mount path that is relative, too long or contains a NUL byte.
     private static void checkPath(String path) throws ContainersException {
         rejectIf(!path.startsWith("/"), "invalid mount path: '%s' mount path must be absolute".formatted(path));
         rejectIf(
@@ -114,6 +121,7 @@ final class MountRules {
                 "invalid mount path: it contains a zero byte, or has more than 4095 characters");
     }
 
+    /// Validates a mount's type, target, source and options, with dockerd's messages.
     private static void check(Mount mount) throws ContainersException {
         try {
             rejectIf(mount.target().isEmpty(), "field Target must not be empty");
@@ -131,6 +139,7 @@ final class MountRules {
         }
     }
 
+    /// Validates a mount's source and subpath according to the mount type.
     private static void checkSource(Mount mount) throws ContainersException {
         boolean isNamed = !mount.source().isEmpty();
         String part = mount.volumeOptions()
@@ -168,6 +177,7 @@ final class MountRules {
         }
     }
 
+    /// Rejects type-specific options, such as `BindOptions`, on a mount of a different type.
     private static void rejectOptionsOfOtherType(Mount mount, Optional<?> options, String type, String field)
             throws ContainersException {
         rejectIf(options.isPresent() && !mount.type().equals(type), "field %s must not be specified".formatted(field));

@@ -27,6 +27,7 @@ final class RequestRules {
 
     private RequestRules() {}
 
+    /// Validates a container create request, and fails with dockerd's message.
     static void check(CreateContainer body, Owner owner, LocalNetworks networks) throws IOException {
         HostConfig host = body.hostConfig();
         rejectIf(
@@ -62,6 +63,7 @@ final class RequestRules {
         }
     }
 
+    /// Validates a new container's working directory and environment variables.
     private static void checkProcess(ContainerConfig.Command process) throws ContainersException {
         String directory = process.workingDir();
         rejectIf(
@@ -72,6 +74,7 @@ final class RequestRules {
         }
     }
 
+    /// Validates an `--add-host name:address` value.
     private static void checkExtraHost(String pair) throws ContainersException {
         int colon = pair.indexOf(':');
         rejectIf(colon <= 0, "bad format for add-host: \"%s\"".formatted(pair));
@@ -81,6 +84,7 @@ final class RequestRules {
                 "invalid IP address in add-host: \"%s\"".formatted(address));
     }
 
+    /// Validates the static IP addresses and aliases that a container requests on a network.
     private static void checkEndpoint(EndpointSettings endpoint, LocalNetworks networks) throws ContainersException {
         String errorPrefix = "invalid endpoint settings:\n";
         var addresses = endpoint.addresses();

@@ -36,6 +36,7 @@ record SecurityOptions(
         return read;
     }
 
+    /// Returns a copy with a further `--security-opt` value applied.
     private SecurityOptions withOption(String option) throws ContainersException {
         if (option.equals("no-new-privileges") || option.equals("writable-cgroups")) {
             return withOption(option + "=true");

@@ -21,6 +21,7 @@ public final class UnsupportedCombinations {
     private static final Pattern UNICAST_MAC =
             Pattern.compile("[0-9a-f][02468ace](:[0-9a-f]{2}){5}", Pattern.CASE_INSENSITIVE);
 
+    /// Docker's warning that `--blkio-weight` is ignored for lack of kernel support.
     public static final String BLKIO_WEIGHT_WARNING =
             "Your kernel does not support Block I/O weight or the cgroup is not mounted. Weight discarded.";
 
@@ -75,18 +76,21 @@ public final class UnsupportedCombinations {
         rejectConflictIf(!config.exposedPorts().isEmpty(), "port exposing and the container type network mode");
     }
 
+    /// Throws Docker's "conflicting options" error, followed by `what`, if `conflicts` is true.
     private static void rejectConflictIf(boolean conflicts, String what) throws ContainersException {
         if (conflicts) {
             throw ContainersException.invalid("conflicting options: " + what);
         }
     }
 
+    /// Returns whether the endpoint requests link-local IP addresses.
     private static boolean hasLinkLocal(EndpointConfig endpoint) {
         return endpoint.ipamConfig()
                 .filter(wish -> !wish.linkLocalIps().isEmpty())
                 .isPresent();
     }
 
+    /// Rejects a MAC address that is invalid, or combined with the network mode `host` or `container:`.
     private static void validateMac(ContainerConfig config, String network) throws ContainersException {
         validateMac(config.macAddress());
         if (!config.macAddress().isEmpty() && (network.equals("host") || network.startsWith("container:"))) {

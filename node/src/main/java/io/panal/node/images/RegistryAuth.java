@@ -38,6 +38,7 @@ public final class RegistryAuth {
                 field(tree, "registrytoken"));
     }
 
+    /// Returns a JSON string field by case-insensitive name; empty if missing.
     private static String field(JsonNode tree, String name) {
         return FieldNames.caseInsensitive(tree).path(name).asString("");
     }

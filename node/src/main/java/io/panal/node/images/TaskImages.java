@@ -29,16 +29,21 @@ public final class TaskImages implements ImageSource {
     /// The time for which the result of a pull is reused, because the tasks of one service start together.
     private static final Duration CACHE_VALIDITY = Duration.ofSeconds(5);
 
+    /// Pulls images into this node's store.
     private final LocalImages local;
     private final ImageStore store;
+    /// Fetches images from other nodes.
     private final SharedImages sharing;
+    /// The locks that prevent concurrent pulls of the same image, by image name.
     private final Map<String, ReentrantLock> pullLocks = new ConcurrentHashMap<>();
+    /// The cached outcomes of the last few seconds' pulls, by image name.
     private final Map<String, PullResult> recentPulls = new ConcurrentHashMap<>();
 
     /// The cached result of a recent pull.
     ///
     /// @param failure the reason why the pull failed; empty on success
     private record PullResult(Stopwatch age, Optional<String> failure) {
+        /// Returns whether the pull is recent enough to be reused.
         boolean isFresh() {
             return !age.hasReached(CACHE_VALIDITY);
         }
@@ -55,7 +60,7 @@ public final class TaskImages implements ImageSource {
 
     /// Makes a task's image available on this node, and returns the image's name in the store.
     ///
-    /// A tag that no registry has falls back to the image that the manager had under that tag, if any.
+    /// If no registry has the tag, falls back to the digest that the manager recorded for the tag, if any.
     @Override
     public String ensure(TaskImage requested) throws IOException, InterruptedException {
         if (requested.managerDigest().isEmpty()) {
@@ -114,6 +119,7 @@ public final class TaskImages implements ImageSource {
         return name.storeName();
     }
 
+    /// Parses an image name, with `latest` as the default tag.
     private static Reference reference(String text) throws IOException {
         try {
             return Reference.parse(text).withDefaultTag();
@@ -150,10 +156,11 @@ public final class TaskImages implements ImageSource {
         }
     }
 
-    /// Returns whether an image with this digest is stored, and adds `key` as a name if necessary.
+    /// Makes an already stored image with this digest available under the name `key`. Returns false if no such
+    /// image is stored.
     ///
-    /// A locally built image has no digest name. The new name keeps a later build with the same tag from removing
-    /// the image.
+    /// A locally built image is stored only under a tag. Without the additional name, a later build with the same
+    /// tag would remove the image.
     private boolean aliasIfStored(Digest digest, String key) throws IOException {
         if (store.has(key)) {
             return true;

@@ -16,11 +16,15 @@ import java.util.stream.Stream;
 /// Rebuilds, from the installed files, the Debian package from which this host's Panal was installed.
 final class InstalledPackage {
     private static final System.Logger LOG = System.getLogger(InstalledPackage.class.getName());
+    /// The error message for a Panal installation that did not come from a Debian package.
     private static final String NOT_INSTALLED =
             "this manager was not installed from a package, so it has none to send: build one with ./panal package, then run apt install ./panal_*.deb";
 
+    /// The program that rebuilds Panal's Debian package from the installed files.
     private final Path packer;
+    /// The output directory for the rebuilt Debian package.
     private final Path directory;
+    /// Prevents concurrent builds of the Debian package.
     private final ReentrantLock buildLock = new ReentrantLock();
 
     /// Creates an instance that builds the package on demand.
@@ -79,11 +83,12 @@ final class InstalledPackage {
         }
     }
 
-    /// The outcome of running the packer program.
+    /// The outcome of running the program that builds Panal's Debian package.
     ///
     /// @param output the program's stdout and stderr
     private record Result(boolean isSuccess, String output) {}
 
+    /// Runs the program that rebuilds Panal's Debian package, and captures the output.
     private Result runPacker(List<String> arguments) throws IOException {
         List<String> command =
                 Stream.concat(Stream.of(packer.toString()), arguments.stream()).toList();

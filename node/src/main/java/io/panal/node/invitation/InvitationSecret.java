@@ -10,13 +10,16 @@ import java.util.Base64;
 
 /// A random, expiring token that an invited host presents to install Panal and join the swarm.
 final class InvitationSecret {
-    /// The length of a secret, which has as many bits as the connection's key.
+    /// The number of random bytes in an invitation token, matching the size of the TLS key.
     private static final int SECRET_BYTES = 32;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /// The random token in URL-safe Base64.
     private final String text;
+    /// The role with which the invited host joins the swarm.
     private final NodeRole role;
+    /// The manager address and join token at the time of the invitation.
     private final JoinTicket ticket;
     private final Deadline expiry;
 
@@ -34,11 +37,13 @@ final class InvitationSecret {
         return text;
     }
 
+    /// Returns whether the invited host joins as a manager or a worker.
     NodeRole role() {
         return role;
     }
 
-    /// Returns the join ticket from the time of the invitation. An invited host never gets a later ticket.
+    /// Returns the manager address and join token that were valid when the invitation was created. An invited host
+    /// never gets a newer token.
     JoinTicket ticket() {
         return ticket;
     }

@@ -35,7 +35,9 @@ public final class Invitations implements Closeable {
     public static final int DEFAULT_PORT = 2378;
 
     private static final System.Logger LOG = System.getLogger(Invitations.class.getName());
+    /// The URL path of the script that installs Panal and joins the swarm.
     private static final String SCRIPT_PATH = "/join";
+    /// The URL path from which an invited host downloads the Debian package.
     private static final String PACKAGE_PATH = "/panal.deb";
     private static final String EXPIRED_MESSAGE =
             "this invitation has expired, or the command is incomplete: run panal swarm invite on a manager for a new one";
@@ -43,13 +45,20 @@ public final class Invitations implements Closeable {
     /// download the package, and a late host gets an explanation.
     private static final Duration GRACE = Duration.ofMinutes(10);
 
+    /// The time between checks for expired invitations.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+    /// Rebuilds this host's Panal package for invited hosts to download.
     private final InstalledPackage ownPackage;
+    /// Supplies this manager's address and the current join tokens.
     private final JoinTicket.Issuer issuer;
+    /// Opens the invitation port in the host firewall.
     private final NodeListeners firewall;
+    /// The tokens of the open invitations to join the swarm.
     private final List<InvitationSecret> secrets = new CopyOnWriteArrayList<>();
+    /// Guards the opening and closing of the HTTPS listener.
     private final ReentrantLock lock = new ReentrantLock();
+    /// The HTTPS server for invited hosts; empty without an open invitation.
     private Optional<PinnedListener> listener = Optional.empty();
 
     /// Creates the service, without opening a port yet.
@@ -95,6 +104,9 @@ public final class Invitations implements Closeable {
         }
     }
 
+    /// Returns the HTTPS server for invited hosts, and starts the server if necessary.
+    ///
+    /// @param port the TCP port; 0 for the current or default port
     private PinnedListener ensureListener(InetAddress advertised, int port) throws IOException {
         if (listener.isPresent()) {
             int openPort = listener.get().port();
@@ -113,10 +125,11 @@ public final class Invitations implements Closeable {
         return opened;
     }
 
-    /// Periodically removes ended invitations, and closes the port after the last invitation.
+    /// Periodically removes the invitations to join the swarm that are no longer valid, and closes the listening
+    /// port once none remain.
     ///
-    /// Invitations must end even while no host connects, so that a later promotion of this node does not revive an
-    /// invitation.
+    /// The check must run even while no host connects. Otherwise a later promotion of this node could make an
+    /// ended invitation valid again.
     private void expireInvitations(PinnedListener port) {
         while (listener().equals(Optional.of(port))) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -129,6 +142,8 @@ public final class Invitations implements Closeable {
         }
     }
 
+    /// Returns whether an invitation to join the swarm is no longer usable. That is the case after expiry plus a
+    /// grace period, or if the join token or manager address has changed.
     private boolean hasEnded(InvitationSecret secret) {
         try {
             return !secret.expiry().remaining().plus(GRACE).isPositive()
@@ -156,6 +171,7 @@ public final class Invitations implements Closeable {
         }
     }
 
+    /// Serves the join script or the Debian package to a host that presents a valid invitation token.
     private void handle(Exchange exchange) throws IOException {
         String presentedSecret =
                 exchange.target().substring(exchange.path().length()).replaceFirst("^\\?", "");
@@ -186,6 +202,7 @@ public final class Invitations implements Closeable {
         }
     }
 
+    /// Generates the shell script with which an invited host installs Panal and joins the swarm.
     private String script(Exchange exchange, InvitationSecret secret) throws IOException {
         JoinTicket ticket = secret.ticket();
         InstalledPackage.Metadata build = ownPackage.readMetadata();
@@ -208,12 +225,14 @@ public final class Invitations implements Closeable {
                 "ARCHITECTURE", build.architecture()));
     }
 
+    /// Returns the running HTTPS server for invited hosts, if any.
     private Optional<PinnedListener> listener() {
         try (var _ = HeldLock.lock(lock)) {
             return listener;
         }
     }
 
+    /// Sends a plain text HTTP response.
     private static void respond(Exchange exchange, int status, String text) throws IOException {
         exchange.respond(status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
     }

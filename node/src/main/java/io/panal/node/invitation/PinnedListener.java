@@ -26,10 +26,13 @@ import java.util.Map;
 /// An HTTPS server for invited hosts, which authenticate the server by public key pinning. The key is new, and
 /// exists only in memory.
 final class PinnedListener implements Closeable {
+    /// The lifetime of the server's temporary TLS certificate.
     private static final Duration VALIDITY = Duration.ofDays(30);
 
+    /// The HTTPS server for hosts that are invited to join the swarm.
     private final HttpServer server;
     private final InetSocketAddress address;
+    /// The hash of the server's public key, for curl's `--pinnedpubkey`.
     private final String pin;
 
     private PinnedListener(HttpServer server, InetSocketAddress address, String pin) {
@@ -79,6 +82,7 @@ final class PinnedListener implements Closeable {
         return pin;
     }
 
+    /// Hashes a certificate's public key in the format of curl's `--pinnedpubkey`.
     private static String pin(X509Certificate certificate) {
         byte[] digest = Hashes.sha256().digest(certificate.getPublicKey().getEncoded());
         return "sha256//" + Base64.getEncoder().encodeToString(digest);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 ///
 /// @param others the store for blobs whose digests containerd does not support, such as SHA-512
 record ContainerdContent(KeptBlobs blobs, ContentFiles others) implements RegistryContent {
+    /// Returns whether a blob belongs in containerd's content store, which holds only SHA-256 blobs.
     private static boolean isStoredInContainerd(Digest digest) {
         return digest.algorithm().equals("sha256");
     }

@@ -42,13 +42,18 @@ import java.util.stream.Stream;
 /// An image is removed only after the leader has confirmed that no service needs the image.
 public final class ImageCollector implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ImageCollector.class.getName());
+    /// The longest time between image garbage collections.
     private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
 
+    /// The image stores to clean up, and the means of checking whether an image is in use.
     private final Sources sources;
     private final Containers containers;
     private final ImageStore store;
+    /// Receives a `delete` event for each garbage-collected image.
     private final EventFeed events;
+    /// Supplies the current disk space and age limits for unused images.
     private final Supplier<ImageBudget> budget;
+    /// Runs the periodic image garbage collection.
     private final Thread worker = LastingThreads.virtual("image-collector").unstarted(this::run);
 
     /// The components in which the collector finds images and checks for use.
@@ -72,6 +77,7 @@ public final class ImageCollector implements AutoCloseable {
         worker.start();
     }
 
+    /// Garbage-collects unused images periodically, until interrupted.
     private void run() {
         try {
             while (true) {
@@ -89,8 +95,8 @@ public final class ImageCollector implements AutoCloseable {
         }
     }
 
-    /// Runs one collection of this node's pulled images, and of the swarm's registry if this node stores the
-    /// registry.
+    /// Garbage-collects unused images once: the images that this node has pulled, and the images in the swarm's
+    /// registry if this node hosts the registry.
     public void collect() throws IOException, InterruptedException {
         collectCached();
         Optional<RegistryServer> server = sources.registry().server();
@@ -99,6 +105,7 @@ public final class ImageCollector implements AutoCloseable {
         }
     }
 
+    /// Removes unused images that were pulled for tasks, as far as the disk space limits require.
     private void collectCached() throws IOException, InterruptedException {
         if (store.cached().lastUses().isEmpty()) {
             return;
@@ -132,8 +139,8 @@ public final class ImageCollector implements AutoCloseable {
         }
     }
 
-    /// Returns whether a container is kept only for the logs of a task that ended longer ago than the budget's
-    /// minimum age.
+    /// Returns whether a task's container exited more than `image-gc-min-age` ago. Such a container is kept only
+    /// for the logs.
     private boolean isOldTaskContainer(Container container) {
         return container.isOfTask()
                 && container.state() instanceof ContainerState.Exited exited
@@ -151,6 +158,7 @@ public final class ImageCollector implements AutoCloseable {
         }
     }
 
+    /// Removes unused images from the swarm's built-in registry, as far as the disk space limits require.
     private void collectPushed(RegistryServer server) throws IOException, InterruptedException {
         List<ImageBudget.Removal> removals = selectRemovals(server.images(), _ -> List.of());
         List<String> deleted = server.collect(
@@ -160,8 +168,8 @@ public final class ImageCollector implements AutoCloseable {
                 .forEach(removal -> reportRemoval(removal.digest(), "the swarm's registry", removal));
     }
 
-    /// Returns the images to remove to meet the budget, except for images that a service needs. Queries the leader
-    /// only if there is a candidate.
+    /// Returns the images to remove to meet the disk space limits, except for images that a service needs. Queries
+    /// the leader only if there is a candidate.
     ///
     /// @param names the lookup of an image's names by digest
     private List<ImageBudget.Removal> selectRemovals(
@@ -188,6 +196,7 @@ public final class ImageCollector implements AutoCloseable {
         return budget.get().removals(known, disk, Instant.now());
     }
 
+    /// Logs a garbage-collected image, and publishes the `delete` event.
     private void reportRemoval(String id, String name, ImageBudget.Removal removal) {
         LOG.log(
                 INFO,

@@ -16,12 +16,16 @@ import java.util.Map;
 /// Listens on a port of this host, and forwards each connection to the node that stores the swarm's registry.
 final class RegistryPort implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(RegistryPort.class.getName());
-    /// The memory charged for each client: a relayed connection, and TLS to the registry's node.
+    /// The estimated memory of one forwarded registry connection, used to limit the number of clients. Covers the
+    /// relay, and TLS to the registry's node.
     private static final int CLIENT_BYTES = 2 * Acceptor.RELAY_BYTES;
 
+    /// Limits the request bytes that are discarded when responding with 503.
     private static final int HEADER_BYTES_MAX = 64 << 10;
+    /// The read timeout for a client's request while the registry is unreachable.
     private static final int TIMEOUT_MILLIS = 5000;
 
+    /// Accepts the TCP connections of local registry clients.
     private final Acceptor acceptor;
 
     /// Opens connections to the swarm's registry, on this node or on another node.
@@ -50,6 +54,7 @@ final class RegistryPort implements AutoCloseable {
         return acceptor.port();
     }
 
+    /// Relays a client's connection to the swarm's registry, or responds with 503 if the registry is unreachable.
     private static void forward(Socket client, Connector connector, Budget.Share share)
             throws IOException, InterruptedException {
         Socket server;

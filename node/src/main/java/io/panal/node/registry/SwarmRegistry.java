@@ -38,26 +38,39 @@ import java.util.function.UnaryOperator;
 /// node hosts the registry.
 public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmRegistry.class.getName());
+    /// The containerd lease that protects the registry's blobs from garbage collection.
     private static final String CONTAINERD_LEASE = "panal-registry";
     /// The delay before retrying to open a port that was in use.
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
+    /// Connects to the node that stores the registry, and authorizes pushes.
     private final SharedImages sharing;
+    /// Gives access to containerd's content store for the registry's blobs.
     private final Containers containers;
+    /// The directory for the registry's image names and uploads.
     private final Path directory;
-    /// An empty file that preserves [DesiredState#exists] across a restart of the daemon.
+    /// An empty file that records, across daemon restarts, that the swarm has a built-in registry. See
+    /// [DesiredState#exists].
     private final Path marker;
 
+    /// The loopback port for this host's registry clients; 0 selects a free port.
     private final int port;
+    /// Guards updates of the desired state and the last applied result.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Signals a new desired state, or a finished attempt to apply that state.
     private final Condition changed = lock.newCondition();
     /// The lock for opening and deleting the stored images, which may take long.
     private final ReentrantLock storageLock = new ReentrantLock();
 
+    /// Opens and closes the registry to match the desired state.
     private final Thread worker;
+    /// The desired state of the built-in registry on this node.
     private volatile DesiredState target;
+    /// The outcome of the last attempt to open or close the registry.
     private volatile Result result;
+    /// The registry server; present only on the node that stores the images.
     private volatile Optional<RegistryServer> server = Optional.empty();
+    /// The loopback listener that forwards local clients to the registry; empty while closed.
     private volatile Optional<RegistryPort> clientPort = Optional.empty();
 
     /// The desired state of the registry on this node.
@@ -67,13 +80,14 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     /// @param exists whether the swarm had a registry according to the last message from a leader, even before a
     ///     restart of the daemon
     private record DesiredState(Optional<Id<Node>> keeper, boolean isHere, boolean exists) {
-        /// Returns the state with port and server closed, which still records whether a registry exists.
+        /// Returns a desired state in which this host stops serving the built-in registry, with port and
+        /// server closed. The state still records whether the swarm has a registry.
         DesiredState withoutKeeper() {
             return new DesiredState(Optional.empty(), false, exists);
         }
     }
 
-    /// The result of applying a desired state.
+    /// The result of configuring the built-in registry on this host for the desired state `target`.
     ///
     /// @param problem the reason why clients on this host cannot reach the registry; empty if the registry is
     ///     reachable
@@ -120,6 +134,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         updateTarget(DesiredState::withoutKeeper);
     }
 
+    /// Changes the registry's desired state, and wakes the reconciliation thread.
     private void updateTarget(UnaryOperator<DesiredState> change) {
         try (var _ = HeldLock.lock(lock)) {
             target = change.apply(target);
@@ -139,10 +154,10 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
                 "context canceled");
     }
 
-    /// Rejects access to the registry's address while this daemon does not hold the port.
+    /// Rejects access to the built-in registry's loopback address unless this daemon listens on the port.
     ///
-    /// Any local user can bind the port while the daemon is down, and must not thereby choose the images that this
-    /// node runs, not even before the leader's first message.
+    /// Any local user could bind the port while the daemon is down, and serve forged images. The check applies
+    /// even before the leader's first message.
     @Override
     public void check(String host) throws IOException {
         if (isRegistryHost(host) && clientPort.isEmpty()) {
@@ -153,11 +168,13 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         }
     }
 
+    /// Returns whether a `host:port` is the loopback address of the swarm's enabled built-in registry.
     private boolean isRegistryHost(String host) {
         int localPort = clientPort.map(RegistryPort::port).orElse(port);
         return target.exists() && host.matches("(?i)(127\\.0\\.0\\.1|localhost):0*" + localPort);
     }
 
+    /// Reconciles the registry with the desired state until interrupted, and then closes the registry.
     private void run() {
         try {
             while (true) {
@@ -228,6 +245,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         }
     }
 
+    /// Starts the registry server on a free loopback port, with the blobs in containerd.
     private RegistryServer startServer() throws IOException {
         try (var _ = HeldLock.lock(storageLock)) {
             ContainerdContent content = new ContainerdContent(blobs(), new ContentFiles(directory.resolve("blobs")));
@@ -235,6 +253,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         }
     }
 
+    /// Opens the loopback port that forwards local clients to the registry.
     private RegistryPort openClientPort() throws IOException {
         try {
             return RegistryPort.open(loopback(port), this::connect);
@@ -250,6 +269,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         return new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
     }
 
+    /// Opens a socket to the registry server, on this node or on the storage node.
     private Socket connect() throws IOException, InterruptedException {
         Optional<InetSocketAddress> here = server.map(RegistryServer::address);
         return here.isPresent()
@@ -262,10 +282,12 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         return clientPort.map(RegistryPort::port).orElse(0);
     }
 
+    /// Opens the registry's blobs in containerd's content store.
     private KeptBlobs blobs() throws IOException {
         return containers.openKeptBlobs(CONTAINERD_LEASE);
     }
 
+    /// Converts the last reconciliation result to the registry's public status.
     private static Status status(Result now) {
         Optional<Id<Node>> keeper = now.target().keeper();
         return new Status(

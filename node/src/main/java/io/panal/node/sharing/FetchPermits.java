@@ -9,19 +9,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Holds the leader's single-use permits that allow other nodes to fetch image pieces from this node.
+/// Holds the leader's single-use permits that allow other nodes to download image blobs from this node.
 final class FetchPermits {
+    /// The lifetime of an unused permit to download an image blob.
     private static final Duration VALIDITY = Duration.ofMinutes(1);
-    /// Limits the unused permits of one node. Beyond the limit, the oldest permit is dropped.
+    /// Limits the unused permits to download image blobs that are kept for each other node. Beyond the limit, the
+    /// oldest permit is dropped.
     private static final int PERMITS_PER_NODE_MAX = 200;
 
+    /// Guards the list of download permits.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes the download requests that arrived before the leader's permit.
     private final Condition permitAdded = lock.newCondition();
+    /// The unused permits for other nodes to download image blobs, oldest first.
     private final List<Permit> permits = new ArrayList<>();
 
-    /// Allows one node to fetch one image piece once, before a deadline.
+    /// Allows a node to download an image blob (`piece`) once, before a deadline.
     private record Permit(String node, String piece, Deadline end) {}
 
+    /// Allows a node to download an image blob from this node once, within a minute.
     void grant(String node, String piece) {
         try (var _ = HeldLock.lock(lock)) {
             permits.removeIf(permit -> permit.end().isOver());
@@ -36,8 +42,11 @@ final class FetchPermits {
         }
     }
 
-    /// Uses up a node's permit for a piece, and returns false if there is no permit. Waits for a missing permit
-    /// until the timeout, because the node may be faster than the leader's message.
+    /// Checks that the leader has allowed a node to download an image blob from this node, and uses up the
+    /// single-use permit. Returns false if there is no permit.
+    ///
+    /// Waits for a missing permit until the timeout, because the node's request may arrive before the leader's
+    /// message.
     boolean consume(String node, String piece, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         try (var _ = HeldLock.lockInterruptibly(lock)) {

@@ -20,9 +20,13 @@ final class PieceDownload extends BlockInput {
             (int) Duration.ofSeconds(3).toMillis();
     private static final int READ_TIMEOUT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
 
+    /// The TLS connection to the node that serves the image blob.
     private final Socket socket;
+    /// The image blob's bytes, as read from the other node.
     private final InputStream content;
+    /// Aborts the download if the other node sends too slowly.
     private final MinimumSpeed speed = new MinimumSpeed();
+    /// The bytes of the image blob that have not been received yet.
     private long remainingBytes;
 
     private PieceDownload(Socket socket, InputStream content, long left) {
@@ -31,7 +35,7 @@ final class PieceDownload extends BlockInput {
         this.remainingBytes = left;
     }
 
-    /// Requests a piece from a node over mutual TLS.
+    /// Requests an image blob from a node over mutual TLS.
     ///
     /// @throws IOException if the node is unreachable, has the wrong identity, or rejects the request
     static PieceDownload open(Identity identity, LeaderImageMessage.Lender source, SharingProtocol.Request request)
@@ -67,6 +71,7 @@ final class PieceDownload extends BlockInput {
         }
     }
 
+    /// Connects to a node over mutual TLS, verifies the node ID, and sends the request.
     private static Socket sendRequest(
             Identity identity, LeaderImageMessage.Lender source, SharingProtocol.Request request) throws IOException {
         Socket socket = new Socket();
@@ -87,7 +92,7 @@ final class PieceDownload extends BlockInput {
         }
     }
 
-    /// Reads until the array is full or the piece ends, because larger writes to a file are cheaper.
+    /// Reads until the array is full or the image blob ends, because larger writes to a file are cheaper.
     @Override
     public int read(byte[] into, int start, int length) throws IOException {
         if (remainingBytes <= 0) {

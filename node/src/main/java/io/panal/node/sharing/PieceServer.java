@@ -35,23 +35,32 @@ final class PieceServer implements AutoCloseable {
     /// The most memory that a connection holds during a transfer or a TLS handshake.
     private static final int CONNECTION_BYTES = 192 << 10;
 
+    /// The buffer size for sending an image blob to another node.
     private static final int CHUNK_BYTES = 64 << 10;
+    /// The longest time that a download request waits for the leader's authorization to arrive.
     private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(3);
     /// The time without progress after which a transfer is aborted.
     private static final Duration STALL_LIMIT = Duration.ofSeconds(15);
-    /// The value of the progress counter that disables the stall check. The registry and a volume's sender have
-    /// separate timeouts for idle clients.
+    /// A sentinel for a connection's count of sent bytes, which exempts the connection from the stall timeout.
+    ///
+    /// Registry and volume connections have separate timeouts for idle clients.
     private static final long NO_STALL_CHECK = -1;
 
     private final ImageStore store;
+    /// Supplies the swarm's built-in registry while this node stores the images.
     private final Supplier<Optional<RegistryServer>> registry;
+    /// Supplies the handler for volume downloads; empty while the daemon starts or stops.
     private final Supplier<Optional<SharedImages.VolumeProvider>> volumes;
+    /// This node's certificate and key for mutual TLS.
     private final Identity identity;
+    /// The leader's single-use authorizations for other nodes to download image blobs.
     private final FetchPermits permits = new FetchPermits();
+    /// Logs the rejected download requests of other nodes.
     private final NodeLog nodeLog = new NodeLog(LOG);
-    /// Limits the authenticated connections by node ID. The address is no usable key, because containers share the
-    /// node's address.
+    /// Limits the authenticated connections from other nodes. Connections are counted by node ID rather than by IP
+    /// address, because containers share the node's address.
     private final Budget nodeBudget = Budget.ofMemory("nodes that fetch data", 2, CONNECTION_BYTES);
+    /// Accepts TCP connections from other nodes.
     private final Acceptor acceptor;
 
     private PieceServer(
@@ -69,7 +78,7 @@ final class PieceServer implements AutoCloseable {
                 Acceptor.start(socket, handshakeBudget, (client, share) -> serveWithStallCheck(client.socket(), share));
     }
 
-    /// Binds a port on all addresses, and starts serving.
+    /// Starts the server from which other nodes fetch image blobs and volumes, on all of this host's addresses.
     ///
     /// @param registry the swarm's registry, while this host stores the registry
     /// @param port the port; 0 selects a free port
@@ -84,10 +93,12 @@ final class PieceServer implements AutoCloseable {
         return new PieceServer(store, registry, volumes, identity, Acceptor.bind(new InetSocketAddress(port)));
     }
 
+    /// Returns the TCP port from which other nodes download images and volumes.
     int port() {
         return acceptor.port();
     }
 
+    /// Allows a node to download an image blob once, as authorized by the leader.
     void permit(String node, String piece) {
         permits.grant(node, piece);
     }
@@ -108,6 +119,10 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
+    /// Authenticates another node by mutual TLS, and handles the node's request.
+    ///
+    /// @param handshakeShare the memory reservation to release after the handshake
+    /// @param sentBytes the progress counter for stall detection
     private void serve(Socket client, Budget.Share handshakeShare, AtomicLong sentBytes) {
         try {
             MutualTls.Connection connection = SharingProtocol.handshake(client, MutualTls.Side.SERVER, identity);
@@ -128,6 +143,7 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
+    /// Reads and authorizes a node's request, and serves an image blob, a volume or access to the registry.
     private void respond(Socket socket, NodeName peer, Budget.Share share, AtomicLong sentBytes)
             throws IOException, InterruptedException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
@@ -159,6 +175,7 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
+    /// Streams a volume to the requesting node, or sends the reason for a rejection.
     private void sendVolume(Socket client, DataOutputStream out, Id<Node> peer, String request)
             throws IOException, InterruptedException {
         // Without a response, the other node retries: this daemon is starting or stopping.
@@ -176,6 +193,8 @@ final class PieceServer implements AutoCloseable {
         response.send(client);
     }
 
+    /// Reads the description of an intended image push, and responds with a bearer token for the built-in
+    /// registry.
     private static void permitPush(Socket client, DataOutputStream out, RegistryServer server) throws IOException {
         SharingProtocol.writeLength(out, 0);
         out.flush();
@@ -183,6 +202,7 @@ final class PieceServer implements AutoCloseable {
         out.flush();
     }
 
+    /// Relays another node's connection to the local registry server at `here`.
     private static void connectRegistry(Socket client, DataOutputStream out, InetSocketAddress here, Budget.Share share)
             throws IOException, InterruptedException {
         Socket inside = new Socket(here.getAddress(), here.getPort());
@@ -191,6 +211,7 @@ final class PieceServer implements AutoCloseable {
         Acceptor.relay(client, inside, share);
     }
 
+    /// Streams an image blob from the requested offset, or rejects the request if the blob is missing.
     private void sendPiece(
             SharingProtocol.Request request, DataOutputStream out, AtomicLong sentBytes, Budget.Share share)
             throws IOException {

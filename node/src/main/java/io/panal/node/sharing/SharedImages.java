@@ -46,18 +46,30 @@ public final class SharedImages implements AutoCloseable {
     /// limit.
     private static final int KEYS_PER_REQUEST = 400;
 
+    /// The local images to serve to other nodes; empty if sharing is disabled.
     private final Optional<ImageStore> store;
+    /// The TCP port for transfers to other nodes; 0 selects a free port.
     private final int port;
+    /// Guards the leader session and the pending requests.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Signals a reply from the leader, or a change of the session or the swarm membership.
     private final Condition changed = lock.newCondition();
+    /// The resources for sharing images within a swarm: this node's TLS identity, leader connection and blob
+    /// server. Empty outside a swarm.
     private volatile Optional<Membership> membership = Optional.empty();
     /// The sequence number of the open session with the leader; 0 without a session.
     private long session;
+    /// The number of sessions opened with the leader so far, used to number the sessions.
     private long sessionCount;
+    /// The ID of the latest request to the leader.
     private long lastRequestId;
+    /// The leader's replies that the waiting threads have not taken yet, by request ID.
     private final Map<Long, LeaderImageMessage.Reply> responses = new HashMap<>();
+    /// The IDs of the requests that await a reply from the leader.
     private final Set<Long> pendingRequests = new TreeSet<>();
+    /// This node's part of the swarm's built-in image registry, once registered.
     private volatile Optional<Registry> registry = Optional.empty();
+    /// The handler for other nodes' volume downloads, which use the same port as images.
     private volatile Optional<VolumeProvider> volumes = Optional.empty();
 
     /// Sends image sharing messages to the swarm's leader.
@@ -66,8 +78,8 @@ public final class SharedImages implements AutoCloseable {
         void send(NodeImageMessage message);
     }
 
-    /// This host's part of the swarm's built-in registry, which follows the leader's announcements of the
-    /// registry's location.
+    /// Controls the swarm's built-in image registry on this host. Receives the leader's announcements of which
+    /// node stores the images.
     public interface Registry {
         /// Handles the announcement of the node that stores the registry's images. Must not block.
         ///
@@ -121,7 +133,8 @@ public final class SharedImages implements AutoCloseable {
         return PieceDownload.connect(identity(), lender, SharingProtocol.VOLUME_PREFIX + request);
     }
 
-    /// The TLS identity, the link to the leader and the piece server that this node has while in a swarm.
+    /// The TLS identity, the connection to the leader and the image blob server that this node has while in a
+    /// swarm.
     private record Membership(Identity identity, Leader leader, Optional<PieceServer> server) {}
 
     /// Creates the sharing of a store's images, which is inactive until the node enters a swarm.
@@ -174,6 +187,7 @@ public final class SharedImages implements AutoCloseable {
         updateAndSignal(() -> membership = Optional.of(next));
     }
 
+    /// Starts serving images and volumes to other nodes; empty if the port is in use.
     private Optional<PieceServer> startServer(ImageStore images, Identity identity) {
         try {
             return Optional.of(
@@ -215,11 +229,13 @@ public final class SharedImages implements AutoCloseable {
         registry.ifPresent(Registry::suspend);
     }
 
-    /// Records that the swarm's registry no longer exists here, after the node has left the swarm permanently.
+    /// Tells this node's built-in image registry that the node has left the swarm permanently, so that the swarm's
+    /// registry no longer exists here.
     public void onSwarmLeft() {
         registry.ifPresent(part -> part.onKeeperChanged(Optional.empty(), false));
     }
 
+    /// Stops the image blob server, and only logs a failure.
     private static void close(PieceServer server) {
         try {
             server.close();
@@ -228,6 +244,7 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
+    /// Runs a state change under the lock, and wakes all waiting threads.
     private void updateAndSignal(Runnable change) {
         try (var _ = HeldLock.lock(lock)) {
             change.run();
@@ -263,6 +280,7 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
+    /// Builds the message to the leader that lists this node's blobs of an image.
     private NodeImageMessage.Has reportStoredPieces(String image) {
         try {
             return new NodeImageMessage.Has(image, store.isEmpty() ? List.of() : StoredPieces.of(store.get(), image));
@@ -272,19 +290,21 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
+    /// Sends an image sharing message to the leader; does nothing outside a swarm.
     void send(NodeImageMessage message) {
         updateAndSignal(() -> membership.ifPresent(now -> now.leader().send(message)));
     }
 
-    /// Returns a source that fetches an image piece by piece from other nodes. Close the source after the pull.
+    /// Returns a pull source that downloads an image's blobs from other nodes. Close the source after the pull.
     ///
-    /// @param registry the fallback for pieces that no node has
+    /// @param registry the fallback for blobs that no node has
     public SharedOrigin origin(Digest image, Origin registry) {
         return new SharedOrigin(this, image, registry);
     }
 
-    /// Queries the leader for the source of a piece, and waits until a transfer slot is free.
+    /// Queries the leader for the source of an image blob, and waits until a transfer slot is free.
     ///
+    /// @param piece the blob's digest
     /// @param excludedNodes the nodes to exclude
     /// @return empty if no leader responds; the caller then fetches from the registry without reporting
     Optional<LeaderImageMessage.Source> findSource(String image, String piece, List<Id<Node>> excludedNodes)
@@ -337,6 +357,7 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
+    /// Queries the leader for the address of the node that stores the built-in registry.
     private LeaderImageMessage.Lender findRegistryNode(boolean isPush) throws IOException, InterruptedException {
         return queryLeader(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Visits(request, isPush))
                 .orElseThrow(() -> new IOException("the swarm has no leader to ask"))
@@ -389,13 +410,14 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
-    /// Starts downloading a piece of an image from another node.
+    /// Starts downloading an image blob from another node.
     ///
     /// @throws IOException if the request fails, or if this node has left the swarm
     PieceDownload openPiece(LeaderImageMessage.Lender source, SharingProtocol.Request request) throws IOException {
         return PieceDownload.open(identity(), source, request);
     }
 
+    /// Returns this node's TLS identity, or fails outside a swarm.
     private Identity identity() throws IOException {
         return membership
                 .orElseThrow(() -> new IOException("this node is in no swarm"))

@@ -33,15 +33,21 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A node that fails or delivers wrong data is excluded as a source of that piece.
 public final class SharedOrigin implements Origin, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SharedOrigin.class.getName());
+    /// The maximum number of download attempts per image blob.
     private static final int ATTEMPTS = 10;
+    /// The time between notices to the leader that a blob download is still running.
     private static final Duration REPORT_PERIOD = Duration.ofSeconds(5);
 
+    /// Locates and downloads image blobs on other nodes.
     private final SharedImages sharing;
+    /// The digest of the image being pulled.
     private final String image;
+    /// The fallback source for blobs that no other node can supply.
     private final Origin registry;
-    /// The assigned sources of the pieces that are being fetched, by digest.
+    /// The leader's choice of source for each running blob download, by digest.
     private final Map<String, LeaderImageMessage.Source> sources = new ConcurrentHashMap<>();
 
+    /// The nodes from which a download has failed, by blob digest.
     private final Map<String, Set<Id<Node>>> failedNodes = new ConcurrentHashMap<>();
 
     SharedOrigin(SharedImages sharing, Digest image, Origin registry) {
@@ -72,6 +78,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         }
     }
 
+    /// Parses a manifest reference as a digest, and rejects a tag.
     private static Digest digest(String selector) throws IOException {
         try {
             return Digest.parse(selector);
@@ -80,6 +87,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         }
     }
 
+    /// Downloads an image manifest from another node, and verifies the digest.
     private Manifest fetchManifestFromPeer(LeaderImageMessage.Lender lender, String selector) throws IOException {
         try (InputStream in = sharing.openPiece(lender, new SharingProtocol.Request(selector, 0))) {
             byte[] bytes = in.readNBytes(Manifest.LARGEST_BYTES + 1);
@@ -101,7 +109,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         return new ProgressReportingStream(content, piece);
     }
 
-    /// Queries the leader for a node that serves a piece; empty if the registry must be used.
+    /// Queries the leader for a node that serves the blob with this digest; empty if the registry must be used.
     private Optional<LeaderImageMessage.Lender> findPeer(String piece) throws InterruptedIOException {
         try {
             List<Id<Node>> without = List.copyOf(failedNodes.getOrDefault(piece, Set.of()));
@@ -115,7 +123,9 @@ public final class SharedOrigin implements Origin, AutoCloseable {
 
     /// Wraps a download, and periodically reports to the leader that the transfer is still running.
     private final class ProgressReportingStream extends FilterInputStream {
+        /// The digest of the image blob being downloaded.
         private final String piece;
+        /// The time at which the download's progress is next reported to the leader.
         private Deadline next = Deadline.after(REPORT_PERIOD);
 
         ProgressReportingStream(InputStream content, String piece) {
@@ -142,13 +152,14 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         boolean _ = endTransfer(piece).isPresent();
     }
 
+    /// Notifies the leader that a blob download has ended, and returns the download's source, if any.
     private Optional<LeaderImageMessage.Source> endTransfer(String piece) {
         Optional<LeaderImageMessage.Source> source = Optional.ofNullable(sources.remove(piece));
         source.ifPresent(assigned -> sharing.send(new NodeImageMessage.Ends(assigned.request())));
         return source;
     }
 
-    /// Returns the backoff before retrying a failed piece; empty to give up.
+    /// Returns the backoff before retrying a failed blob download; empty to give up.
     ///
     /// After a node fails, another node is tried immediately. If the registry fails too, the failed nodes are
     /// retried.
@@ -172,7 +183,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         return pause.isEmpty() && failedNodes.remove(piece) != null ? Optional.of(Duration.ofSeconds(1)) : pause;
     }
 
-    /// Reports the end of all unfinished transfers to the leader.
+    /// Tells the leader that all unfinished blob downloads for this image have ended.
     @Override
     public void close() {
         for (String piece : List.copyOf(sources.keySet())) {

@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
 
-/// Implements the wire protocol for fetching an image piece from another node: mutual TLS 1.3, with one piece for
-/// each connection.
+/// Implements the wire protocol for fetching an image blob from another node: mutual TLS 1.3, with a connection
+/// per blob.
 ///
 /// The client sends a digest and an offset. The server responds with the length and the bytes, or with the reason
 /// for a rejection.
@@ -22,8 +22,11 @@ final class SharingProtocol {
     /// The prefix that marks a request for a volume, in place of a digest.
     static final String VOLUME_PREFIX = "volume ";
 
+    /// The first response byte for an accepted download, followed by the length.
     private static final int STATUS_OK = 0;
+    /// The first response byte for a rejected download, followed by the reason.
     private static final int STATUS_REFUSED = 1;
+    /// The longest wait for a push token from the registry's node.
     private static final int RESPONSE_TIMEOUT_MILLIS = 10_000;
 
     private SharingProtocol() {}
@@ -38,13 +41,14 @@ final class SharingProtocol {
                 .open(plain);
     }
 
+    /// Returns the remote node's identity from the TLS certificate.
     static NodeName peer(MutualTls.Connection connection) throws IOException {
         return NodeName.of(connection.peer()).orElseThrow(() -> new IOException("the peer names no node"));
     }
 
-    /// A node's request to download a piece of an image.
+    /// A node's request to download an image blob.
     ///
-    /// @param piece the piece's digest, or the name of another purpose such as a volume
+    /// @param piece the blob's digest, or the name of another purpose such as a volume
     /// @param offset the offset of the first byte to send
     record Request(String piece, long offset) {
         static Request read(DataInputStream in) throws IOException {
@@ -58,10 +62,9 @@ final class SharingProtocol {
         }
     }
 
-    /// Describes an intended push to the registry's node, which has already accepted the connection for that
-    /// purpose.
+    /// Requests a bearer token for pushing an image to the swarm's built-in registry.
     ///
-    /// @return the bearer token for the push
+    /// @param keeper a connection that the registry's node has already accepted for this purpose
     static String requestPushToken(Socket keeper, OwnRegistry.Push push) throws IOException {
         keeper.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
         DataOutputStream out = new DataOutputStream(keeper.getOutputStream());
@@ -71,16 +74,19 @@ final class SharingProtocol {
         return new DataInputStream(keeper.getInputStream()).readUTF();
     }
 
+    /// Reads the repository, tag and manifest digests of an intended image push.
     static OwnRegistry.Push readPush(DataInputStream in) throws IOException {
         return new OwnRegistry.Push(
                 in.readUTF(), in.readUTF(), List.of(in.readUTF().split(" ", -1)));
     }
 
+    /// Writes the success header of a response, with the number of bytes that follow.
     static void writeLength(DataOutputStream out, long bytes) throws IOException {
         out.writeByte(STATUS_OK);
         out.writeLong(bytes);
     }
 
+    /// Sends a rejection with the reason to the requesting node.
     static void refuse(DataOutputStream out, String reason) throws IOException {
         out.writeByte(STATUS_REFUSED);
         out.writeUTF(reason);

@@ -13,7 +13,8 @@ import java.util.Set;
 final class StoredPieces {
     private StoredPieces() {}
 
-    /// Returns the digests of all stored pieces that an image refers to; empty if the manifest itself is missing.
+    /// Returns the digests of an image's locally stored manifests, configurations and layers; empty if the top
+    /// manifest is missing.
     ///
     /// @param image the digest of the image's manifest or index
     static List<String> of(ImageStore store, String image) throws IOException {
@@ -22,8 +23,8 @@ final class StoredPieces {
         return List.copyOf(here);
     }
 
-    /// Adds a manifest and all stored pieces below the manifest to a set. Visits each digest once, because an
-    /// index may refer to another index many times.
+    /// Adds the digests of a manifest and of all referenced local blobs to a set. Visits each digest once, because
+    /// an index may refer to another index many times.
     private static void collect(ImageStore store, String image, Set<String> digests) throws IOException {
         if (digests.contains(image) || store.size(image).isEmpty()) {
             return;

@@ -46,19 +46,33 @@ import java.util.stream.Stream;
 final class ActiveMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActiveMembership.class.getName());
 
+    /// The daemon's settings and services that the manager and worker roles use.
     private final SwarmNode.Host host;
+    /// The on-disk membership details, certificates and Raft log.
     private final SwarmFiles files;
+    /// Triggers a reconciliation of the node's swarm membership; must not block.
     private final Runnable onChange;
+    /// This node's current TLS certificate and key.
     private final Identity identity;
+    /// Renews and stores this node's TLS credentials.
     private final NodeKeys keys;
+    /// The RPC connections to the swarm's managers.
     private final ManagerLinks links;
+    /// The state of the session with the leader, and the known manager addresses.
     private final LeaderContact contact;
+    /// Runs this node's tasks and the session with the leader.
     private final WorkerRole agent;
+    /// Routes streams to other nodes through the leader.
     private final StreamRelays relays = new StreamRelays();
+    /// Identifies the running host, so that the leader can detect a cloned disk.
     private final String hostId = NodeDescription.hostId();
+    /// This node's stored IDs, role and addresses in the swarm.
     private volatile Details details;
+    /// The running Raft member and manager; empty on a worker.
     private volatile Optional<ManagerRole> manager = Optional.empty();
+    /// Encrypts or decrypts a manager's keys on disk according to the autolock setting.
     private Optional<Autolock> keyLock = Optional.empty();
+    /// The hostname, resources and labels that this node reports to the leader.
     private Node.Description description;
 
     /// Creates the components from the stored membership, without starting anything.
@@ -81,8 +95,10 @@ final class ActiveMembership implements AutoCloseable {
     /// The membership details and TLS credentials with which a node starts in a swarm.
     record Saved(Details details, Credentials credentials) {}
 
-    /// Returns the node's observed state as the input of `NodeReconciler`: orders, session, address, keys, disk
-    /// and Raft member.
+    /// Collects this node's observed state, from which `NodeReconciler` decides the next change to the node's
+    /// swarm membership.
+    ///
+    /// Includes the leader's instructions, and the state of the session, address, keys, disk and Raft member.
     NodeFacts facts() throws IOException {
         LeaderContact.ContactState contactState = contact.snapshot();
         Optional<HostAddress> address = currentAddress();
@@ -103,6 +119,8 @@ final class ActiveMembership implements AutoCloseable {
                 manager.map(ManagerRole::memberStatus).orElse(NodeFacts.Member.CLOSED));
     }
 
+    /// Returns whether the Raft log's disk has enough free space. If a failure has stopped the Raft member, also
+    /// checks that the disk accepts writes again.
     private boolean canWriteLog() {
         var disk = new LogDiskSpace(files.log());
         boolean isHalted = manager.flatMap(ManagerRole::halt).isPresent();
@@ -110,6 +128,7 @@ final class ActiveMembership implements AutoCloseable {
                 && !(isHalted && disk.findWriteFailure().isPresent());
     }
 
+    /// Returns the host's present IP address for the swarm, to detect a change; empty if gone or not tracked.
     private Optional<HostAddress> currentAddress() throws IOException {
         return details.hostAddress().isEmpty()
                 ? Optional.empty()
@@ -118,10 +137,12 @@ final class ActiveMembership implements AutoCloseable {
                         .current(NodeAddresses.hostOf(details.managers().getLast()));
     }
 
+    /// Returns the swarm's cluster object from the local Raft state; empty on a worker.
     private Optional<Cluster> cluster() {
         return manager.flatMap(role -> role.view().cluster());
     }
 
+    /// Executes a membership reconciliation step, such as opening the Raft log or renewing the certificate.
     void perform(Step step) throws IOException, InterruptedException {
         switch (step) {
             case START_AGENT -> agent.start();
@@ -170,12 +191,14 @@ final class ActiveMembership implements AutoCloseable {
         return dialAddress(contact.snapshot().leader());
     }
 
+    /// Saves this node's swarm membership file, with the latest known manager addresses.
     void store(Details next) throws IOException {
         Details whole = next.withManagers(contact.snapshot().managers());
         files.membershipFile().save(whole);
         details = whole;
     }
 
+    /// Saves the host's changed IP address, and resets the manager connections and the Raft member.
     private void adoptNewHostAddress() throws IOException {
         store(details.withHostAddress(currentAddress().orElseThrow(() -> new IOException("the host has no address"))));
         LOG.log(INFO, () -> "the host's address has changed advertised=" + details.advertiseAddress());
@@ -186,6 +209,8 @@ final class ActiveMembership implements AutoCloseable {
         }
     }
 
+    /// Restarts the manager from the Raft log on disk. Fails with 503 and the reason if the manager still cannot
+    /// operate.
     private void openLog() throws IOException {
         Optional<String> before = manager.flatMap(ManagerRole::haltReason);
         keyLock.ifPresent(Autolock::close);
@@ -200,7 +225,7 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     /// Starts the manager role, and connects the role to events, health checks and the agent. If the Raft log
-    /// cannot be reopened, the role starts halted.
+    /// cannot be reopened, the role starts without taking part in Raft.
     ManagerRole startManager(ManagerRole.StartMode startMode) throws IOException {
         ConsensusSettings settings = settings();
         var callbacks =
@@ -230,6 +255,7 @@ final class ActiveMembership implements AutoCloseable {
         keyLock = manager.map(role -> new Autolock(role, files.certificates(), identity, keys::markKeyExposed));
     }
 
+    /// Returns this node's Raft configuration: IDs, addresses, log directory and encryption key.
     ConsensusSettings settings() throws IOException {
         InetSocketAddress listen = NodeAddresses.split(details.listenAddress(), NodeAddresses.MANAGER_PORT)
                 .toSocketAddress();
@@ -243,6 +269,7 @@ final class ActiveMembership implements AutoCloseable {
                 Retention.DEFAULT);
     }
 
+    /// Stops this node's Raft member, and closes the manager port in the firewall.
     private void closeLog() {
         Optional<ManagerRole> role = manager;
         manager = Optional.empty();
@@ -275,6 +302,7 @@ final class ActiveMembership implements AutoCloseable {
                         + "; to restore the swarm from that log, run docker swarm init --force-new-cluster");
     }
 
+    /// Rereads the hostname, resources and labels for the next report to the leader.
     void refreshDescription() throws IOException {
         description = NodeDescription.of(host);
     }
@@ -289,7 +317,8 @@ final class ActiveMembership implements AutoCloseable {
         agent.updateHello(buildHello(problem));
     }
 
-    /// Returns the first message of a session, with the node's description and membership report.
+    /// Builds the message that opens this node's session with the leader. Contains the node's description, and
+    /// status such as the certificate's expiry and the Raft log's ID.
     Upward.Hello buildHello(String problem) {
         Credentials credentials = identity.credentials();
         var report = new Membership.Report(
@@ -324,6 +353,7 @@ final class ActiveMembership implements AutoCloseable {
                 .toList();
     }
 
+    /// Dispatches a stream that a manager has opened to this node, such as a log request.
     private void onStreamOpened(String kind, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
         if (kind.equals(StreamRelays.KIND)) {
@@ -342,10 +372,12 @@ final class ActiveMembership implements AutoCloseable {
                 : relays.open(from, nodeId(), node, kind, request);
     }
 
+    /// Returns this node's TLS identity in the swarm.
     Identity identity() {
         return identity;
     }
 
+    /// Returns this node's stored IDs, role and addresses in the swarm.
     Details details() {
         return details;
     }
@@ -354,14 +386,17 @@ final class ActiveMembership implements AutoCloseable {
         return new Id<>(details.nodeId());
     }
 
+    /// Returns the running manager role; empty on a worker.
     Optional<ManagerRole> manager() {
         return manager;
     }
 
+    /// Returns the component that runs this node's tasks and the session with the leader.
     WorkerRole agent() {
         return agent;
     }
 
+    /// Returns a snapshot of this node's session with the leader.
     LeaderContact.ContactState contactState() {
         return contact.snapshot();
     }

@@ -12,13 +12,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Holds the state of this node's session with the leader, and the membership data last received from the
-/// managers. The links write, and the membership's actor reads.
+/// managers. The connections to the managers write the data, and the actor that manages this node's swarm
+/// membership reads the data.
 final class LeaderContact {
-    /// The time for which a manager's agent dials only the leader named by the local Raft log, and nobody during
-    /// an election, because each handshake delays the votes. Afterwards the agent tries all managers, in case the
-    /// local log no longer advances.
+    /// The time for which a manager's agent dials only the leader known to the local Raft member.
+    ///
+    /// During an election the agent dials nobody, because each handshake delays the votes. After this period the
+    /// agent tries all managers, in case the local log no longer advances.
     private static final Duration LOG_TRUST_PERIOD = Duration.ofSeconds(5);
 
+    /// The time without a session after which the leader counts as lost.
     private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     /// A snapshot of the session's state and of the data last received from the managers.
@@ -34,15 +37,27 @@ final class LeaderContact {
             String leader,
             Optional<String> otherHost) {}
 
+    /// Triggers a reconciliation of the node's swarm membership; must not block.
     private final Runnable onChange;
+    /// The leader's latest instructions about this node's role; empty until received.
     private Optional<Membership.Orders> orders = Optional.empty();
+    /// The root CA information last received from the leader.
     private Assignments.Trust trust = Assignments.Trust.UNCHANGED;
+    /// The last known `host:port` addresses of the managers.
     private List<String> managers;
+    /// The number of times the swarm has been recreated, as the highest value learned from other managers; 0 if no
+    /// recreation was announced.
     private long generation;
+    /// The `host:port` of the last known leader.
     private String leader;
+    /// Indicates that a session with the leader is established.
     private boolean isOpen;
+    /// The address of another live host with this node's identity, as after cloning a disk.
     private Optional<String> otherHost = Optional.empty();
+    /// The time at which an unreachable leader counts as lost; empty before the agent starts.
     private Optional<Deadline> reconnectDeadline = Optional.empty();
+    /// Limits how long the agent dials only the leader that this node's Raft member knows. After this deadline,
+    /// the agent tries all managers.
     private Deadline logTrustDeadline = Deadline.after(LOG_TRUST_PERIOD);
 
     /// Creates the state of a node that has no session yet.
@@ -55,6 +70,7 @@ final class LeaderContact {
         this.onChange = onChange;
     }
 
+    /// Returns the current session state, with the data last received from the leader.
     synchronized ContactState snapshot() {
         Session disconnectedState = reconnectDeadline
                 .map(end -> end.isOver() ? Session.LOST : Session.SEEKING)
@@ -73,15 +89,20 @@ final class LeaderContact {
         isOpen = false;
     }
 
+    /// Directs the agent to the new leader after an election. For a limited time, the agent connects only to the
+    /// leader that the local Raft member knows.
     synchronized void onLeaderChanged() {
         logTrustDeadline = Deadline.after(LOG_TRUST_PERIOD);
     }
 
-    /// Returns whether the agent should still dial only the leader that the local Raft log names.
+    /// Returns whether the local Raft member is still trusted to know the current leader. While true, the agent
+    /// connects only to that leader, rather than trying all managers.
     synchronized boolean trustsLog() {
         return !logTrustDeadline.isOver();
     }
 
+    /// Handles a new desired state from the leader: stores this node's requested swarm role, the root CAs and the
+    /// manager addresses. Also marks the session as open.
     synchronized void onOrdersReceived(String leaderAddress, Assignments assignments) {
         ContactState before = snapshot();
         leader = leaderAddress;
@@ -107,6 +128,7 @@ final class LeaderContact {
         onChange.run();
     }
 
+    /// Adds `host:port` addresses to the known managers, without duplicates.
     synchronized void addManagers(Collection<String> more) {
         managers = Stream.concat(managers.stream(), more.stream()).distinct().toList();
     }

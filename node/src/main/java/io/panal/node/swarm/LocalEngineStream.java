@@ -14,6 +14,7 @@ record LocalEngineStream(SocketChannel socket) implements ByteStream {
     private static final System.Logger LOG = System.getLogger(LocalEngineStream.class.getName());
     private static final int BUFFER_BYTES = 32 << 10;
 
+    /// Connects to this daemon's Engine API at a Unix socket.
     static LocalEngineStream open(Path socket) throws IOException {
         return new LocalEngineStream(SocketChannel.open(UnixDomainSocketAddress.of(socket)));
     }

@@ -93,6 +93,7 @@ public record MembershipFile(Path path) {
                     clusterId, nodeId, manager, listenAddress, advertise, dataPath, managers, Optional.of(next));
         }
 
+        /// Returns a copy with another list of manager addresses.
         Details withManagers(List<String> others) {
             return new Details(
                     clusterId, nodeId, manager, listenAddress, advertiseAddress, dataPathAddress, others, hostAddress);
@@ -116,6 +117,7 @@ public record MembershipFile(Path path) {
         }
     }
 
+    /// Reads this node's stored swarm IDs and addresses; empty if the file is missing.
     Optional<Details> load() throws IOException {
         return new DurableFile(path).load().map(bytes -> Codec.JSON.read(bytes, Details.class));
     }

@@ -21,6 +21,7 @@ final class MembershipInfo {
 
     private MembershipInfo() {}
 
+    /// Builds the swarm section of `docker info` from the node's current membership state.
     static Swarm.Membership of(SwarmMembership membership) {
         return switch (membership.state()) {
             case State.Outside _ -> Swarm.Membership.none();
@@ -38,12 +39,16 @@ final class MembershipInfo {
         };
     }
 
+    /// Builds the swarm section of `docker info` from stored details.
+    ///
+    /// @param state the `LocalNodeState`, such as `pending`
     static Swarm.Membership of(Details details, String state) {
         String address = NodeAddresses.hostOf(details.advertiseAddress());
         return new Swarm.Membership(
                 details.nodeId(), address, state, details.manager(), "", peersWithoutIds(details.managers()));
     }
 
+    /// Builds the swarm section of `docker info` for a node that has joined, including any error.
     private static Swarm.Membership ofActive(ActiveMembership now, SwarmMembership.Status status) {
         Optional<ManagerRole> manager = now.manager();
         Optional<String> error = manager.flatMap(ManagerRole::halt)
@@ -69,11 +74,13 @@ final class MembershipInfo {
                 peers.isEmpty() ? peersWithoutIds(now.contactState().managers()) : peers);
     }
 
+    /// Converts manager addresses to `RemoteManagers` entries with empty node IDs.
     private static List<Swarm.Peer> peersWithoutIds(List<String> addresses) {
         return addresses.stream().map(address -> new Swarm.Peer("", address)).toList();
     }
 
-    /// Describes the promotion or demotion that is in progress without a problem; otherwise empty.
+    /// Returns a message that says what this node's promotion or demotion is waiting for; empty unless a role
+    /// change is progressing normally.
     static Optional<String> describeRoleChange(SwarmMembership.Status status) {
         if (status.next() == Wait.DISMISSAL) {
             return Optional.of("the demotion waits for the leader's order to erase the log");
@@ -84,10 +91,10 @@ final class MembershipInfo {
                 .map(_ -> "the promotion waits until this node has received the log");
     }
 
-    /// Returns the message, with the remedy, for the condition that the node is waiting on; an empty string
-    /// without a problem.
+    /// Returns a message for the operator on why the node is blocked, and how to fix the cause; empty without a
+    /// problem.
     ///
-    /// The message changes only with the cause, because the leader stores the message.
+    /// The leader stores the message, so the text changes only with the cause.
     static String describeProblem(Wait wait, ActiveMembership node, SwarmFiles files) {
         String rejoin =
                 "run \"docker swarm join --token <token> <manager>:2377\" here, with the token of \"docker swarm join-token %s\" on a manager. The node keeps its id, labels and volumes"
@@ -123,6 +130,7 @@ final class MembershipInfo {
         };
     }
 
+    /// Returns the error for a host whose node identity is already in use at the address `other`.
     static String clonedDiskMessage(String other, SwarmFiles files) {
         return """
                 The host at %s already runs this node, so this disk seems to be a clone, and runs no tasks. To make it \
@@ -130,12 +138,14 @@ final class MembershipInfo {
                 the original, switch the other one off, delete %s here, and restart the daemon.""".formatted(other, files.directory().resolve("intent"));
     }
 
+    /// Returns the error for a data root that holds Docker's swarm state.
     static String dockerDirectoryMessage(SwarmFiles files) {
         return """
                 %s belongs to Docker, whose swarm Panal cannot continue. Start Panal with another --data-root, or run \
                 "docker swarm leave --force", which moves that directory to %s.""".formatted(files.directory(), files.dockerArchiveDirectory());
     }
 
+    /// Returns the error, with recovery steps, for unreadable swarm membership files.
     static String damageMessage(String damage) {
         return """
                 This node cannot read its membership in the swarm: %s. Containers keep running. Restore the directory from \

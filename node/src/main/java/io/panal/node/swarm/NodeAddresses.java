@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 public final class NodeAddresses {
     public static final int MANAGER_PORT = 2377;
 
+    /// The error format for an invalid listen, advertise or data path address.
     private static final String NOT_AN_ADDRESS =
             "%s must be a non-zero IP address or network interface (with optional port number)";
 
@@ -147,6 +148,9 @@ public final class NodeAddresses {
         }
     }
 
+    /// Returns an interface's first permanent address, preferring IPv4.
+    ///
+    /// @param what the address's purpose, for the error message
     private static String firstAddressOf(NetworkInterface device, String name, String what) throws HttpRefusal {
         List<InetAddress> addresses =
                 device.inetAddresses().filter(HostAddresses::isPermanent).toList();

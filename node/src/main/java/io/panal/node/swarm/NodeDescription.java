@@ -45,8 +45,8 @@ public final class NodeDescription {
                 .withTransferPort(host.images().port());
     }
 
-    /// Returns an ID of the running kernel and network namespace. No copy of a disk contains this ID, so clones of
-    /// a host differ.
+    /// Returns an ID of the running kernel and network namespace, for detecting cloned hosts. The ID is not on
+    /// disk, so each clone has a different ID.
     static String hostId() throws IOException {
         return PathIdentity.of(Path.of("/proc/self/ns/net"));
     }

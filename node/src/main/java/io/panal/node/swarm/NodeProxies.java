@@ -14,7 +14,7 @@ public interface NodeProxies {
     /// Limits the access log lines in a node's report.
     int REQUESTS_MAX = 1000;
 
-    /// Limits the routes with a closed port in a node's report.
+    /// The maximum number of closed-port entries in a node's proxy status report.
     int CLOSED_PORTS_MAX = 100;
 
     /// The status of one node's proxy. The node is untrusted, so all strings are truncated and stripped of control
@@ -49,6 +49,6 @@ public interface NodeProxies {
     /// @param requests the number of access log lines to include
     Report fetchReport(Id<Node> node, int requests) throws IOException, InterruptedException;
 
-    /// Has a node examine whether the node could hold a moving (VRRP) address, and returns the result.
+    /// Has a node check whether a floating (VRRP) IP address would work there, and returns the result.
     AddressProbe probe(Id<Node> node, MovingAddress address) throws IOException, InterruptedException;
 }

@@ -17,6 +17,7 @@ final class NodeResponses {
         return read(stream.receive().orElseThrow(() -> new IOException("the node gave no response: try again")), type);
     }
 
+    /// Decodes an untrusted node's binary response, within a memory limit.
     static <T> T read(byte[] content, Class<T> type) throws IOException {
         try {
             return Codec.BINARY.readLimited(content, type);

@@ -15,9 +15,13 @@ final class Outbox {
     /// The memory that the queue needs for each message, in addition to the content.
     private static final int OVERHEAD_BYTES = 64;
 
+    /// Aborts the session with the leader when the queue overflows.
     private final Runnable endSession;
+    /// The serialized messages not yet sent to the leader.
     private final Queue<byte[]> waiting = new ArrayDeque<>();
+    /// The memory used by the queued messages, including overhead.
     private long bytes;
+    /// Indicates that the size limit was exceeded, so that messages are dropped until the next session.
     private boolean hasOverflowed;
 
     /// Creates an empty queue.
@@ -34,6 +38,7 @@ final class Outbox {
         add(hello);
     }
 
+    /// Queues a message for the leader without blocking, and aborts the session on overflow.
     void add(Upward message) {
         if (enqueueOrOverflow(Codec.BINARY.write(message))) {
             endSession.run();

@@ -35,10 +35,11 @@ public interface Swarm extends Gate.State {
     @Override
     View view() throws IOException;
 
-    /// Returns the cluster state without contacting other managers, if this node leads and a majority has stored a
-    /// change proposed in the last 100 ms; otherwise empty.
+    /// Returns the cluster state without contacting other managers, if a recent commit has confirmed that this
+    /// node is the leader.
     ///
-    /// Unlike [#view], the result lacks the changes of a leader that was elected since.
+    /// The result is empty unless a majority has stored a change that this leader proposed in the last 100 ms.
+    /// Unlike [#view], the result may be stale if another leader was elected since.
     default Optional<View> viewOfBusyLeader() {
         return Optional.empty();
     }
@@ -112,7 +113,7 @@ public interface Swarm extends Gate.State {
     /// @param certificateEnd the expiry of this node's certificate
     /// @param rootEnd the expiry of the swarm's root CA certificate
     /// @param transactions the commit latencies; only on managers
-    /// @param turnCpuTimes the CPU times of the leader's turns; only on managers
+    /// @param turnCpuTimes the CPU times of the leader's reconciliation passes; only on managers
     /// @param observation the manager's in-memory observations; only on managers
     record Metrics(
             String swarmId,

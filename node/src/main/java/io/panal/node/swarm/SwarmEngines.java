@@ -15,12 +15,16 @@ import java.util.Optional;
 /// Tunnels Engine API connections to other nodes, over the links that these nodes have opened. Each stream is one
 /// connection to a Unix socket of the node's daemon.
 public final class SwarmEngines implements NodeEngines {
+    /// The type tag of manager-to-node streams that tunnel the Engine API.
     static final String KIND = "engine";
     private static final System.Logger LOG = System.getLogger(SwarmEngines.class.getName());
     private static final int BUFFER_BYTES = 32 << 10;
+    /// The time between keepalives that detect a disconnected manager.
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
+    /// Opens streams from this manager to other nodes.
     private final SwarmNode swarm;
+    /// The Unix socket on which this daemon serves relayed requests about tasks.
     private final Path localSocket;
 
     /// Creates a connector for the engines of all nodes, including this node.
@@ -57,6 +61,8 @@ public final class SwarmEngines implements NodeEngines {
         }
     }
 
+    /// Copies a manager's request bytes to the local Engine API socket, and then sends keepalives until the
+    /// response ends.
     private static void sendRequests(ByteStream stream, SocketChannel engine, Keepalives probes) {
         try {
             boolean isRead = true;
@@ -78,6 +84,7 @@ public final class SwarmEngines implements NodeEngines {
     /// Sends empty messages to the manager. After the manager's input has ended, only a failed send reveals a
     /// disconnect.
     private static final class Keepalives {
+        /// The connection to the manager that receives the keepalives.
         private final ByteStream stream;
         private boolean isStopped;
 
@@ -116,6 +123,7 @@ public final class SwarmEngines implements NodeEngines {
         }
     }
 
+    /// Closes the local Engine API socket, and only logs a failure.
     private static void close(SocketChannel engine) {
         try {
             engine.close();

@@ -37,6 +37,7 @@ record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFile
                 new CertificateFiles(directory.resolve("certificates")));
     }
 
+    /// Returns the directory of the Raft log.
     Path log() {
         return directory.resolve("raft");
     }
@@ -64,6 +65,7 @@ record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFile
         return Files.exists(directory.resolve("docker-state.json")) && !Files.exists(membershipFile.path());
     }
 
+    /// Reads this node's stored swarm IDs and addresses; empty if missing or unreadable.
     Optional<Details> tryLoadDetails() {
         try {
             return membershipFile.load();
@@ -72,6 +74,7 @@ record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFile
         }
     }
 
+    /// Reads the unfinished membership operation, such as a join or leave, from disk.
     StoredIntent intent() throws IOException {
         return file("intent")
                 .load()
@@ -79,6 +82,7 @@ record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFile
                 .orElse(new StoredIntent(Intent.NONE));
     }
 
+    /// Persists the membership operation in progress, such as a join; `NONE` deletes the record.
     void save(StoredIntent intent) throws IOException {
         if (intent.kind() == Intent.NONE) {
             file("intent").remove();
@@ -110,7 +114,8 @@ record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFile
         certificates.remove();
     }
 
-    /// Deletes all logs, the membership file and the certificates. Only the stored intent stays.
+    /// Deletes all Raft logs, the membership file and the certificates. Only the record of the operation in
+    /// progress, such as a leave, stays.
     void delete() throws IOException {
         for (Path log : List.of(log(), previousLog(), damagedLog())) {
             Consensus.erase(log);
@@ -119,6 +124,7 @@ record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFile
         certificates.remove();
     }
 
+    /// Returns the named crash-safe file in the swarm directory.
     private DurableFile file(String name) {
         return new DurableFile(directory.resolve(name));
     }

@@ -32,6 +32,7 @@ import java.util.Optional;
 /// Implements `docker swarm init`: creates a swarm with this node as the only manager, or removes all other
 /// managers with `--force-new-cluster`.
 public final class SwarmInitialization {
+    /// The time limit for each phase of creating a swarm, such as the first election or commit.
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /// The timeout of an init or restore request, which is long because opening a log may load a large snapshot.
@@ -39,12 +40,14 @@ public final class SwarmInitialization {
 
     private static final System.Logger LOG = System.getLogger(SwarmInitialization.class.getName());
 
+    /// The actor that changes this node's swarm membership.
     private final SwarmMembership membership;
 
     SwarmInitialization(SwarmMembership membership) {
         this.membership = membership;
     }
 
+    /// Executes `docker swarm init`, with or without `--force-new-cluster`, and waits for completion.
     void initialize(Swarm.Init order) throws IOException, InterruptedException {
         becomeSoleManager(
                 () -> order.forceNewCluster() && membership.activeMembership().isPresent()
@@ -52,8 +55,8 @@ public final class SwarmInitialization {
                         : beginNewSwarm(order));
     }
 
-    /// Runs a request that makes this node the only manager, and waits until the node has received the first
-    /// orders.
+    /// Runs an init or restore that makes this node the only manager. Waits until the node's agent has received
+    /// the first desired state.
     void becomeSoleManager(SwarmMembership.RequestStarter request) throws IOException, InterruptedException {
         if (!membership.request(request, REQUEST_TIMEOUT)) {
             throw new HttpRefusal(503, "the swarm is still starting: see docker info");
@@ -64,6 +67,8 @@ public final class SwarmInitialization {
                 TIMEOUT);
     }
 
+    /// Validates a `swarm init` request and generates the CA. Returns the action that bootstraps Raft and stores
+    /// the cluster.
     private SwarmMembership.BlockingAction beginNewSwarm(Swarm.Init order) throws IOException {
         if (order.forceNewCluster() && membership.state() instanceof SwarmMembership.State.Locked) {
             throw new HttpRefusal(503, new SwarmStanding.Locked().refusal().orElseThrow());
@@ -97,8 +102,9 @@ public final class SwarmInitialization {
         };
     }
 
-    /// Validates and stores the intent of `--force-new-cluster`. The new cluster keeps all acknowledged changes in
-    /// this node's log, or in the archived previous log.
+    /// Validates `--force-new-cluster`, and records the pending operation on disk.
+    ///
+    /// The new cluster keeps all acknowledged changes in this node's Raft log, or in the archived previous log.
     private SwarmMembership.BlockingAction beginForceNewCluster(Swarm.Init order) throws IOException {
         if (order.settings().specifiesCa()) {
             throw new HttpRefusal(
@@ -151,6 +157,7 @@ public final class SwarmInitialization {
         LOG.log(INFO, () -> "swarm restarted with this manager alone node=" + node.nodeId());
     }
 
+    /// Waits up to 20 s for this manager to become the Raft leader, or fails.
     private static ManagerRole requireLeadership(ManagerRole manager) throws HttpRefusal, InterruptedException {
         if (!manager.awaitLeadership(TIMEOUT)) {
             throw new HttpRefusal(500, "this manager did not become the only leader; see the daemon's log");
@@ -158,6 +165,7 @@ public final class SwarmInitialization {
         return manager;
     }
 
+    /// Commits a command through the manager, and throws any other outcome as status 500.
     private static void submit(ManagerRole manager, Command command) throws HttpRefusal, InterruptedException {
         Response response = manager.submit(command, TIMEOUT);
         if (!(response instanceof Response.Done)) {

@@ -32,11 +32,15 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     private static final System.Logger LOG = System.getLogger(SwarmJoin.class.getName());
     private static final String TIMEOUT_MESSAGE =
             "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"docker info\" command to see the current swarm status of your node.";
+    /// Docker's error message for an invalid join token.
     private static final String WRONG_TOKEN =
             "rpc error: code = InvalidArgument desc = A valid join token is necessary to join this cluster";
+    /// The wait after which `docker swarm join` fails and the join continues in the background.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    /// The time limit for requesting a node certificate from a manager.
     private static final Duration ENROL_TIMEOUT = Duration.ofSeconds(5);
 
+    /// Joins the swarm, and waits until the node has reached the requested role.
     void run() throws IOException, InterruptedException {
         boolean isIn = membership.request(this::begin, TIMEOUT)
                 && membership.await(
@@ -49,6 +53,8 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         }
     }
 
+    /// Validates and records a join request, and returns the action that obtains the certificate. A node that is
+    /// cut off from the same swarm rejoins immediately.
     private SwarmMembership.BlockingAction begin() throws IOException, InterruptedException {
         Optional<ActiveMembership> lost = membership.activeMembership().filter(this::canRejoin);
         if (lost.isPresent()) {
@@ -76,7 +82,9 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     }
 
     /// Requests a certificate from each manager once, and enters the swarm on the first success. If no manager
-    /// responds, the intent stays for a retry.
+    /// responds, the join stays pending for a retry.
+    ///
+    /// @param arrival the node's description as JSON
     private void enrol(Details details, KeyPair key, String arrival) throws IOException, InterruptedException {
         for (String remote : remotes()) {
             Optional<Credentials> credentials =
@@ -102,6 +110,8 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                         .isPresent();
     }
 
+    /// Rejoins a node that has lost access to the swarm, keeping the node ID. Uses the join token to get a new
+    /// certificate.
     private void rejoin(ActiveMembership node) throws IOException, InterruptedException {
         String remote = remotes().getFirst();
         boolean isMoved =
@@ -128,6 +138,8 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         saveAndEnterSwarm(next, credentials);
     }
 
+    /// Completes the join: stores the issued certificate and the addresses on disk, and activates this node in the
+    /// swarm.
     private void saveAndEnterSwarm(Details details, Credentials credentials) throws IOException {
         NodeName name = credentials.name();
         membership.files().save(details.withIds(name.clusterId(), name.nodeId()), credentials);
@@ -139,6 +151,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                         .formatted(name.clusterId(), name.nodeId(), name.role()));
     }
 
+    /// Returns the managers to contact as `host:port`, and rejects an empty list.
     private List<String> remotes() throws HttpRefusal {
         if (order.remotes().isEmpty()) {
             throw new HttpRefusal(400, "at least 1 RemoteAddr is required to join");
@@ -146,6 +159,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         return NodeAddresses.withManagerPorts(order.remotes());
     }
 
+    /// Parses the request's join token, or fails with 400.
     private JoinToken token() throws HttpRefusal {
         return JoinToken.parse(order.token()).orElseThrow(() -> new HttpRefusal(400, WRONG_TOKEN));
     }

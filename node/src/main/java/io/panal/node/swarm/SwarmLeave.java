@@ -17,11 +17,16 @@ import java.util.Optional;
 /// Implements `docker swarm leave`: notifies the leader, and removes this node's membership and tasks.
 record SwarmLeave(SwarmMembership membership, boolean isForced) {
     private static final System.Logger LOG = System.getLogger(SwarmLeave.class.getName());
+    /// The error for leaving an autolocked swarm without `--force`.
     private static final String LOCKED_MESSAGE =
             "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
+    /// The longest wait for the latest Raft state, which may contain this node's demotion.
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
+    /// The longest wait for the leader to acknowledge that this node leaves.
     private static final Duration FAREWELL_TIMEOUT = Duration.ofSeconds(5);
+    /// The longest wait for this manager's demotion before leaving the swarm.
     private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(20);
+    /// The longest wait for the removal of this node's tasks when leaving the swarm.
     private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(30);
 
     /// Leaves the swarm, and blocks until the tasks are removed. First waits for a demotion in progress, so that
@@ -56,6 +61,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
                 .isPresent();
     }
 
+    /// Checks that this node may leave the swarm, notifies the leader, and records the pending leave on disk.
     private SwarmMembership.BlockingAction begin() throws IOException, InterruptedException {
         Optional<String> objection = switch (membership.state()) {
             case State.Outside _ -> throw new HttpRefusal(503, "This node is not part of a swarm");
@@ -90,6 +96,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
         return () -> {};
     }
 
+    /// Returns Docker's error for a manager that leaves without `--force`.
     private static String leaveWarning(ManagerRole manager) {
         long managers = manager.view().managers().size();
         return "You are attempting to leave the swarm on a node that is participating as a manager. "

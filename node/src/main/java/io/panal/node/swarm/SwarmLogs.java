@@ -34,21 +34,32 @@ import java.util.Optional;
 /// - 3: the log's attributes, which are sent first if the log has any.
 /// - 4: the removed task whose retained log follows.
 public final class SwarmLogs implements TaskLogs {
+    /// The type tag of manager-to-node streams that read task logs.
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
+    /// The size of the stream byte and timestamp before each transmitted log line.
     private static final int LINE_HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
-    /// Limits a log line on a link, because each task's reader holds a line while the client is slow. Long lines
-    /// are stored in parts of 16 KiB anyway.
+    /// The size limit for a log line sent between nodes.
+    ///
+    /// Each task's reader buffers a line while the client is slow. Long lines are stored in parts of 16 KiB
+    /// anyway.
     private static final int LINE_BYTES_MAX = 64 << 10;
+    /// The type byte of a message with a batch of log lines.
     private static final byte LINES_MESSAGE = 2;
+    /// The type byte of a message with the log attributes for `--details`.
     private static final byte ATTRIBUTES_MESSAGE = 3;
+    /// The type byte of a message that identifies the removed task whose log follows.
     private static final byte TASK_MESSAGE = 4;
+    /// The maximum size of a message with a batch of log lines.
     private static final int PACK_BYTES = 1 + Integer.BYTES + LINE_BYTES_MAX;
+    /// The error message for invalid log data from another node.
     private static final String MALFORMED_LINE = "the node sent something that is no line of a log";
     /// The latest valid timestamp of a log line: the last second of the year 9999.
     private static final long EPOCH_SECOND_MAX = 253_402_300_799L;
+    /// The time between checks whether a followed container has started.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    /// Opens streams from this manager to other nodes.
     private final SwarmNode swarm;
     private final Containers containers;
 
@@ -83,6 +94,7 @@ public final class SwarmLogs implements TaskLogs {
         return swarm.manager().map(role -> new LogSearch(role.state().logHolders(), link));
     }
 
+    /// Passes a log to the receiver, read locally or streamed from another node.
     private void readFromNode(Id<Node> node, Request request, LogReceiver receiver)
             throws IOException, InterruptedException {
         if (swarm.nodeId().filter(node::equals).isPresent()) {
@@ -121,6 +133,7 @@ public final class SwarmLogs implements TaskLogs {
         }
     }
 
+    /// Validates a node's log message, and passes the lines, attributes or task to the receiver.
     static void decodeMessage(ByteBuffer message, LogReceiver receiver) throws IOException {
         if (message.hasRemaining() && message.get(0) == ATTRIBUTES_MESSAGE && message.remaining() <= LINE_BYTES_MAX) {
             receiver.onAttributes(
@@ -176,6 +189,7 @@ public final class SwarmLogs implements TaskLogs {
         stream.end();
     }
 
+    /// Blocks until the manager closes the stream, and then interrupts the thread that reads the log.
     private static void interruptOnDisconnect(ByteStream stream, Thread reader) {
         try {
             boolean isOpen = true;
@@ -194,7 +208,9 @@ public final class SwarmLogs implements TaskLogs {
     /// Sends log lines to a manager in batches, collected until the log pauses, because a message costs far more
     /// than a line.
     static final class BatchingSender implements LogReceiver {
+        /// The connection to the manager that requested the log.
         private final ByteStream stream;
+        /// The encoded log lines that have not been sent yet.
         private final ByteArrayOutputStream pack = new ByteArrayOutputStream();
 
         BatchingSender(ByteStream stream) {
@@ -227,8 +243,8 @@ public final class SwarmLogs implements TaskLogs {
             flushLines();
         }
 
-        /// Sends the log's attributes. Attributes above the line limit are omitted, so that the lines still
-        /// arrive.
+        /// Sends the extra attributes of a task's log (`docker logs --details`) to the requesting node.
+        /// Attributes that exceed the maximum line length are omitted, so that the log lines still arrive.
         @Override
         public void onAttributes(String details) throws IOException {
             if (!details.isEmpty() && details.length() < LINE_BYTES_MAX) {
@@ -245,6 +261,7 @@ public final class SwarmLogs implements TaskLogs {
             }
         }
 
+        /// Sends a log message to the manager, and converts an interrupt to an `IOException`.
         private void send(byte[] message) throws IOException {
             try {
                 stream.send(message);

@@ -46,8 +46,13 @@ import java.util.function.Predicate;
 /// steps block, so the actor uses an executor instead of a mailbox.
 final class SwarmMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmMembership.class.getName());
+    /// The time between checks of this node's swarm membership while a membership change is pending or the leader
+    /// is not connected.
     private static final Duration WAITING_INTERVAL = Duration.ofMillis(500);
+    /// The interval at which this node rechecks the local swarm membership while the node is connected and needs
+    /// no change.
     private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(10);
+    /// The longest wait for the membership thread to end at shutdown.
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     /// The state of this node's swarm membership.
@@ -70,17 +75,19 @@ final class SwarmMembership implements AutoCloseable {
         record Inside(ActiveMembership active) implements State {}
     }
 
-    /// The facts that the membership's actor observed last, and the next step or wait derived from these facts.
+    /// The result of the last membership reconciliation: the node's observed state, and the next action.
     ///
     /// @param problem a message for a user; empty if nothing blocks the node
     record Status(Optional<NodeFacts> facts, MembershipAction next, String problem) {
-        /// Returns whether the node has reached the desired role, and has received orders from the leader.
+        /// Returns whether the node has reached the desired role, and has received the desired state from the
+        /// leader.
         boolean isSettled() {
             return next == Wait.NOTHING && facts.flatMap(NodeFacts::orders).isPresent();
         }
     }
 
-    /// A blocking action on the node's membership, which normally runs on the actor's thread.
+    /// A blocking operation that changes this node's swarm membership, such as creating a swarm. Normally runs on
+    /// the membership actor's thread.
     interface BlockingAction {
         /// Performs the action; an `IOException` fails the user's request.
         void run() throws IOException, InterruptedException;
@@ -88,23 +95,33 @@ final class SwarmMembership implements AutoCloseable {
 
     /// An init, join, leave or restore request whose caller is waiting.
     ///
-    /// @param entering the action for [Step#ENTER], which holds the request's secrets, because secrets are not
-    ///     stored
-    /// @param outcome the queue that receives the first failure, or an empty value when the intent is fulfilled
+    /// @param entering the action for [Step#ENTER]; holds the request's secrets, which are not stored on disk
+    /// @param outcome the queue that receives the first failure, or an empty value on success
     private record PendingRequest(BlockingAction entering, BlockingQueue<Optional<IOException>> outcome) {}
 
+    /// The daemon's settings and services that the manager and worker roles use.
     private final SwarmNode.Host host;
+    /// The on-disk membership details, certificates and Raft log.
     private final SwarmFiles files;
+    /// The single thread that performs all changes of this node's swarm membership.
     private final ScheduledExecutorService actor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("membership").daemon().factory());
+    /// The monotonic clock for retry backoff.
     private final Stopwatch uptime = Stopwatch.start();
-    /// The backoff of the steps that were attempted.
+    /// Tracks the retry backoff of the failed actions that maintain this node's swarm membership, such as a
+    /// certificate renewal.
     private final StepBackoff pauses = new StepBackoff();
+    /// Wakes the callers that wait for this node's swarm status to change. Signalled at each reconciliation.
     private final ChangeSignal statusObserved = new ChangeSignal();
+    /// The node's relation to a swarm: outside, joining, locked, unusable or inside.
     private volatile State state = new State.Outside();
+    /// The node's current swarm membership state and the next planned action, as of the last reconciliation.
     private volatile Status status = new Status(Optional.empty(), Wait.NOTHING, "");
+    /// The membership operation in progress, such as a join or leave.
     private StoredIntent intent = new StoredIntent(Intent.NONE);
+    /// The init, join, leave or restore request whose caller awaits the outcome.
     private Optional<PendingRequest> request = Optional.empty();
+    /// The timer for the next run of the loop that keeps this node's swarm membership in the desired state.
     private Optional<Future<?>> timer = Optional.empty();
 
     SwarmMembership(SwarmNode.Host host) {
@@ -112,28 +129,34 @@ final class SwarmMembership implements AutoCloseable {
         files = new SwarmFiles(host.data().resolve("swarm"));
     }
 
+    /// Returns the daemon's settings and services that the manager and worker roles use.
     SwarmNode.Host host() {
         return host;
     }
 
+    /// Returns the on-disk membership details, certificates and Raft log.
     SwarmFiles files() {
         return files;
     }
 
+    /// Returns the node's relation to a swarm: outside, joining, locked, unusable or inside.
     State state() {
         return state;
     }
 
+    /// Returns the latest observed state of this node's swarm membership, with the next action needed to reach the
+    /// desired state.
     Status status() {
         return status;
     }
 
+    /// Returns the node's running swarm components; empty unless the node is active in a swarm.
     Optional<ActiveMembership> activeMembership() {
         return state instanceof State.Inside(ActiveMembership active) ? Optional.of(active) : Optional.empty();
     }
 
-    /// Runs an action on the actor's thread between two steps, and waits for the end. The action continues if the
-    /// caller is interrupted.
+    /// Runs an action on the single thread that changes this node's swarm membership, so that no other such change
+    /// overlaps. Waits for the action to end. The action continues if the caller is interrupted.
     void runOnActor(BlockingAction work) throws IOException, InterruptedException {
         try {
             actor.submit(() -> {
@@ -155,14 +178,16 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
-    /// The first phase of a membership request such as a join, which runs on the actor's thread.
+    /// Validates and records a request to change this node's swarm membership, such as a join. Runs on the single
+    /// thread that makes such changes.
     interface RequestStarter {
-        /// Validates the request and stores the intent. Returns the action for [Step#ENTER].
+        /// Validates an init, join, leave or restore request, and records the pending operation on disk.
+        /// Returns the remaining work, which runs as [Step#ENTER].
         BlockingAction begin() throws IOException, InterruptedException;
     }
 
-    /// Starts a membership request between two steps, and waits until the intent is fulfilled. Cancels a pending
-    /// earlier request.
+    /// Performs a swarm init, join, leave or restore, and waits for completion. The operation starts on the thread
+    /// that changes this node's membership, and cancels any pending earlier request.
     ///
     /// @return false on timeout, after which the request continues in the background
     boolean request(RequestStarter starter, Duration timeout) throws IOException, InterruptedException {
@@ -180,6 +205,7 @@ final class SwarmMembership implements AutoCloseable {
         return result.isPresent();
     }
 
+    /// Delivers the outcome to the waiting caller of an init, join, leave or restore; empty means success.
     private void completeRequest(Optional<IOException> failure) {
         request.ifPresent(waiting -> waiting.outcome().add(failure));
         request = Optional.empty();
@@ -197,6 +223,7 @@ final class SwarmMembership implements AutoCloseable {
         return condition.test(status);
     }
 
+    /// Triggers an immediate reconciliation of this node's swarm membership. May be called from any thread.
     private void wake() {
         try {
             actor.execute(() -> scheduleReconcile(Duration.ZERO));
@@ -210,6 +237,7 @@ final class SwarmMembership implements AutoCloseable {
         timer = Optional.of(actor.schedule(this::reconcile, delay.toNanos(), TimeUnit.NANOSECONDS));
     }
 
+    /// Performs the next step toward the node's desired swarm role, if any, and schedules the next pass.
     private void reconcile() {
         try {
             status = observe();
@@ -238,6 +266,8 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
+    /// Determines what this node must do next to reach the desired swarm membership and role. Also reports any
+    /// obstacle to the leader.
     private Status observe() throws IOException {
         Optional<ActiveMembership> active = activeMembership();
         Optional<NodeFacts> facts =
@@ -265,7 +295,8 @@ final class SwarmMembership implements AutoCloseable {
         return Instant.EPOCH.plus(uptime.elapsed());
     }
 
-    /// Performs one step. A failure starts the step's backoff, and fails the pending request.
+    /// Performs one action that this node's swarm membership requires, such as renewing the certificate. A failure
+    /// delays the action's retry, and is reported to the waiting API request.
     private void attempt(Step step) throws IOException, InterruptedException {
         try (var _ = StallMonitor.begin("membership", "the attempt to " + step.description(), Duration.ofMinutes(1))) {
             perform(step);
@@ -290,6 +321,7 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
+    /// Executes a membership reconciliation step, such as entering or leaving the swarm.
     private void perform(Step step) throws IOException, InterruptedException {
         switch (step) {
             case ENTER ->
@@ -321,14 +353,15 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
-    /// Stores the membership operation in progress on disk. This method and the following methods run on the
-    /// actor's thread.
+    /// Records on disk which swarm operation, such as a join or leave, this node is performing. This method and
+    /// the following methods must run on the actor's thread.
     void saveIntent(StoredIntent next) throws IOException {
         files.save(next);
         intent = next;
     }
 
-    /// Adopts an intent even if saving fails, because a full disk must not keep a node from leaving the swarm.
+    /// Records the membership operation in progress, only in memory if the disk write fails. A full disk must not
+    /// keep a node from leaving the swarm.
     void saveIntentBestEffort(StoredIntent next) {
         try {
             saveIntent(next);
@@ -338,7 +371,8 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
-    /// Clears the intent and reloads the stored membership, after a request has failed or was lost in a crash.
+    /// Cancels a membership operation, such as a join, that has failed or was interrupted by a crash. Reloads the
+    /// stored membership.
     private void abandonRequest() throws IOException {
         transitionTo(new State.Outside());
         if (intent.kind() != Intent.RESTORE
@@ -349,6 +383,7 @@ final class SwarmMembership implements AutoCloseable {
         load();
     }
 
+    /// Stops this node's roles, deletes the membership files, and removes the swarm's resources from the host.
     private void leave() throws IOException {
         transitionTo(new State.Outside());
         files.delete();
@@ -395,13 +430,15 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
-    /// Creates the components of an active membership and enters that state, without starting or saving anything.
+    /// Marks this node as part of a swarm, and creates the components that a swarm node runs. Neither starts the
+    /// components nor saves anything to disk.
     ActiveMembership open(Details details, Credentials credentials) throws IOException {
         var active = new ActiveMembership(host, files, new ActiveMembership.Saved(details, credentials), this::wake);
         transitionTo(new State.Inside(active));
         return active;
     }
 
+    /// Switches the membership state, and stops the previous state's manager and worker roles.
     void transitionTo(State next) {
         Optional<ActiveMembership> previous = activeMembership();
         state = next;
@@ -413,6 +450,7 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
+    /// Fails with 503 unless the node is outside any swarm and has no pending membership request.
     void refuseIfJoined() throws HttpRefusal {
         if (state instanceof State.Unusable(String reason)) {
             throw new HttpRefusal(503, reason);

@@ -12,8 +12,10 @@ import java.util.Objects;
 
 /// Checks and repairs the networks of other nodes, with one request and one response over the node's link.
 public final class SwarmNetworks implements NodeNetworks {
+    /// The type tag of manager-to-node streams that run the network check.
     static final String KIND = "network";
 
+    /// Opens streams from this manager to other nodes.
     private final SwarmNode swarm;
 
     /// A manager's request that a node check the kernel's network state.
@@ -59,6 +61,7 @@ public final class SwarmNetworks implements NodeNetworks {
         stream.end();
     }
 
+    /// Compares this node's kernel network state with the desired state, and optionally repairs the differences.
     private static Response runCheck(Dataplane dataplane, boolean repair) {
         try {
             return new Response(new NetworkHealth(dataplane.examine(repair), dataplane.problems()), "");

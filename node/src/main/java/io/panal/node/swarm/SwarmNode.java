@@ -49,19 +49,28 @@ import java.util.function.Supplier;
 /// roles.
 public final class SwarmNode implements Swarm, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmNode.class.getName());
+    /// The longest wait for the leader to acknowledge this host's shutdown.
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
     /// The time at shutdown for other nodes to stop sending new connections to this node's tasks.
     private static final Duration WITHDRAWAL_DELAY = Duration.ofSeconds(1);
+    /// The longest wait for the leader to acknowledge this daemon's restart.
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(1);
-    /// The timeout for announcing the stop of a node with fenced tasks. Long enough for an election, because a
-    /// failover after an unannounced stop discards writes.
+    /// The longest wait for the leader to acknowledge this node's shutdown, if the node has tasks with split-brain
+    /// protection (fenced tasks). Such tasks must stop when the node loses the leader.
+    ///
+    /// The timeout outlasts a leader election, because a failover after an unannounced stop discards writes.
     private static final Duration FENCED_STOP_TIMEOUT = Duration.ofSeconds(10);
 
+    /// The time limit for catching up with the leader before reading the cluster state.
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+    /// The time limit for committing a command through Raft.
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
+    /// The longest wait for the stored swarm membership to resume after the daemon starts.
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(20);
 
+    /// The actor that changes this node's swarm membership.
     private final SwarmMembership membership;
+    /// Opens once the stored swarm membership has been resumed at startup.
     private final CountDownLatch restored = new CountDownLatch(1);
 
     /// The host's services that the node's membership depends on.
@@ -135,11 +144,13 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         }));
     }
 
+    /// Runs an action after the stored swarm membership has been resumed at startup.
     private void runWhenRestored(SwarmMembership.BlockingAction request) throws IOException {
         awaitRestored();
         Interrupts.runOrFail(request::run, "context canceled");
     }
 
+    /// Waits up to 20 s until the stored swarm membership has been resumed at startup.
     private void awaitRestored() {
         try {
             if (!restored.await(RESTORE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -319,6 +330,8 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     /// Notifies the leader that the daemon is restarting, as for an upgrade, and that the containers keep running.
     ///
+    /// Also requests more time for fenced tasks, which must stop when the node loses the leader.
+    ///
     /// @param isFailure whether the daemon cannot continue; fenced tasks then get no extended lease
     public void announceRestart(boolean isFailure) {
         membership.activeMembership().filter(now -> !isSoleManager(now)).ifPresent(now -> {
@@ -339,8 +352,8 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         });
     }
 
-    /// Returns whether this node is the only manager. A stop is not announced then: no other node could take the
-    /// tasks, which would be replaced when this node returns.
+    /// Returns whether this node is the only manager. A sole manager does not announce a planned stop: no other
+    /// node could take over the tasks, and the tasks would just be replaced on this node's return.
     private static boolean isSoleManager(ActiveMembership now) {
         return now.manager()
                 .filter(manager -> manager.haltReason().isEmpty()

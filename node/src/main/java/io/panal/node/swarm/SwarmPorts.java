@@ -18,9 +18,11 @@ import java.util.Optional;
 
 /// Checks, before a node enters a swarm, that no other program uses the ports that the swarm needs.
 final class SwarmPorts {
-    /// Limits the used UDP ports in a join request, which must be small.
+    /// The maximum number of occupied UDP ports that a node reports when joining a swarm. Keeps the join request
+    /// small.
     private static final int REPORTED_PORTS_MAX = 50;
 
+    /// Supplies the daemon's transfer port and runtime directory.
     private final SwarmNode.Host host;
 
     SwarmPorts(SwarmNode.Host host) {
@@ -82,7 +84,8 @@ final class SwarmPorts {
         }
     }
 
-    /// Returns the UDP ports in use, tunnels first, which the managers compare with the swarm's data path port.
+    /// Returns this host's occupied UDP ports, so that the managers can detect a conflict with the swarm's data
+    /// path port. The ports of kernel tunnels come first.
     List<Node.UsedPort> usedUdpPorts() throws IOException {
         if (hasOverlays()) {
             return List.of();
@@ -94,8 +97,11 @@ final class SwarmPorts {
                 .toList();
     }
 
-    /// Returns whether overlay networks of an earlier swarm remain, as after the loss of the data root. The
-    /// overlays' socket is indistinguishable from another program's, and the next orders remove the overlays.
+    /// Returns whether this host still has overlay networks of an earlier swarm, as after the loss of the data
+    /// root.
+    ///
+    /// In that case the occupied VXLAN UDP port is no conflict, because the leader's next desired state removes
+    /// the old overlays.
     private boolean hasOverlays() throws IOException {
         Path overlays = Dataplane.Environment.overlaysIn(host.run());
         return Files.isDirectory(overlays) && !Directories.isEmpty(overlays);

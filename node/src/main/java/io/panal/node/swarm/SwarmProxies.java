@@ -15,7 +15,9 @@ import java.util.Optional;
 ///
 /// @param local this node's proxy
 public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodeProxies {
+    /// The type tag of manager-to-node streams that fetch the HTTP proxy's status.
     static final String KIND = "proxy";
+    /// The type tag of manager-to-node streams that test a new floating IP address.
     static final String ADDRESS_PROBE_KIND = "address";
 
     /// A manager's request for the status of a node's proxy.
@@ -52,6 +54,9 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
         stream.end();
     }
 
+    /// Builds the local HTTP proxy's status.
+    ///
+    /// @param requests the number of access log lines to include
     private static Report report(HttpsProxy proxy, int requests) throws IOException {
         return new Report(
                 proxy.problem().orElse(""),

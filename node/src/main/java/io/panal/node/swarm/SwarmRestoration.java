@@ -27,6 +27,8 @@ import java.util.Optional;
 /// A node of that swarm keeps the node ID, and thereby the tasks and volumes. Any other host becomes a new node,
 /// because the host has no data of a previous manager.
 record SwarmRestoration(SwarmMembership membership, View saved) {
+    /// Validates and records a restore of the swarm from a backup. Returns the action that writes the new Raft
+    /// log.
     SwarmMembership.BlockingAction begin(Swarm.Addresses addresses, boolean isForced) throws IOException {
         Cluster cluster = saved.cluster().orElseThrow();
         Optional<Details> previous = existingMembership(cluster, isForced);
@@ -47,11 +49,12 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
         return () -> writeLog(details.withManagerRole(true), credentials);
     }
 
-    /// Creates a new Raft log with the saved state, and restarts the membership from that log.
+    /// Creates a new Raft log from the backed-up cluster state, and restarts this node's swarm membership from
+    /// that log.
     ///
-    /// The log's generation is the current time in seconds, which exceeds the generation of every log of this
-    /// swarm, even of a log recreated after the backup. A previous manager that returns therefore becomes a
-    /// worker.
+    /// The new log must supersede every other log of this swarm, even a log recreated after the backup. So the
+    /// log's generation number is the current time in seconds. A previous manager that returns has a lower
+    /// generation, and becomes a worker.
     private void writeLog(Details details, Credentials credentials) throws IOException, InterruptedException {
         membership.transitionTo(new SwarmMembership.State.Outside());
         membership.files().archiveLog();
@@ -92,7 +95,8 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
         return stored;
     }
 
-    /// Returns the saved state with this node added, and with no other node ready before reconnecting.
+    /// Adapts the cluster state from a backup for the restore. Adds this node, and marks the other nodes as not
+    /// ready until they reconnect.
     ///
     /// Volume moves and restores that were in progress are cancelled: these operations may have finished since the
     /// backup, and a repeated restore would replace the volume's newer data.

@@ -11,6 +11,7 @@ import java.io.IOException;
 
 /// Queries nodes for CPU and memory usage, with one request and one response over the node's link.
 public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeUsages {
+    /// The type tag of manager-to-node streams that fetch CPU and memory usage.
     static final String KIND = "usage";
 
     @Override

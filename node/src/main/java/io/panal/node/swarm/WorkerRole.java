@@ -45,18 +45,30 @@ import java.util.function.UnaryOperator;
 /// Runs this node as a worker: the agent, the execution of tasks on the host, and the session with the leader.
 public final class WorkerRole implements NodeServices, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(WorkerRole.class.getName());
+    /// The heartbeat interval until the leader sends the swarm's setting.
     private static final Duration INITIAL_HEARTBEAT_PERIOD = Duration.ofSeconds(5);
 
+    /// Records the state of the session with the leader.
     private final LeaderContact contact;
+    /// Supplies this node's health conditions for reports to the leader.
     private final HealthLink health;
+    /// Obtains overlay addresses from the leader for standalone containers.
     private final SwarmAttachments attachments;
+    /// Exchanges image blobs with other nodes.
     private final SharedImages images;
+    /// This node's certificate and key for mutual TLS.
     private final Identity identity;
+    /// Handles the streams that managers open to this node, such as log requests.
     private final StreamHandler streams;
+    /// Runs the agent, the state machine that reconciles this node's tasks.
     private final ActorLoop<AgentEvent, AgentEffect> loop;
+    /// Executes the agent's decisions, such as pulling images and starting containers.
     private final TaskExecutor work;
+    /// The connection to the leader, with automatic reconnects.
     private final NodeLink link;
+    /// Opens when the leader acknowledges that this node leaves, shuts down or restarts.
     private final CountDownLatch departureConfirmed = new CountDownLatch(1);
+    /// The queue of messages to the leader.
     private final Outbox outgoing = new Outbox(() -> reconnect("the leader does not read this node's messages"));
     /// The thread that sends the outbox to the leader. A platform thread, because heartbeats and lease requests
     /// must not wait for a carrier thread behind the work for tasks.
@@ -66,12 +78,13 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     /// The orders (desired state) last received in the open session. Messages are handled one at a time.
     private LastOrders lastOrders = new LastOrders();
 
+    /// The address of the manager of the current or last session.
     private String manager = "";
 
-    /// The node's current description and report, with which the next session begins.
+    /// The node's current description and status, sent as the first message of each session with the leader.
     private Upward.Hello hello;
 
-    /// The description and report last sent in the open session.
+    /// The node description and status last sent to the leader, for detecting changes.
     private Upward.Hello sentHello;
     /// The announcement that this node is leaving or stopping. Each new session repeats the announcement, which
     /// may have been queued between two sessions.
@@ -150,20 +163,24 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         link.skipBackoff();
     }
 
+    /// Drops the session with the leader, and connects again.
     private void reconnect(String reason) {
         link.reconnect(reason);
     }
 
+    /// Returns the reason why the last connection to a manager failed.
     String lastFailure() {
         return link.lastFailure();
     }
 
+    /// Returns the node description and status with which a session with the leader begins.
     private synchronized Upward.Hello currentHello() {
         return hello;
     }
 
-    /// Updates the node's description and report, and sends any change to the leader. Only the report can change
-    /// within a session; other changes cause a reconnect.
+    /// Keeps the leader informed about this node's description, address and health report. A changed report is
+    /// sent over the open session. A changed description or address causes a reconnect, because both are fixed for
+    /// a session.
     synchronized void updateHello(Upward.Hello base) {
         var next = new Upward.Hello(
                 base.description(),
@@ -242,6 +259,9 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         }
     }
 
+    /// Passes the desired state from the leader to the agent and the node's other components.
+    ///
+    /// @param bytes the message size, charged to the agent's queue
     private void applyOrders(String session, Assignments assignments, int bytes) {
         if (!assignments.heartbeat().equals(heartbeatPeriod)) {
             heartbeatPeriod = assignments.heartbeat();
@@ -301,6 +321,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         }
     }
 
+    /// Executes a decision of the agent: sends a message to the leader, or starts a task or network operation.
     private void perform(AgentEffect effect) {
         switch (effect) {
             case AgentEffect.SendReports(String _, List<Report> reports) -> outgoing.add(new Upward.Reports(reports));

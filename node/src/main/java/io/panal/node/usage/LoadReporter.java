@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Periodically reports to the leader the load of autoscaled services, and the requests of routes. Stays idle
-/// while there is neither.
+/// Periodically sends this node's load metrics to the leader: the load of autoscaled services, and the request
+/// counts of HTTPS routes. Stays idle while there is nothing to measure.
 public final class LoadReporter implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LoadReporter.class.getName());
 
@@ -44,11 +44,17 @@ public final class LoadReporter implements AutoCloseable {
     private static final Duration WARM_UP = Duration.ofSeconds(10);
 
     private final Containers containers;
+    /// Counts the HTTP proxy's requests per service.
     private final RequestCounter requests;
+    /// Wakes the reporting thread for an immediate load report.
     private final Semaphore wakeUps = new Semaphore(0);
+    /// The monotonic clock for CPU readings.
     private final Stopwatch uptime = Stopwatch.start();
+    /// Reads containers' CPU time from cgroups.
     private final CgroupMeter meter = new CgroupMeter();
+    /// The autoscaled services to measure, and the reporting interval.
     private volatile MeasurementPlan desired = new MeasurementPlan(Set.of(), Map.of(), Duration.ZERO);
+    /// Measures and reports the load; empty before [#start].
     private volatile Optional<Thread> thread = Optional.empty();
 
     /// The previous CPU readings, by container ID.
@@ -59,6 +65,8 @@ public final class LoadReporter implements AutoCloseable {
     /// @param counted the services with ready tasks whose requests are counted
     /// @param targets the target cores per task, for the services that scale by CPU and have a task on this node
     private record MeasurementPlan(Set<Id<Service>> counted, Map<Id<Service>, Double> targets, Duration period) {
+        /// Returns whether there is nothing to measure: neither the load of an autoscaled service, nor the
+        /// requests of a route.
         boolean isEmpty() {
             return counted.isEmpty() && targets.isEmpty();
         }
@@ -80,7 +88,8 @@ public final class LoadReporter implements AutoCloseable {
         thread = Optional.of(LastingThreads.virtual("load").start(() -> run(leader)));
     }
 
-    /// Selects the services to measure and the reporting interval from the leader's new orders.
+    /// Selects the autoscaled services to measure, and the reporting interval, from the desired state that the
+    /// leader has sent.
     public void onOrders(Assignments orders) {
         Set<Id<Service>> counted = orders.network().overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
@@ -104,6 +113,7 @@ public final class LoadReporter implements AutoCloseable {
         }
     }
 
+    /// Sends periodic load reports to the leader until interrupted, and sleeps while nothing needs measuring.
     private void run(Consumer<LoadReport> leader) {
         LoadReport last = LoadReport.NONE;
         try {
@@ -132,7 +142,10 @@ public final class LoadReporter implements AutoCloseable {
         }
     }
 
-    /// Returns the IDs of the counted services that have a running task with files in an anonymous volume.
+    /// Returns the IDs of the autoscaled services whose running task on this node has files in an anonymous
+    /// volume.
+    ///
+    /// @param counted the services to examine
     private List<String> servicesWithAnonymousFiles(Set<Id<Service>> counted) {
         return containers.list().stream()
                 .filter(container -> container.state().isRunning())
@@ -143,6 +156,8 @@ public final class LoadReporter implements AutoCloseable {
                 .toList();
     }
 
+    /// Counts the established TCP connections of the given services' local tasks, by service ID. An unreadable
+    /// count yields `Integer.MAX_VALUE`.
     private Map<String, Integer> connectionsByService(Set<Id<Service>> counted) {
         Map<String, Integer> totals = new HashMap<>();
         for (Container container : containers.list()) {
@@ -159,6 +174,9 @@ public final class LoadReporter implements AutoCloseable {
         return totals;
     }
 
+    /// Sums the CPU usage of local tasks, by service ID.
+    ///
+    /// @param targets the autoscaling targets in cores, which cap the usage of starting tasks
     private Map<String, Integer> millicoresByService(Map<Id<Service>, Double> targets) {
         Map<String, Integer> totals = new HashMap<>();
         Map<String, Reading> next = new HashMap<>();

@@ -30,20 +30,27 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Aggregates the nodes' CPU and memory usage on a manager, for charts.
 ///
-/// Each response is cached, for longer the more nodes were queried, so that the cost of a chart depends on neither
-/// the number of nodes nor the number of clients.
+/// Responses are cached, and the cache lifetime grows with the number of nodes queried. The cost of a chart
+/// therefore depends on neither the number of nodes nor the number of clients.
 public final class SwarmUsage {
+    /// The base time limit for collecting the nodes' CPU and memory usage.
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    /// The extension of the usage query's time limit for each queried node.
     private static final Duration TIMEOUT_PER_NODE = Duration.ofMillis(5);
+    /// The base time for which a response with the nodes' CPU and memory usage stays cached.
     private static final Duration CACHE_TTL = Duration.ofSeconds(5);
+    /// The extra time, per queried node, for which the swarm's CPU and memory usage stays cached. Larger swarms
+    /// are thus queried less often.
     private static final Duration CACHE_TTL_PER_NODE = Duration.ofMillis(250);
     private static final int CACHE_ENTRIES_MAX = 32;
 
-    /// The swarm size up to which all nodes are queried about a service. In a larger swarm, only nodes with a
-    /// listed task are queried.
+    /// The largest swarm in which every node is asked for a service's CPU and memory usage. In a larger swarm,
+    /// only the nodes with a known task of the service are asked.
     private static final int QUERY_ALL_NODES_MAX = 50;
 
+    /// Fetches a node's CPU and memory history.
     private final NodeUsages usages;
+    /// The recent usage responses by query, least recently used first.
     private final SequencedMap<Subject, CachedResponse> cache = new LinkedHashMap<>();
 
     /// Selects the nodes and the services whose usage is requested.
@@ -53,8 +60,11 @@ public final class SwarmUsage {
 
     /// A cached JSON response with an expiry, and the lock for refreshing the response.
     private static final class CachedResponse {
+        /// Lets only a single client query the nodes for this cache entry.
         final ReentrantLock refreshLock = new ReentrantLock();
+        /// The serialized CPU and memory usage response.
         byte[] json = new byte[0];
+        /// The expiry of the cache entry, as a `System.nanoTime()` value.
         long untilNanos = System.nanoTime();
     }
 
@@ -86,6 +96,7 @@ public final class SwarmUsage {
         }
     }
 
+    /// Returns or creates a query's cache entry, and evicts the least recently used entry if necessary.
     private synchronized CachedResponse cacheEntry(Subject subject) {
         CachedResponse response = cache.computeIfAbsent(subject, _ -> new CachedResponse());
         cache.putLast(subject, response);
@@ -95,6 +106,7 @@ public final class SwarmUsage {
         return response;
     }
 
+    /// Returns the services that a usage query selects by ID or stack.
     private static List<Service> services(View state, Selector question) {
         return state.services().all().stream()
                 .filter(service -> question.includes(
@@ -102,6 +114,8 @@ public final class SwarmUsage {
                 .toList();
     }
 
+    /// Returns the nodes to query for usage. In a large swarm, a service or stack query reaches only the nodes
+    /// with matching tasks.
     private static List<Node> nodesToQuery(View state, Subject subject, List<Service> services) {
         if (subject.node().isPresent()) {
             return state.nodes().find(subject.node().get()).stream().toList();
@@ -117,6 +131,7 @@ public final class SwarmUsage {
                 .toList();
     }
 
+    /// Queries the nodes' CPU and memory usage in parallel, and returns the totals as JSON.
     private ObjectNode collect(List<Node> nodes, List<Service> services, Selector question)
             throws InterruptedException {
         Set<String> known =
@@ -137,6 +152,7 @@ public final class SwarmUsage {
         }
     }
 
+    /// Adds a node's usage report to the aggregator, or records why the report is missing.
     private void queryNode(Node node, Selector question, UsageAggregator aggregator) {
         try {
             if (node.isDown()) {

@@ -18,14 +18,21 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Adds up the nodes' usage reports on arrival, so that a manager never holds all reports at once.
 final class UsageAggregator {
+    /// The total CPU usage per time step in millionths of a core, newest first.
     private final long[] cpu = new long[STEPS];
+    /// The total memory usage per time step in bytes, newest first.
     private final long[] memory = new long[STEPS];
+    /// The number of nodes with a measurement per time step, newest first.
     private final int[] reportingNodeCounts = new int[STEPS];
+    /// The latest CPU and memory usage, by node ID.
     private final Map<String, Amount> nodes = new HashMap<>();
+    /// The CPU and memory usage summed over all nodes, by service ID.
     private final Map<String, Amount> services = new HashMap<>();
     /// The nodes without a report, each with the reason.
     private final Map<Node, String> missingNodes = new LinkedHashMap<>();
+    /// The highest pressure stall percentage of any node per time step, by resource name.
     private final Map<String, long[]> pressure = new HashMap<>();
+    /// The services to include; other IDs in a node's report are ignored.
     private final Set<String> knownServiceIds;
 
     /// Creates an aggregate in which every queried node is still missing.
@@ -36,6 +43,7 @@ final class UsageAggregator {
         queriedNodes.forEach(node -> missingNodes.put(node, "it did not respond in time"));
     }
 
+    /// Merges a node's CPU, memory and pressure history into the totals.
     synchronized void add(Node node, UsageReport report) {
         missingNodes.remove(node);
         for (int step = 0; step < STEPS; step++) {
@@ -64,6 +72,7 @@ final class UsageAggregator {
         });
     }
 
+    /// Records why a node has delivered no usage report.
     synchronized void markMissing(Node node, String reason) {
         missingNodes.put(node, Printable.line(reason, 200));
     }
@@ -98,6 +107,7 @@ final class UsageAggregator {
                 .put("Error", reason));
     }
 
+    /// Writes the usage of each node or service ID as JSON, in cores and bytes.
     private static void write(Map<String, Amount> amounts, ObjectNode to) {
         amounts.forEach(
                 (id, amount) -> to.putObject(id).put("Cpu", amount.cpu() / 1e6).put("Memory", amount.memory()));

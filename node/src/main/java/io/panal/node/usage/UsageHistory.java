@@ -20,12 +20,16 @@ final class UsageHistory {
     /// Limits the services with a history. Beyond the limit, the services that ran least recently are evicted.
     static final int SERVICES_MAX = 2000;
 
-    /// The number of the sampling step that each slot of the ring buffers holds.
+    /// The sequence number of the sample in each ring buffer slot, for detecting gaps.
     private final long[] steps = new long[STEPS];
 
+    /// The whole host's CPU and memory samples.
     private final Ring host = new Ring();
+    /// The CPU and memory samples of each service, least recently active first.
     private final SequencedMap<Owner, Ring> services = new LinkedHashMap<>();
+    /// The ring buffers of pressure stall percentages, by resource name.
     private final Map<String, long[]> pressure = new HashMap<>();
+    /// The sequence number of the latest sample.
     private long newest = Long.MIN_VALUE;
 
     /// Identifies the service to which measured usage is attributed.
@@ -36,10 +40,14 @@ final class UsageHistory {
 
     /// A ring buffer with an hour of CPU and memory samples.
     private static final class Ring {
+        /// The CPU samples, in millionths of a core.
         final float[] cpu = new float[STEPS];
+        /// The memory samples, in bytes.
         final float[] memory = new float[STEPS];
+        /// The sequence number of the latest sample in this buffer.
         long newest;
 
+        /// Stores the CPU and memory sample with the sequence number `step`.
         void put(long step, Amount amount) {
             cpu[slotOf(step)] = (float) amount.cpu();
             memory[slotOf(step)] = (float) amount.memory();
@@ -51,6 +59,7 @@ final class UsageHistory {
         Arrays.fill(steps, Long.MIN_VALUE);
     }
 
+    /// Stores the usage of the host and the services for a sampling interval, and evicts inactive services.
     synchronized void add(long step, Amount ofHost, Map<Owner, Amount> ofServices) {
         newest = step;
         steps[slotOf(step)] = step;
@@ -70,6 +79,7 @@ final class UsageHistory {
         }
     }
 
+    /// Stores the share of a sampling interval in which processes were stalled on a resource (PSI).
     synchronized void addPressure(long step, String resource, long percent) {
         pressure.computeIfAbsent(resource, _ -> new long[STEPS])[slotOf(step)] = percent;
     }
@@ -107,6 +117,7 @@ final class UsageHistory {
         return new UsageReport(cpu, memory, present, question.equals(Selector.HOST) ? waits : Map.of());
     }
 
+    /// Sums the CPU and memory samples with the sequence number `step` over several ring buffers.
     private static Amount totalAt(List<Ring> rings, long step) {
         long cpu = 0;
         long memory = 0;
@@ -117,6 +128,7 @@ final class UsageHistory {
         return new Amount(cpu, memory);
     }
 
+    /// Maps a sample's sequence number to a ring buffer index.
     private static int slotOf(long step) {
         return Math.floorMod(step, STEPS);
     }

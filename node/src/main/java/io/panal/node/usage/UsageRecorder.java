@@ -20,13 +20,19 @@ import java.util.Optional;
 /// directly, without containerd.
 public final class UsageRecorder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(UsageRecorder.class.getName());
+    /// The interval between two usage samples.
     private static final long STEP_NANOS = UsageReport.STEP.toNanos();
 
     private final Containers containers;
+    /// Reads the CPU and memory counters of containers and the host.
     private final CgroupMeter meter = new CgroupMeter();
+    /// Reads the kernel's pressure stall information (PSI).
     private final PressureMeter pressure = new PressureMeter();
+    /// The CPU and memory samples of the last hour.
     private final UsageHistory history = new UsageHistory();
+    /// The `System.nanoTime()` from which sampling intervals are counted.
     private final long startNanos = System.nanoTime();
+    /// Takes a usage sample every 15 seconds.
     private final Thread thread;
 
     /// A snapshot of the kernel's CPU, memory and pressure counters.
@@ -56,10 +62,12 @@ public final class UsageRecorder implements AutoCloseable {
         return history.report(question, elapsedNanos() / STEP_NANOS);
     }
 
+    /// Returns the time since this recorder was created.
     private long elapsedNanos() {
         return System.nanoTime() - startNanos;
     }
 
+    /// Samples CPU and memory usage every 15 seconds, until interrupted.
     private void run() {
         Optional<Counters> before = read();
         try {
@@ -97,6 +105,7 @@ public final class UsageRecorder implements AutoCloseable {
         }
     }
 
+    /// Reads a container's cgroup counters; empty if the container has just exited.
     private Optional<Reading> read(Container container) {
         try {
             return Optional.of(meter.measure(containers.cgroup(container)));
@@ -106,6 +115,7 @@ public final class UsageRecorder implements AutoCloseable {
         }
     }
 
+    /// Adds the usage between two counter snapshots to the history, for the host and per service.
     private void record(Counters before, Counters now) {
         long nanos = Math.max(1, now.atNanos() - before.atNanos());
         Map<Owner, Amount> services = new HashMap<>();
@@ -123,6 +133,7 @@ public final class UsageRecorder implements AutoCloseable {
         history.add(step, usageBetween(before.host(), now.host(), nanos), services);
     }
 
+    /// Returns the average CPU usage between two readings `nanos` apart, with the later memory value.
     private static Amount usageBetween(Reading before, Reading now, long nanos) {
         return new Amount(Math.round(Math.max(0, now.cpuNanos() - before.cpuNanos()) * 1e6 / nanos), now.memoryBytes());
     }

@@ -14,7 +14,7 @@ import java.util.Map;
 ///     report
 public record UsageReport(
         List<Long> cpu, List<Long> memory, Map<String, Amount> services, Map<String, List<Long>> pressure) {
-    /// The interval between two samples.
+    /// The interval between two samples of CPU and memory usage.
     public static final Duration STEP = Duration.ofSeconds(15);
     /// The number of samples in a history, which covers one hour.
     public static final int STEPS = 240;
@@ -51,6 +51,7 @@ public record UsageReport(
             }
         }
 
+        /// Adds two CPU and memory samples, capped to prevent overflow.
         Amount plus(Amount other) {
             return new Amount(Math.min(AMOUNT_MAX, cpu + other.cpu), Math.min(AMOUNT_MAX, memory + other.memory));
         }
@@ -60,6 +61,7 @@ public record UsageReport(
     ///
     /// @param service the service's ID
     public record Selector(String service, String stack) {
+        /// Selects the usage of the whole host, rather than of a service or stack.
         public static final Selector HOST = new Selector("", "");
 
         /// Returns whether the service with this ID and stack is selected.

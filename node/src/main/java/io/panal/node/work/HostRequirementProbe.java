@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 /// Checks whether this host meets one requirement of a task, such as a bind source or a device, using the same
 /// code that would reject the task. A check may block indefinitely.
 record HostRequirementProbe(ContainerServices host) {
+    /// Returns whether this host has the path, device, free port or network that a task requires. May block.
     boolean isMet(HostRequirement requirement) {
         try {
             switch (requirement) {
@@ -48,6 +49,7 @@ record HostRequirementProbe(ContainerServices host) {
         }
     }
 
+    /// Returns whether a local swarm task that has not exited publishes this host port.
     private boolean isUsedByTask(HostRequirement.HostPort port) {
         return host.containers().list().stream()
                 .filter(container -> !(container.state() instanceof ContainerState.Exited))

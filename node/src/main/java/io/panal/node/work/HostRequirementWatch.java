@@ -27,25 +27,40 @@ import java.util.function.Predicate;
 /// check.
 public final class HostRequirementWatch implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HostRequirementWatch.class.getName());
+    /// The time between rechecks of the host paths, devices and ports that services require.
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    /// The shorter recheck interval while a probe of the host is still running.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    /// The time to wait for a newly started probe before starting the next probe.
+    /// The time to wait for the check of one host requirement, such as a bind mount path, before starting the next
+    /// check anyway.
     private static final Duration PROBE_WAIT = Duration.ofMillis(100);
-    /// The time after which an unresponsive path counts as missing. A task waits equally long for the path.
+    /// The timeout for checking a host path that a task requires; a path that hangs longer counts as missing. A
+    /// task's own wait for the path has the same timeout.
     static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
 
+    /// Tests whether this host has a required path, device or port; may block.
     private final Predicate<HostRequirement> check;
+    /// The timeout for checking that this host has something a task requires, such as a path. After the timeout,
+    /// the requirement counts as unmet.
     private final Duration silenceTimeout;
+    /// Runs the probes, which may hang on an unresponsive file system.
     private final ExecutorService threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("host-probe").daemon().factory());
+    /// Triggers an immediate check after the list of requirements has changed.
     private final Semaphore wakeUps = new Semaphore(0);
+    /// The checks of host requirements, such as bind mount paths, whose results have not been collected yet.
     private final Map<HostRequirement, Probe> running = new HashMap<>();
+    /// The last known result for each required path, device, port or network.
     private final Map<HostRequirement, Boolean> isMet = new HashMap<>();
+    /// The paths, devices, ports and networks that the leader has asked this host to check.
     private volatile HostChecklist checklist = HostChecklist.NONE;
+    /// The latest check results, for the node's report to the leader.
     private volatile HostCheckResults results = HostCheckResults.NONE;
+    /// Runs the periodic checks; empty before [#start].
     private volatile Optional<Thread> thread = Optional.empty();
 
-    /// A running check of one requirement, with the deadline after which the requirement counts as unmet.
+    /// A running check that the host has something that a task needs, such as a path. After the deadline, the
+    /// requirement counts as unmet.
     private record Probe(Future<Boolean> result, Deadline deadline) {}
 
     HostRequirementWatch(Predicate<HostRequirement> check, Duration silenceTimeout) {
@@ -60,8 +75,8 @@ public final class HostRequirementWatch implements AutoCloseable {
         thread = Optional.of(LastingThreads.virtual("host-requirements").start(() -> run(onChange)));
     }
 
-    /// Adopts the checklist from the leader's new orders, and triggers a check if the list has changed. Does not
-    /// block.
+    /// Adopts the leader's list of host requirements, such as bind mount paths, and triggers a check if the list
+    /// has changed. Does not block.
     public void onOrders(HostChecklist next) {
         if (!next.equals(checklist)) {
             checklist = next;
@@ -69,11 +84,13 @@ public final class HostRequirementWatch implements AutoCloseable {
         }
     }
 
-    /// Returns the results of the latest round of checks, for the node's report to the leader.
+    /// Returns which host requirements of services, such as paths and devices, this node met at the last check.
+    /// The node reports the results to the leader.
     public HostCheckResults results() {
         return results;
     }
 
+    /// Rechecks the host requirements until interrupted, and calls `onChange` when the results change.
     private void run(Runnable onChange) {
         try {
             while (true) {
@@ -95,8 +112,8 @@ public final class HostRequirementWatch implements AutoCloseable {
         }
     }
 
-    /// Runs one round of checks. The requirement of a slow probe keeps the previous result until the probe's
-    /// deadline.
+    /// Checks each listed host requirement once. While a probe is slow, the previous result stands until the
+    /// probe's deadline.
     HostCheckResults checkAll(HostChecklist current) throws InterruptedException {
         Set<HostRequirement> requirements = new LinkedHashSet<>(current.all());
         isMet.keySet().retainAll(requirements);
@@ -109,6 +126,7 @@ public final class HostRequirementWatch implements AutoCloseable {
         return current.report(isMet);
     }
 
+    /// Starts or polls the background check of a requirement, and records any result.
     private void probe(HostRequirement requirement) throws InterruptedException {
         Duration wait = running.containsKey(requirement) ? Duration.ZERO : PROBE_WAIT;
         Probe probe = running.computeIfAbsent(

@@ -30,15 +30,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Translates the leader's network orders into the desired state of the data plane.
+/// Translates the network configuration that the leader sends to this node into the desired state of the kernel
+/// data plane.
 final class NetworkPlans {
     private NetworkPlans() {}
 
+    /// Translates the leader's network configuration for this node into the data plane's desired state.
     static NetworkState state(NetworkOrders orders) {
         return state(orders, new TranslatedServiceCache());
     }
 
-    /// Returns the data plane's desired state for a node's network orders.
+    /// Translates the leader's network configuration for this node into the data plane's desired state.
     ///
     /// @param cache the cache that returns the same objects for unchanged services
     static NetworkState state(NetworkOrders orders, TranslatedServiceCache cache) {
@@ -50,6 +52,7 @@ final class NetworkPlans {
                 orders.nodeAddress(), orders.dataPathPort(), overlays, orders.nodes(), ingressTargetPorts(orders));
     }
 
+    /// Returns the container ports that the routing mesh or the HTTP proxy connects to, by service ID.
     private static Map<String, Set<HostPortKey>> ingressTargetPorts(NetworkOrders orders) {
         return orders.overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
@@ -59,6 +62,7 @@ final class NetworkPlans {
                         Collectors.flatMapping(NetworkPlans::ingressTargetPorts, Collectors.toSet())));
     }
 
+    /// Returns a service's container ports that the routing mesh or the HTTP proxy connects to.
     private static Stream<HostPortKey> ingressTargetPorts(NetworkOrders.BalancedService service) {
         return Stream.concat(
                         service.ports().stream()
@@ -67,6 +71,8 @@ final class NetworkPlans {
                 .flatMap(Optional::stream);
     }
 
+    /// Converts the leader's description of an overlay network, with services and peers, to the data plane's
+    /// format.
     private static OverlayNetwork overlay(
             NetworkOrders.Overlay overlay, String nodeAddress, TranslatedServiceCache known) {
         List<Cidr> ipv6 = ipv6Subnets(overlay);
@@ -114,12 +120,14 @@ final class NetworkPlans {
                 published);
     }
 
-    /// Returns whether an address is an IPv6 literal. Used to drop peers of the other IP family: each peer chooses
-    /// the address, and a mismatch would make the whole network fail on this node.
+    /// Returns whether an address is an IPv6 literal. Used to skip overlay peers whose self-reported address has a
+    /// different IP version than this node's address. A single such peer would make the whole network fail on this
+    /// node.
     private static boolean isIpv6(String address) {
         return address.contains(":") && InetAddress.ofLiteral(address) instanceof Inet6Address;
     }
 
+    /// Decodes an overlay network's encryption keys for the data plane.
     private static OverlayKeys keys(Network.KeyRing sealing) {
         TreeMap<Integer, byte[]> secrets = new TreeMap<>();
         sealing.keys()
@@ -128,14 +136,16 @@ final class NetworkPlans {
         return new OverlayKeys(sealing.currentKey().generation(), secrets);
     }
 
-    /// Rotates the list of backends by a node-specific offset, so that one request to each of six nodes does not
-    /// send all six requests to the same task.
+    /// Rotates the list of backends by a node-specific offset. Otherwise every node's load balancer would send the
+    /// first request to the same task.
     private static List<String> rotateForNode(List<String> backends, String nodeAddress) {
         List<String> rotated = new ArrayList<>(backends);
         Collections.rotate(rotated, nodeAddress.hashCode());
         return rotated;
     }
 
+    /// Converts a service's DNS names, virtual IP and backends to the data plane's format, adding addresses in the
+    /// `ipv6` subnets.
     private static OverlayNetwork.Service service(NetworkOrders.BalancedService service, List<Cidr> ipv6) {
         return new OverlayNetwork.Service(
                 service.name(),
@@ -216,6 +226,7 @@ final class NetworkPlans {
                                         overlay.internal() && overlay.id().equals(attachment.network())));
     }
 
+    /// Describes a task's network namespace for the data plane: endpoints, host ports and DNS settings.
     static TaskNetwork taskNetwork(Assignment order, String hostname, NetworkOrders orders) {
         ContainerSpec spec = order.spec().containerSpec().orElseThrow();
         TaskNetwork.Names names = spec.dnsConfig()
@@ -244,11 +255,11 @@ final class NetworkPlans {
                         .withStack(Stacks.of(order.service().labels())));
     }
 
-    /// Returns the service's name and aliases for a task with a health check, because the check may call such a
-    /// name before the task is ready.
+    /// Returns the DNS names that a task's health check must be able to resolve before the task is ready: the
+    /// service's name and aliases.
     ///
-    /// A name that the check's command visibly calls always resolves to the same task; otherwise other tasks would
-    /// pass the check in this task's place.
+    /// If the check's command uses such a name as a host, the name always resolves to the task itself. Otherwise
+    /// the check could succeed by reaching another task.
     static List<TaskNetwork.OwnName> ownNames(Assignment order, NetworkOrders orders) {
         Optional<String> check = order.spec()
                 .containerSpec()
@@ -270,13 +281,14 @@ final class NetworkPlans {
         return ownNames;
     }
 
-    /// Returns whether a command contains `//NAME` or `NAME:PORT`. A bare name may be a program or a user, such as
-    /// `postgres`.
+    /// Returns whether a command uses a name as a hostname, in the form `//NAME` or `NAME:PORT`. A bare name such
+    /// as `postgres` does not count, because that name may be a program or a user.
     private static boolean isUsedAsHost(String name, String command) {
         String host = "//%1$s(?![\\w.@-]|:\\w+@)|(?<![\\w./-])%1$s:[0-9$]".formatted(Pattern.quote(name));
         return Pattern.compile(host, Pattern.CASE_INSENSITIVE).matcher(command).find();
     }
 
+    /// Converts a port published in host mode to the data plane's format.
     private static TaskNetwork.HostPort hostPort(PortConfig port) {
         return new TaskNetwork.HostPort(
                 port.protocol().word(), port.publishedPort(), port.targetPort(), port.address());

@@ -31,32 +31,36 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
-/// Applies the leader's latest network orders to this host, and attaches tasks to the networks.
+/// Applies the desired network state from the leader to this host, and attaches tasks to the networks.
 ///
-/// A failure is retried until success or until the orders change. A task that needs the failed part receives the
-/// reason.
+/// A failure is retried until success or until the desired state changes. A task that needs the failed part
+/// receives the reason.
 final class NetworkReconciler implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NetworkReconciler.class.getName());
     private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(2);
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
 
+    /// Configures the kernel's overlay networks and task namespaces.
     private final Dataplane dataplane;
+    /// The node-local networks, such as bridges, that tasks may join.
     private final LocalNetworks networks;
+    /// The HTTPS reverse proxy, which is updated after the kernel.
     private final HttpsProxy proxy;
-    /// Runs all network changes on a single thread, so that a task is attached only after the networks that were
-    /// ordered earlier.
+    /// Runs all network changes on a single thread, so that a task is attached only after the task's networks
+    /// exist.
     private final SerialExecutor executor = new SerialExecutor("network");
 
-    /// The network orders to apply, with a completion callback.
+    /// A desired network state from the leader that is not yet applied.
     ///
-    /// @param done the callback for when the kernel matches the orders
+    /// @param done the callback for when the kernel matches that state
     private record PendingOrders(NetworkOrders orders, Runnable done) {}
 
+    /// The newest desired network state that awaits the network thread.
     private final AtomicReference<Optional<PendingOrders>> pending = new AtomicReference<>(Optional.empty());
-    /// The cache of translated services; used only on the network thread.
+    /// Caches the services converted to the data plane's format; used only on the network thread.
     private final TranslatedServiceCache serviceCache = new TranslatedServiceCache();
 
-    /// The network orders that were applied last; written only on the network thread.
+    /// The leader's desired network state that was applied last; written only on the network thread.
     private volatile NetworkOrders currentOrders = NetworkOrders.NONE;
 
     NetworkReconciler(Dataplane dataplane, LocalNetworks networks, HttpsProxy proxy) {
@@ -65,9 +69,10 @@ final class NetworkReconciler implements AutoCloseable {
         this.networks = networks;
     }
 
-    /// Queues new network orders. Of several orders that arrive during an update, only the last are applied.
+    /// Queues a desired network state from the leader. Of several states that arrive during an update, only the
+    /// last is applied.
     ///
-    /// @param done the callback for when the kernel and the proxy match these or later orders
+    /// @param done the callback for when the kernel and the proxy match this state or a later state
     void submitOrders(NetworkOrders orders, Runnable done) {
         if (pending.getAndSet(Optional.of(new PendingOrders(orders, done))).isEmpty()) {
             executor.execute(
@@ -75,6 +80,7 @@ final class NetworkReconciler implements AutoCloseable {
         }
     }
 
+    /// Applies a desired network state, and schedules a retry after `pause` on failure.
     private void apply(PendingOrders desired, Duration pause) {
         currentOrders = desired.orders();
         if (!tryApply(desired)) {
@@ -82,8 +88,9 @@ final class NetworkReconciler implements AutoCloseable {
         }
     }
 
-    /// Applies orders to the kernel and the proxy, and returns false if a retry is needed. A port that another
-    /// program holds is retried later, but does not delay the completion callback.
+    /// Applies a desired network state to the kernel and the proxy, and returns false if a retry is needed.
+    ///
+    /// A port that another program holds is retried later, but does not delay the completion callback.
     private boolean tryApply(PendingOrders desired) {
         try {
             boolean isWhole = dataplane
@@ -98,14 +105,15 @@ final class NetworkReconciler implements AutoCloseable {
         }
     }
 
+    /// Reapplies a failed network state with a longer backoff, unless a newer state has replaced that state.
     private void retry(PendingOrders desired, Duration pause) {
         if (currentOrders.equals(desired.orders())) {
             apply(desired, pause.compareTo(BACKOFF_MAX) < 0 ? pause.multipliedBy(2) : pause);
         }
     }
 
-    /// Returns the ports on which a task that has just started must listen to count as running; empty if there is
-    /// nothing to wait for.
+    /// Returns the readiness check for a newly started task: the ports on which the task must listen before being
+    /// reported as running. Empty if there is nothing to wait for.
     Optional<TaskReadiness> readiness(Id<Task> task, Container container, ImageStore images) throws IOException {
         Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
         if (service.isEmpty() || dataplane.findSandbox(task.value()).isEmpty()) {
@@ -130,6 +138,7 @@ final class NetworkReconciler implements AutoCloseable {
         return readiness.isPending() ? Optional.of(readiness) : Optional.empty();
     }
 
+    /// Returns a monitor of a task's in-flight requests, for draining before a stop.
     OpenRequests openRequests(Owner.OfTask owner) {
         return new OpenRequests(
                 owner.service(),
@@ -157,7 +166,7 @@ final class NetworkReconciler implements AutoCloseable {
                 .toList();
     }
 
-    /// Attaches a task to those of the task's networks that each node creates locally, as opposed to overlays.
+    /// Attaches a task to the task's node-local networks, as opposed to overlays.
     private List<TaskNetwork.Attachment> attachLocal(Assignment order, String hostname) throws IOException {
         List<TaskNetwork.Attachment> joined = new ArrayList<>();
         for (Task.Attachment desired : order.attachments()) {
@@ -184,7 +193,7 @@ final class NetworkReconciler implements AutoCloseable {
     /// The result of attaching a task: the network sandbox, and the task's networks with addresses.
     record TaskAttachment(Sandbox sandbox, List<Owner.OfTask.Network> networks) {}
 
-    /// Creates a task's network namespace with all endpoints, after the pending network orders are applied.
+    /// Creates a task's network namespace with all endpoints, after the pending network changes are applied.
     ///
     /// @throws IOException with the reason for the user
     TaskAttachment attach(Assignment order, String hostname) throws IOException, InterruptedException {

@@ -16,6 +16,7 @@ import java.util.List;
 /// Unpacks a config or secret that contains a file tree. The files are untrusted, so the target directory is the
 /// file system root during the extraction.
 final class PackedTrees {
+    /// The subdirectory into which a multi-file config or secret is extracted.
     private static final String TOP_DIRECTORY = "files";
 
     private PackedTrees() {}
@@ -42,6 +43,7 @@ final class PackedTrees {
         });
     }
 
+    /// Converts an entry of a multi-file config or secret to a tar header.
     private static TarEntry header(PackedFiles.Entry entry, Instant now) {
         String name = TOP_DIRECTORY + "/" + entry.path();
         var owner = new TarEntry.Owner(

@@ -9,10 +9,14 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Work that completes a task's start has priority over work that begins a start, so that tasks become ready one
 /// after another instead of all at the end.
 final class PrioritySemaphore {
+    /// Guards the permit and waiter counts.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes the threads waiting in [#acquireWithPriority].
     private final Condition priorityQueue = lock.newCondition();
+    /// Wakes the threads waiting in [#acquire].
     private final Condition normalQueue = lock.newCondition();
     private int freePermits;
+    /// The number of threads waiting with priority, which block normal callers.
     private int priorityWaiters;
 
     /// Creates a semaphore with all permits free.

@@ -18,12 +18,15 @@ import java.util.concurrent.TimeUnit;
 /// is safe at any time, even while an action queues another.
 final class SerialExecutor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SerialExecutor.class.getName());
+    /// The longest wait for the running action when the executor closes.
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     /// The duration after which a running action is reported as a health problem.
     private static final Duration LATE_AFTER = Duration.ofSeconds(20);
 
+    /// The thread's name, also used in stall reports.
     private final String name;
+    /// The single thread that runs all queued actions.
     private final ScheduledThreadPoolExecutor thread;
 
     /// Creates an executor with one platform thread.
@@ -35,6 +38,7 @@ final class SerialExecutor implements AutoCloseable {
                 1, Thread.ofPlatform().name(name).daemon().factory(), (work, _) -> drop(work));
     }
 
+    /// Cancels an action that will never run, so that a waiting caller wakes up.
     private static void drop(Runnable work) {
         if (work instanceof Future<?> awaited) {
             awaited.cancel(false);

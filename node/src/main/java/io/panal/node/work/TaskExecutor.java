@@ -70,29 +70,45 @@ public final class TaskExecutor implements AutoCloseable {
     /// only wait for each other.
     private static final int CONTAINERS_AT_ONCE = 2 * Runtime.getRuntime().availableProcessors() + 4;
 
+    /// The delay before retrying a failed stop or removal of a task.
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
     private static final int SIGKILL = 9;
 
     private final Containers containers;
+    /// Configures the kernel's networking for containers.
     private final Dataplane dataplane;
+    /// The node-local networks, in which the addresses of ended tasks must be released.
     private final LocalNetworks networks;
+    /// Provides task images, and pre-pulls the images of service updates.
     private final EarlyPulls images;
+    /// Manages the service volumes that are bound to this node.
     private final VolumeKeeper volumes;
+    /// Writes the tasks' secrets and configs to a tmpfs.
     private final TaskFiles files;
+    /// Creates the tasks' containers.
     private final ContainerCreation creation;
+    /// This node's ID, description and runtime directory.
     private final TaskDirectories localNode;
+    /// Receives the results of task operations, such as a start or an exit.
     private final Consumer<AgentEvent> agent;
+    /// Limits concurrent container creations and starts.
     private final PrioritySemaphore runtimeLimit = new PrioritySemaphore(CONTAINERS_AT_ONCE);
-    /// Limits the concurrent tasks whose volumes must be mounted. A separate limit, so that an unresponsive file
-    /// server holds no permit of other tasks.
+    /// Limits how many tasks may mount volumes concurrently. The limit is separate from the limit for other tasks,
+    /// so that an unresponsive file server cannot block those tasks.
     private final PrioritySemaphore mountLimit = new PrioritySemaphore(CONTAINERS_AT_ONCE);
 
+    /// Applies the desired network state, and attaches tasks to networks.
     private final NetworkReconciler network;
+    /// Runs the tasks' `pre_start` hooks.
     private final TaskHooks hooks;
+    /// Validates a task's volumes and bind mounts before the container is created.
     private final ContainerVolumes containerVolumes;
+    /// Reports the load of autoscaled services to the leader.
     private final LoadReporter load;
+    /// Checks whether this host has the paths, devices and ports that services need.
     private final HostRequirementWatch requirements;
     private final Map<String, Id<Task>> taskByContainer = new ConcurrentHashMap<>();
+    /// Runs each task operation on a separate virtual thread.
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("work-", 0).factory());
 
@@ -135,7 +151,8 @@ public final class TaskExecutor implements AutoCloseable {
         return load;
     }
 
-    /// Returns the component that stops this host's fenced tasks when a lease expires.
+    /// Returns the split-brain protection, which stops the protected (fenced) tasks when the leader no longer
+    /// renews this node's lease.
     public TaskFences fences() {
         return containers.fences();
     }
@@ -145,7 +162,8 @@ public final class TaskExecutor implements AutoCloseable {
         return containers.keptLogs();
     }
 
-    /// Returns the component that applies the orders about pinned volumes, which is closed with this executor.
+    /// Returns the component that reconciles the service volumes bound to this node, which is closed with this
+    /// executor.
     public VolumeKeeper volumes() {
         return volumes;
     }
@@ -204,6 +222,7 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
+    /// Summarizes a task container found at startup, for the agent.
     private AgentEvent.FoundTask describe(Owner.OfTask owner, Container container) {
         Id<Task> task = owner.task();
         List<PortConfig> ports = owner.ports();
@@ -217,6 +236,8 @@ public final class TaskExecutor implements AutoCloseable {
         };
     }
 
+    /// Classifies why a task's container ended: an expired lease from the leader, host shutdown, OOM kill or
+    /// ordinary exit.
     private AgentEvent.FoundTask.Condition condition(Id<Task> task, ContainerState.Exited exited) {
         if (exited.code() != 0 && fences().hasLapsed(task)) {
             return AgentEvent.FoundTask.Condition.LAPSED;
@@ -229,6 +250,7 @@ public final class TaskExecutor implements AutoCloseable {
                 : AgentEvent.FoundTask.Condition.EXITED;
     }
 
+    /// Classifies a running task container by health status: starting, running or unhealthy.
     private static AgentEvent.FoundTask.Condition condition(Container running) {
         return switch (running.health().map(Health::status).orElse(Health.Status.HEALTHY)) {
             case STARTING -> AgentEvent.FoundTask.Condition.WARMING;
@@ -257,7 +279,8 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Starts executing one effect of the agent, and returns immediately.
+    /// Starts an operation that the agent has requested, such as starting or stopping a task, and returns
+    /// immediately.
     public void perform(AgentEffect effect) {
         switch (effect) {
             case AgentEffect.Connect(String session, long generation, NetworkOrders orders) ->
@@ -409,6 +432,7 @@ public final class TaskExecutor implements AutoCloseable {
         return id;
     }
 
+    /// Starts a task's container with the start hooks, and reports the outcome to the agent.
     private void start(Id<Task> task, String container) {
         try {
             fences().awaitLease(task);
@@ -463,8 +487,8 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Reports a task as starting and waits in the background until the task listens, if clients must wait for the
-    /// task.
+    /// Waits in the background until a task without a health check listens on the required ports, and meanwhile
+    /// reports the task as starting.
     ///
     /// @return false if no wait is needed
     private boolean beginReadinessWait(Id<Task> task, Container container, int pid) {
@@ -482,8 +506,8 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Waits until a task listens, and reports the task as healthy. If the container has exited, only the exit is
-    /// reported: a task that seemed ready for a moment would replace another task.
+    /// Waits until a task accepts connections, and then reports the task as healthy. Skips the report if the
+    /// container has exited, because a task that seemed ready for a moment would replace another task.
     private void awaitReadiness(Id<Task> task, String container, TaskReadiness readiness) {
         BooleanSupplier isRunning = () -> containers
                 .find(container)
@@ -499,6 +523,7 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
+    /// Notifies the agent that a task has become healthy or unhealthy.
     private void onHealthChanged(Id<Task> task, String container, Health.Status health) {
         switch (health) {
             case STARTING -> {}
@@ -518,6 +543,7 @@ public final class TaskExecutor implements AutoCloseable {
         }));
     }
 
+    /// Returns whether a container is running with the health status `starting`.
     private boolean isStarting(String container) {
         return containers
                 .find(container)
@@ -552,6 +578,7 @@ public final class TaskExecutor implements AutoCloseable {
                 stopContainer(task, container, signal, new ContainerHooks(containers).runPreStop(container, grace)));
     }
 
+    /// Stops a task's container, with retries. A missing or stopped container is reported as exited.
     private void stopContainer(Id<Task> task, String container, String signal, Duration grace) {
         try {
             if (!containers.stop(container, signal.isEmpty() ? Optional.empty() : Optional.of(signal), grace)) {
@@ -567,11 +594,13 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
+    /// Releases an exited task's resources, and reports the exit to the agent.
     private void onExited(Id<Task> task, int code, boolean outOfMemory) {
         releaseResources(task);
         agent.accept(fences().toEndEvent(task, new AgentEvent.Exited(task, code, outOfMemory)));
     }
 
+    /// Deletes a task's container, network attachments and secret files, with retries, and notifies the agent.
     private void remove(Id<Task> task, String container) {
         try {
             if (!container.isEmpty()) {
@@ -595,10 +624,12 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
+    /// Returns whether a failure means that the container does not exist.
     private static boolean isMissing(IOException refused) {
         return refused instanceof ContainersException known && known.reason() == ContainersException.Reason.MISSING;
     }
 
+    /// Sleeps for two seconds, and then runs the action on the calling thread.
     private void retryLater(Runnable action) {
         try {
             Thread.sleep(RETRY_PAUSE);
@@ -608,7 +639,7 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Releases an ended task's fence, network attachments and secret files.
+    /// Releases an ended task's network attachments, secret files and split-brain protection.
     private void releaseResources(Id<Task> task) {
         fences().onTaskEnded(task);
         try {
@@ -619,7 +650,7 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Stops executing effects. The containers on this host keep running.
+    /// Stops executing task operations. The containers on this host keep running.
     @Override
     public void close() {
         threads.shutdownNow();

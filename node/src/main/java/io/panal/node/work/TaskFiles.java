@@ -22,7 +22,9 @@ import java.util.Optional;
 ///
 /// @param directory a directory on a tmpfs
 record TaskFiles(Path directory) {
+    /// The default file permissions of a secret or config.
     private static final int DEFAULT_MODE = 0444;
+    /// The permission bits of a file mode, including setuid, setgid and sticky.
     private static final int MODE_MASK = 07777;
 
     /// Writes a task's secrets and configs. Each reference gets a separate file, because two references to one
@@ -43,10 +45,14 @@ record TaskFiles(Path directory) {
         return mounts;
     }
 
+    /// Returns the default file settings of a secret or config: owned by root, and readable by all.
     private static FileTarget defaultTarget(String name) {
         return new FileTarget(name, "", "", DEFAULT_MODE);
     }
 
+    /// Writes the secret or config with this ID, and appends a read-only bind mount to `mounts`.
+    ///
+    /// @param parent the container directory for a relative target
     private void write(List<MountPlan> mounts, Assignment order, String id, FileTarget target, String parent)
             throws IOException {
         Optional<String> content = Optional.ofNullable(order.files().get(id));
@@ -65,6 +71,7 @@ record TaskFiles(Path directory) {
         mounts.add(new MountPlan.Bind(source.toString(), place, true, ""));
     }
 
+    /// Creates a secret or config file with the target's owner and mode, and returns the path.
     private static Path write(byte[] content, FileTarget target, Path path) throws IOException {
         Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.write(path, content);
@@ -74,6 +81,7 @@ record TaskFiles(Path directory) {
         return path;
     }
 
+    /// Parses a numeric UID or GID; an empty string means root.
     private static int parseOwnerId(String text) throws ContainersException {
         try {
             return text.isEmpty() ? 0 : Integer.parseUnsignedInt(text);
@@ -83,6 +91,7 @@ record TaskFiles(Path directory) {
         }
     }
 
+    /// Deletes a task's secret and config files.
     void remove(Id<Task> task) throws IOException {
         FileTrees.delete(directory.resolve(task.value()));
     }

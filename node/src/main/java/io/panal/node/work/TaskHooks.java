@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The hooks are stored in the container's record, and so survive a restart of the daemon.
 final class TaskHooks {
     private final Containers containers;
+    /// Creates the temporary containers of `pre_start` hooks.
     private final ContainerCreation creation;
     /// The container IDs of tasks that were cancelled while the hooks were running.
     private final Set<String> abandoned = ConcurrentHashMap.newKeySet();
@@ -35,6 +36,7 @@ final class TaskHooks {
         this.creation = creation;
     }
 
+    /// Returns the container with this ID if any lifecycle hook is configured.
     private Optional<Container> findContainerWithHooks(String id) {
         return containers.find(id).filter(known -> !ContainerHooks.of(known).equals(Hooks.NONE));
     }
@@ -53,6 +55,7 @@ final class TaskHooks {
         }
     }
 
+    /// Runs a `pre_start` hook in a temporary container, and fails on a nonzero exit code.
     private void runInOwnContainer(ContainerPlan task, Hook hook) throws IOException, InterruptedException {
         ContainerPlan plan = createHookContainer(task, hook);
         try {
@@ -69,6 +72,7 @@ final class TaskHooks {
         }
     }
 
+    /// Fails if the task with this container ID was cancelled during the hooks.
     private void refuseAbandoned(String id) throws ContainersException {
         if (abandoned.contains(id)) {
             throw ContainersException.failure("the task is no longer desired");
@@ -94,11 +98,13 @@ final class TaskHooks {
         return running;
     }
 
-    /// Drops the cancellation mark of a task's container that is being removed.
+    /// Discards the record that a task's `pre_start` hooks were cancelled, because the task's container is being
+    /// removed.
     void onContainerRemoved(String id) {
         abandoned.remove(id);
     }
 
+    /// Creates a `pre_start` hook's container, which shares the task's network and mounts.
     private ContainerPlan createHookContainer(ContainerPlan task, Hook hook) throws IOException {
         String id = ContainerCreation.newId();
         var prepared = new ContainerCreation.Prepared(
@@ -114,6 +120,7 @@ final class TaskHooks {
         return creation.create(request, prepared).container().plan();
     }
 
+    /// Returns a hook container's last output line, for the error message.
     private String lastLogLine(String id) throws IOException {
         var last = new StringBuilder();
         containers.logs(id, new LogQuery(true, true, Optional.empty(), Optional.empty(), 1, false), (_, _, text) -> {
@@ -123,6 +130,7 @@ final class TaskHooks {
         return last.toString().strip();
     }
 
+    /// Decodes a buffer as UTF-8, without consuming the buffer.
     private static String text(ByteBuffer bytes) {
         return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
     }

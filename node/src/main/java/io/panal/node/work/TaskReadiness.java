@@ -34,15 +34,20 @@ import java.util.stream.Collectors;
 /// other tasks could serve. If no other task accepts connections, the task counts as running immediately, unless
 /// the proxy holds requests for the service, or a route's port is changing.
 final class TaskReadiness {
-    /// The longest wait for a task to listen. The program may never listen, so the task then counts as running, as
-    /// in Docker.
+    /// The longest wait for a new task to listen on the service's ports. Afterwards the task counts as running
+    /// anyway, as in Docker, because the program may never listen.
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    /// The initial delay between checks of a new task's listening ports.
     private static final Duration POLL_INTERVAL_MIN = Duration.ofMillis(5);
+    /// The longest delay between checks of a new task's listening ports.
     private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(100);
+    /// The time limit for probing a port of another task of the service.
     private static final int CONNECT_TIMEOUT_MILLIS = 200;
 
+    /// The new task's network namespace, in which the listening sockets are read.
     private final NetworkNamespace namespace;
+    /// The TCP ports on which the task must listen to count as ready.
     private final Set<Integer> ports;
 
     private TaskReadiness(NetworkNamespace namespace, Set<Integer> ports) {
@@ -87,7 +92,8 @@ final class TaskReadiness {
         return new TaskReadiness(namespace, requiredPorts);
     }
 
-    /// Returns the addresses at which one other task of the service may accept connections.
+    /// Returns the socket addresses to probe on another task of the service, to learn on which ports the new task
+    /// should listen.
     static List<InetSocketAddress> siblingAddresses(
             Id<Task> task, Id<Service> service, NetworkOrders orders, Set<Integer> exposed) {
         List<InetSocketAddress> inside = new ArrayList<>();
@@ -114,6 +120,7 @@ final class TaskReadiness {
         return inside;
     }
 
+    /// Returns whether an address lies in a subnet of the ingress network.
     private static boolean isInIngress(InetSocketAddress place, NetworkOrders orders) {
         return orders.overlays().stream()
                 .filter(Overlay::ingress)
@@ -121,6 +128,7 @@ final class TaskReadiness {
                 .anyMatch(subnet -> Cidr.of(subnet.subnet()).contains(place.getAddress()));
     }
 
+    /// Returns a service's TCP container ports behind published ports, HTTP routes and authentication checks.
     private static Set<Integer> tcpTargetPorts(BalancedService service) {
         Set<Integer> ports = new HashSet<>(service.authPorts());
         service.ports().stream()

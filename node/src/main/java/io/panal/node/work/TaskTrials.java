@@ -31,25 +31,32 @@ import java.util.TreeSet;
 /// Runs trial containers to verify backups: the services' containers run as tasks would, but in private networks
 /// and on restored data.
 public record TaskTrials(ContainerServices host, ImageSource images, TaskDirectories here) implements BackupTrials {
-    /// The grace period for stopping a trial container. A database that has just loaded a dump has much to write.
+    /// The grace period for stopping a container that verifies a restored backup. The period is long because a
+    /// database that has just loaded a dump has much to write.
     private static final Duration STOP_GRACE = Duration.ofMinutes(1);
 
+    /// Prepares private networks for running these services on restored data, to verify a backup.
     @Override
     public OpenTrial open(List<Assignment> services) {
         return new Trial(new TrialNetworks(services));
     }
 
-    /// The containers, networks and secret files of one backup trial, which are removed on close.
+    /// The containers, networks and secret files that verify a restored backup. All are removed on close.
     private final class Trial implements OpenTrial {
+        /// The start of the backup verification, for detecting later writes to volumes.
         private final Instant startedAt = Instant.now();
+        /// The IDs of the containers created to verify the backup.
         private final List<String> ids = new ArrayList<>();
-        /// The mount targets that have no restored data, and get a substitute volume.
+        /// The container paths at which a backup test mounts a placeholder volume, because no data was
+        /// restored for these paths.
         private final Set<String> substitutedTargets = new TreeSet<>();
 
-        /// The trial's secrets and configs. If the daemon is killed, the next daemon clears the directory.
+        /// The secrets and configs of the containers that verify a backup. If the daemon is killed, the next
+        /// daemon clears the directory.
         private final TaskFiles files =
                 new TaskFiles(here.run().resolve("backups").resolve(ContainerCreation.newId()));
 
+        /// The private networks of the containers that verify the backup.
         private final TrialNetworks networks;
 
         Trial(TrialNetworks networks) {

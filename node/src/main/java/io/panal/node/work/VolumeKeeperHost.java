@@ -18,8 +18,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// Gives the [VolumeKeeper], which maintains pinned volumes, access to this host's containers, images and transfer
-/// port.
+/// Gives the [VolumeKeeper] access to this host's containers, images and transfer port. The keeper manages the
+/// service volumes that are bound to this node.
 public record VolumeKeeperHost(
         Volumes volumes, ContainerServices host, SharedImages shared, ImageSource images, Path execRoot)
         implements KeeperHost {

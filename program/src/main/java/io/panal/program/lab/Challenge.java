@@ -18,22 +18,32 @@ import java.util.function.Predicate;
 ///
 /// Each step runs the command that a student would type, in a shell with the docker client.
 final class Challenge {
+    /// The address at which every lab node reaches the exercise's registry service.
     private static final String REGISTRY = "127.0.0.1:5000";
+    /// The name of the backend service in the lab's example stack.
     private static final String BACKEND = "challenge_backend";
+    /// The hostname under which the lab's example stack is served over HTTPS.
     private static final String ROUTE_HOSTNAME = "greetings.test";
+    /// The published HTTP port of the lab's example stack.
     private static final int PORT = 8080;
     /// The number of lines printed from the end of a command's output. Some clients print advice first.
     private static final int OUTPUT_TAIL_LINES = 8;
+    /// The responses expected from the lab's example application, by language code.
     private static final Map<String, String> GREETINGS = new TreeMap<>(
             Map.of("de", "Hallo, Welt!", "en", "Hello, world!", "es", "¡Hola, mundo!", "fr", "Bonjour, le monde !"));
+    /// The longest wait for each expected state in the lab exercise.
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
-    /// The interval between polls, which is long because each poll starts programs that take CPU time from the
-    /// awaited tasks.
+    /// The time between status checks while the lab exercise waits for tasks. The interval is long because each
+    /// check starts programs that compete with the tasks for CPU time.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+    /// The teaching lab's directories, network and options.
     private final LabSettings site;
+    /// Prints the exercise's steps and commands for the student.
     private final Console console;
+    /// The example application's source directory, in which the commands run.
     private final Path directory;
+    /// The variables that point the docker client at the lab's first manager.
     private final Map<String, String> environment;
 
     private Challenge(LabSettings site, Path directory, String manager) {
@@ -68,6 +78,9 @@ final class Challenge {
         return new Challenge(site, directory, address).run(address);
     }
 
+    /// Builds, deploys, scales and updates the lab's example stack, and returns the exit code.
+    ///
+    /// @param address the first manager's IP address
     private int run(String address) throws CommandFailure {
         console.println("");
         console.println(
@@ -101,6 +114,7 @@ final class Challenge {
         return 0;
     }
 
+    /// Creates a registry service in the lab's swarm if missing, and waits until the service runs.
     private void startRegistry() throws CommandFailure {
         console.beginStep("8. Start a registry for your images, as a service");
         if (outputOf("docker service ls --quiet --filter name=registry").isBlank()) {
@@ -113,6 +127,7 @@ final class Challenge {
         console.endStep("every node reaches it at " + REGISTRY);
     }
 
+    /// Builds and pushes a version of the example backend image, and for version 1 the frontend too.
     private void buildAndPush(int version) throws CommandFailure {
         if (version == 1) {
             console.beginStep("9. Build and push");
@@ -147,6 +162,7 @@ final class Challenge {
         }
     }
 
+    /// Kills a worker machine, verifies that the example stack recovers, and restarts the machine.
     private void killWorkerAndVerify(String address) throws CommandFailure {
         console.beginStep("13. Cut a machine's power");
         String registry = outputOf("docker service ps --filter desired-state=running --format '{{.Node}}' registry")
@@ -182,6 +198,7 @@ final class Challenge {
         console.printIndented(greeting);
     }
 
+    /// Prints and runs a shell command, and shows the end of the output. Fails on a nonzero exit code.
     private void runAndPrint(String line) throws CommandFailure {
         console.printCommand(line);
         LabCommands.CommandResult result = runShell(line);
@@ -194,6 +211,7 @@ final class Challenge {
                 .forEach(console::printIndented);
     }
 
+    /// Runs a shell command silently and returns the output. Fails on a nonzero exit code.
     private String outputOf(String line) throws CommandFailure {
         return LabCommands.requireSuccess(runShell(line), line);
     }
@@ -216,6 +234,7 @@ final class Challenge {
         }
     }
 
+    /// Runs a command with `sh -c`, with the docker client pointed at the lab's first manager.
     private LabCommands.CommandResult runShell(String line) throws CommandFailure {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", line)
                 .directory(directory.toFile())

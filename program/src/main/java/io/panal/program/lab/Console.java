@@ -8,12 +8,17 @@ import java.util.Locale;
 final class Console {
     private static final String BOLD = "\u001b[1m";
     private static final String DIM = "\u001b[2m";
+    /// The ANSI escape sequence that resets the text style.
     private static final String PLAIN = "\u001b[0m";
 
     private final PrintStream out;
+    /// Enables ANSI styles if the output is a terminal.
     private final boolean terminal;
+    /// Suppresses all output if true, as with `--quiet`.
     private final boolean quiet;
+    /// Measures the total run time of the lab command.
     private final Stopwatch begin = Stopwatch.start();
+    /// Measures the duration of the current lab step.
     private Stopwatch step = begin;
 
     Console(PrintStream out, boolean terminal, boolean quiet) {
@@ -22,6 +27,7 @@ final class Console {
         this.quiet = quiet;
     }
 
+    /// Prints the heading of a lab step, and restarts the step's timer.
     void beginStep(String title) {
         step = Stopwatch.start();
         println("");
@@ -37,14 +43,17 @@ final class Console {
         text.lines().forEach(line -> println("    " + line));
     }
 
+    /// Prints a lab step's outcome and duration.
     void endStep(String outcome) {
         printIndented("%s (%s)".formatted(outcome, seconds(step)));
     }
 
+    /// Returns the lab command's run time so far, such as `12.3 s`.
     String formatTotalTime() {
         return seconds(begin);
     }
 
+    /// Formats the elapsed time, such as `12.3 s`.
     private static String seconds(Stopwatch since) {
         return String.format(Locale.ROOT, "%.1f s", since.elapsed().toMillis() / 1000.0);
     }

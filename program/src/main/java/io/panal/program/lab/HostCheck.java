@@ -13,11 +13,15 @@ import java.util.stream.Stream;
 /// each missing part.
 final class HostCheck {
     private static final Path CGROUP = Path.of("/sys/fs/cgroup");
+    /// The cgroup controllers that the lab's machines require.
     private static final List<String> CONTROLLERS = List.of("cpu", "memory", "pids");
+    /// The programs that must be installed to run the lab.
     private static final List<String> COMMANDS = List.of("containerd", "runc", "nft", "ip", "mount", "nsenter");
 
     private HostCheck() {}
 
+    /// Fails with installation advice unless this host has root access, cgroups and the programs that the lab
+    /// needs.
     static void require() throws CommandFailure, IOException {
         if (!"root".equals(System.getProperty("user.name"))) {
             throw CommandFailure.because("the lab creates namespaces, which only root may do: sudo ./panal lab");

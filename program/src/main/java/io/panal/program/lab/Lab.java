@@ -17,14 +17,22 @@ import java.util.stream.Stream;
 /// Creates, shows and removes the lab's six machines, swarm and nginx service. Each step first checks the existing
 /// state, so a second run is fast and completes an interrupted run.
 final class Lab {
+    /// The name of the lab's demo service.
     static final String SERVICE = "nginx_server";
+    /// The published port of the lab's nginx service.
     static final int PORT = 8000;
+    /// The number of tasks to which the lab scales the nginx service.
     static final int REPLICAS = 10;
+    /// The advice printed when the lab's setup is incomplete.
     private static final String RESUME_HINT = "panal lab continues from here, panal lab rm removes the lab.";
 
+    /// The teaching lab's directories, network and options.
     private final LabSettings site;
+    /// Prints the lab's steps and commands for the student.
     private final Console console;
+    /// The IP addresses of the lab's machines, by machine name.
     private final Map<String, String> addresses = new TreeMap<>();
+    /// Indicates that the setup has ended, so that the shutdown hook reports no interruption.
     private volatile boolean isFinished;
 
     Lab(LabSettings site) {
@@ -32,6 +40,7 @@ final class Lab {
         this.console = new Console(site.session().out(), site.session().isTerminal(), site.quiet());
     }
 
+    /// Sets up the six-node demo swarm with nginx, skipping finished steps, and returns the exit code.
     int create() throws CommandFailure, IOException {
         console.println("Panal's lab: 3 managers and 3 workers on this host, joined into a swarm that serves nginx.");
         HostCheck.require();
@@ -48,12 +57,14 @@ final class Lab {
         return 0;
     }
 
+    /// Prints how to resume if the process is interrupted during the setup.
     private void onShutdown() {
         if (!isFinished) {
             site.session().err().println("\nInterrupted: " + RESUME_HINT);
         }
     }
 
+    /// Creates the lab's machines, swarm and nginx service, and verifies the published port.
     private void runAllSteps() throws CommandFailure, IOException {
         makeMachines();
         String image = provideImage();
@@ -67,6 +78,7 @@ final class Lab {
         printNextSteps();
     }
 
+    /// Creates or starts the lab's six machines, and waits for the daemons.
     private void makeMachines() throws CommandFailure {
         console.beginStep("1. Create six machines");
         List<String> missing = new ArrayList<>();
@@ -113,6 +125,7 @@ final class Lab {
                         LabSettings.machines().size() - missing.size() - stopped.size()));
     }
 
+    /// Starts the lab's registry mirror, waits until nginx is available, and returns the image name.
     private String provideImage() throws CommandFailure, IOException {
         console.beginStep("2. Get the image nginx");
         boolean _ = new RegistryProcess(site).start();
@@ -127,14 +140,17 @@ final class Lab {
         return dockerOn(LabSettings.MANAGERS.getFirst(), words);
     }
 
+    /// Runs a docker command against the named lab machine.
     private LabCommands.CommandResult dockerOn(String machine, String... words) {
         return LabCommands.docker(site, machine, addresses.getOrDefault(machine, ""), words);
     }
 
+    /// Returns the IP address of the lab's first manager.
     private String firstAddress() {
         return addresses.getOrDefault(LabSettings.MANAGERS.getFirst(), "");
     }
 
+    /// Reads a machine's `LocalNodeState` from `docker info`.
     private LabCommands.CommandResult querySwarmState(String machine) {
         return dockerOn(machine, "info", "--format", "{{.Swarm.LocalNodeState}}");
     }
@@ -144,6 +160,7 @@ final class Lab {
         return result.isSuccess() && result.output().strip().equals("active");
     }
 
+    /// Runs `swarm init` on the first manager, or joins that machine to the other managers' existing swarm.
     private void makeSwarm() throws CommandFailure {
         console.beginStep("3. Create the swarm on the first manager");
         console.printCommand("eval $(panal machine env %s)".formatted(LabSettings.MANAGERS.getFirst()));
@@ -173,6 +190,7 @@ final class Lab {
         console.endStep("made");
     }
 
+    /// Joins the machines to the lab's swarm as `manager` or `worker`, skipping existing members.
     private void joinAll(List<String> machines, String role) throws CommandFailure {
         console.beginStep("%s. Join the %ss".formatted(role.equals("manager") ? "4" : "5", role));
         console.printCommand("docker swarm join-token %s".formatted(role));
@@ -196,6 +214,7 @@ final class Lab {
                 "%d joined, %d already in the swarm".formatted(outside.size(), machines.size() - outside.size()));
     }
 
+    /// Runs `docker swarm join` on the named machine.
     private LabCommands.CommandResult join(String name, String token) {
         return dockerOn(name, "swarm", "join", "--token", token, firstAddress() + ":2377");
     }
@@ -226,6 +245,7 @@ final class Lab {
         }
     }
 
+    /// Creates the lab's nginx service if missing, and waits for the first task.
     private void createService(String image) throws CommandFailure {
         console.beginStep("6. Create the service: nginx on port " + PORT);
         console.printCommand("docker service create --name %s --publish %d:80 %s".formatted(SERVICE, PORT, image));
@@ -241,6 +261,7 @@ final class Lab {
         console.endStep("its first task is running");
     }
 
+    /// Scales the lab's nginx service to ten replicas, and waits until all run.
     private void scale() throws CommandFailure {
         console.beginStep("7. Scale it to " + REPLICAS);
         console.printCommand("docker service scale %s=%d".formatted(SERVICE, REPLICAS));
@@ -274,6 +295,7 @@ final class Lab {
         console.println("");
     }
 
+    /// Prints the lab's machines, nodes and services, and returns the exit code.
     int printStatus() throws CommandFailure {
         site.session()
                 .out()
@@ -305,6 +327,7 @@ final class Lab {
         return 1;
     }
 
+    /// Deletes the lab's machines, registry and working directory, and returns the exit code.
     int remove() throws CommandFailure, IOException {
         console.beginStep("Removing the lab");
         List<String> existing = LabCommands.requireSuccess(

@@ -10,6 +10,7 @@ import java.util.List;
 
 /// Implements `panal lab`, with the subcommands `challenge`, `stop`, `start`, `status` and `rm`.
 public final class LabCommand implements Subcommand.Action {
+    /// The help text that also declares the flags of `panal lab`.
     private static final String OPTIONS = """
             --cidr string   Network of the machines, given as this host's address in it (default "192.168.66.1/24")
             --cpus string   Number of CPUs for each machine (default: all)

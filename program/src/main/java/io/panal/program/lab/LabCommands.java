@@ -15,6 +15,7 @@ import java.util.TreeMap;
 
 /// Runs Panal's CLI commands inside this process for the lab, on this host or against a machine's daemon.
 final class LabCommands {
+    /// The subcommands that the lab's in-process CLI needs besides the docker commands.
     private static final List<Subcommand> EXTRA_COMMANDS = List.of(MachineCommand.command());
 
     /// The result of a finished command.
@@ -63,6 +64,7 @@ final class LabCommands {
         return result.output();
     }
 
+    /// Runs a `panal` command in this process with extra environment variables, and captures the output.
     private static CommandResult run(LabSettings site, List<String> words, Map<String, String> environment) {
         Map<String, String> all = new TreeMap<>(System.getenv());
         all.put("PANAL_HOME", site.home().toString());

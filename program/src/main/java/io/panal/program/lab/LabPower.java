@@ -10,11 +10,13 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Stops and starts the lab's machines, without changing the swarm or the services.
 record LabPower(LabSettings site) {
+    /// The time without a change in `node ls` after which `panal lab start` fails.
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
     /// The interval between polls of `node ls`. Each poll costs a TLS handshake on both sides, on CPUs that the
     /// machines need.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
+    /// Stops the lab's machines and registry, and returns the exit code.
     int stop() throws CommandFailure {
         List<String> running = machinesInState("Running");
         if (!running.isEmpty()) {
@@ -56,6 +58,8 @@ record LabPower(LabSettings site) {
         return 0;
     }
 
+    /// Returns the names of the lab machines that are `Running` or `Stopped`, as requested. Fails if a machine is
+    /// missing.
     private List<String> machinesInState(String state) throws CommandFailure {
         List<String> found = new ArrayList<>();
         for (String name : LabSettings.machines()) {

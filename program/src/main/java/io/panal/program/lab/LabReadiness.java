@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 /// Waits until a machine's daemon responds with a swarm state other than `pending`. A machine that was just
 /// created or started, perhaps by an interrupted run of the lab, may need some time.
 record LabReadiness(Supplier<LabCommands.CommandResult> swarmStateQuery) {
+    /// The longest wait for a lab machine's daemon to respond.
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -33,6 +34,7 @@ record LabReadiness(Supplier<LabCommands.CommandResult> swarmStateQuery) {
         }
     }
 
+    /// Returns whether `docker info` succeeded with a swarm state other than `pending`.
     private static boolean isSettled(LabCommands.CommandResult result) {
         return result.isSuccess() && !result.output().strip().equals("pending");
     }

@@ -17,18 +17,23 @@ import java.util.stream.Stream;
 /// @param cidr the machines' network, written as this host's address in that network
 /// @param options the options of `panal machine create`
 record LabSettings(Path home, Path storage, String cidr, List<String> options, boolean quiet, Session session) {
+    /// The names of the lab's three manager machines.
     static final List<String> MANAGERS = IntStream.rangeClosed(1, 3)
             .mapToObj(i -> "docker-swarm-manager-" + i)
             .toList();
+    /// The names of the lab's three worker machines.
     static final List<String> WORKERS = IntStream.rangeClosed(1, 3)
             .mapToObj(i -> "docker-swarm-worker-" + i)
             .toList();
     static final int REGISTRY_PORT = 5000;
     /// The directory of the images built from Debian's packages, which outlives the lab.
     static final Path CACHE = Path.of("/var/cache/panal/images");
+    /// The directory of the lab's machines unless `--storage-path` or `MACHINE_STORAGE_PATH` is set.
     static final String DEFAULT_STORAGE = "/var/lib/panal-machines";
+    /// The default network of the lab's machines, written as this host's address in that network.
     static final String DEFAULT_CIDR = "192.168.66.1/24";
 
+    /// Reads the lab's settings from the flags, the environment and any existing machines.
     static LabSettings of(Arguments arguments, Session session) throws CommandFailure {
         String home = session.variable("PANAL_HOME");
         if (home.isEmpty()) {
@@ -67,6 +72,7 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
         return this;
     }
 
+    /// Returns the names of all six lab machines, managers first.
     static List<String> machines() {
         return Stream.concat(MANAGERS.stream(), WORKERS.stream()).toList();
     }
@@ -77,6 +83,7 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
         return slash < 0 ? cidr : cidr.substring(0, slash);
     }
 
+    /// Returns the `host:port` of the lab's registry mirror.
     String registry() {
         return address() + ":" + REGISTRY_PORT;
     }

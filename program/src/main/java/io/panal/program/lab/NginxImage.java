@@ -17,8 +17,11 @@ import java.util.function.Consumer;
 /// packages if no public registry responds.
 record NginxImage(LabSettings site) {
     private static final String NAME = "nginx";
+    /// The manifest annotation that reveals an image built locally from Debian's packages.
     private static final String DESCRIPTION_ANNOTATION = "org.opencontainers.image.description";
+    /// The longest wait for the lab's mirror to download or build nginx.
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    /// The time between "still waiting" messages while the image is prepared.
     private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(20);
 
     /// Waits until the lab's mirror has the nginx image.
@@ -41,6 +44,7 @@ record NginxImage(LabSettings site) {
         }
     }
 
+    /// Requests the nginx manifest, and retries while the mirror still prepares the image.
     private static Manifest awaitManifest(Repository mirror, Consumer<String> progress) throws IOException {
         Stopwatch waited = Stopwatch.start();
         for (int reminders = 0; ; ) {

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 /// The launcher runs this program on the CPU core that is idle while the class caches are built. After a failure,
 /// the lab's own step retries and reports the reason.
 public final class OfflineImage {
+    /// The wait after which Docker Hub counts as unreachable.
     private static final int REGISTRY_TIMEOUT_SECONDS = 5;
 
     private OfflineImage() {}
@@ -30,6 +31,7 @@ public final class OfflineImage {
         }
     }
 
+    /// Returns whether Docker Hub cannot be reached within five seconds.
     private static boolean isOffline() throws InterruptedException {
         var lookup = new FutureTask<>(() -> {
             try (RegistryClient client = new RegistryClient("panal-lab")) {

@@ -11,8 +11,10 @@ import java.util.Map;
 /// Requests the nginx page from every machine's address, to show that the published port works wherever the tasks
 /// run.
 record PageRequests(LabSettings site, Map<String, String> addresses, Console console) {
+    /// The connect and read timeout for fetching the lab's nginx page.
     private static final int TIMEOUT_MILLIS = 10_000;
 
+    /// Requests the nginx page from every lab machine, and prints the results.
     void fetchAll() throws CommandFailure {
         console.beginStep("8. Request the page from all six addresses");
         for (String machine : LabSettings.machines()) {
@@ -34,6 +36,7 @@ record PageRequests(LabSettings site, Map<String, String> addresses, Console con
         console.endStep("every address serves the same page");
     }
 
+    /// Requests a web page, and returns the status code with the page's title.
     private static String fetch(String url) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url).toURL().openConnection();

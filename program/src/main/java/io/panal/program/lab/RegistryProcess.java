@@ -29,7 +29,9 @@ import java.util.stream.Stream;
 /// Starts and stops the lab's image registry: a background process on this host that outlives the `panal lab`
 /// command.
 record RegistryProcess(LabSettings site) {
+    /// The time without process activity after which the lab registry's start counts as failed.
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(20);
+    /// The pause between checks whether the lab's registry listens.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
 
@@ -118,6 +120,7 @@ record RegistryProcess(LabSettings site) {
         }
     }
 
+    /// Terminates the lab's registry process, forcibly after five seconds.
     void stop() {
         Optional<ProcessHandle> running = findProcess();
         if (running.isPresent()) {
@@ -132,10 +135,12 @@ record RegistryProcess(LabSettings site) {
         }
     }
 
+    /// Returns the `panal` arguments that run the lab's registry.
     private List<String> arguments() {
         return List.of("lab", "registry", site.registry(), directory());
     }
 
+    /// Returns the storage directory of the lab's registry.
     private String directory() {
         return site.directory().resolve("registry").toString();
     }

@@ -8,6 +8,7 @@ import java.util.function.Function;
 
 /// Waits until a lab service has the desired number of running tasks.
 record TaskWait(Function<String[], LabCommands.CommandResult> docker) {
+    /// The time without a change in the replica count after which the wait fails.
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
     /// The interval between polls of `service ls`. Each poll costs a TLS handshake on both sides, on CPUs that the
     /// machines need.

@@ -5,26 +5,44 @@ import java.util.Locale;
 
 /// The checks of the self-test, in the order of the report. Prerequisites come before the checks that need these.
 enum Check {
+    /// Tests that the daemon and containerd start.
     DAEMON("the daemon and its containerd start"),
+    /// Tests importing an image and running a container.
     RUN("an image is imported, and a container runs"),
+    /// Tests `docker exec`, including output and exit code.
     EXEC("a command runs in a container"),
+    /// Tests building a Dockerfile with `COPY` and `RUN`.
     BUILD("a Dockerfile with COPY and RUN is built"),
+    /// Tests that a new volume is populated from the image.
     VOLUME("a new volume is filled from the image"),
+    /// Tests `docker cp` in both directions, and `docker export`.
     COPY("files are copied in and out, and exported"),
+    /// Tests that the kernel kills a container at the memory limit.
     MEMORY("the kernel kills at the memory limit"),
+    /// Tests pausing and resuming a container.
     PAUSE("a container is paused and resumed"),
+    /// Tests that a worker can join a manager.
     SWARM("a worker joins a manager"),
+    /// Tests DNS and connectivity between nodes on an overlay network.
     OVERLAY("a name leads to a task on the other node"),
+    /// Tests that a published port responds on both nodes.
     PORT("a published port responds on both nodes"),
+    /// Tests the replication of a volume to another node.
     STANDBY("a volume is copied to its standby"),
+    /// Tests a volume backup and restore with restic.
     RESTIC("a volume is backed up and restored"),
+    /// Tests that HAProxy serves a service over HTTPS.
     HAPROXY("a route serves HTTPS with its certificate"),
+    /// Tests that a floating IP address responds.
     KEEPALIVED("a moving address responds"),
+    /// Tests the split-brain protection: a task is cut off and killed when the leader's lease expires.
     FENCE("an expired lease cuts off and kills its task");
 
+    /// The format of the advice for loading missing kernel modules.
     private static final String MISSING_MODULES_REMEDY =
             "load the kernel's modules: modprobe -a %s; on Ubuntu, install linux-modules-extra-$(uname -r) first";
 
+    /// The sentence that the self-test prints when the check passes.
     private final String description;
 
     Check(String description) {
@@ -56,7 +74,8 @@ enum Check {
         };
     }
 
-    /// Returns whether the check is named after a program, and is skipped on a server without that program.
+    /// Returns whether this self-test check needs an external program: restic, HAProxy or keepalived. The check is
+    /// skipped on a server without the program.
     boolean needsProgram() {
         return this == RESTIC || this == HAPROXY || this == KEEPALIVED;
     }

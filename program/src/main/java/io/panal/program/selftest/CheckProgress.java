@@ -8,9 +8,13 @@ import java.time.Duration;
 /// timeout.
 final class CheckProgress {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    /// The default description of what a self-test check was waiting for, shown in the timeout message if no
+    /// specific condition was being polled.
     private static final String DEFAULT_STEP = "a response of the daemon";
 
+    /// The self-test's temporary nodes, whose exit aborts a wait.
     private final TestCluster cluster;
+    /// The description of the awaited condition, for the timeout message.
     private volatile String step = DEFAULT_STEP;
 
     CheckProgress(TestCluster cluster) {
@@ -39,6 +43,7 @@ final class CheckProgress {
         step = DEFAULT_STEP;
     }
 
+    /// Tests a condition once. An I/O failure counts as false, and is kept for the timeout message.
     private boolean evaluate(String subject, Condition condition) {
         try {
             return condition.holds();

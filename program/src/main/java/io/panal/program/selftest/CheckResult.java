@@ -23,6 +23,9 @@ record CheckResult(Check check, Status status, Duration duration, String detail,
         return new CheckResult(check, Status.FAILED, duration, reason, check.remedy());
     }
 
+    /// Returns the failure of a check that timed out.
+    ///
+    /// @param step the condition that the check was waiting for
     static CheckResult ofTimeout(Check check, Duration timeout, String step) {
         String reason = "timed out after %s while waiting for %s".formatted(Durations.format(timeout.toNanos()), step);
         String remedy = "on a slow or busy server, raise --timeout; otherwise " + check.remedy();

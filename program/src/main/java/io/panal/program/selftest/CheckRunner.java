@@ -15,8 +15,11 @@ import java.util.concurrent.TimeoutException;
 
 /// Runs the self-test's checks in parallel, each as soon as the prerequisites have passed.
 final class CheckRunner {
+    /// The temporary nodes on which the self-test runs.
     private final TestCluster cluster;
+    /// The time limit of each self-test check.
     private final Duration timeout;
+    /// The pending or completed outcome of each selected check.
     private final Map<Check, FutureTask<CheckResult>> results = new EnumMap<>(Check.class);
 
     /// Prepares the checks, without starting any.
@@ -47,6 +50,7 @@ final class CheckRunner {
         }
     }
 
+    /// Runs a self-test check after the prerequisites have passed, or else skips the check.
     private CheckResult runWhenReady(Check check) throws InterruptedException {
         if (check.needsProgram() && TestCluster.findProgram(check.label()).isEmpty()) {
             return CheckResult.ofSkip(check, check.label() + " is not installed");
@@ -86,6 +90,7 @@ final class CheckRunner {
         }
     }
 
+    /// Returns a failed check's reason for the self-test report.
     private static String describe(ExecutionException failure) {
         return switch (failure.getCause()) {
             case NoSuchFileException missing -> missing.getFile() + " does not exist";
@@ -94,6 +99,7 @@ final class CheckRunner {
         };
     }
 
+    /// Executes a self-test check, and throws on failure.
     private void run(Check check, CheckProgress progress) throws IOException {
         var containers = new ContainerChecks(cluster.manager(), progress);
         var swarm = new SwarmChecks(cluster, progress);

@@ -19,12 +19,14 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
     /// The name of the container that [#checkRun] leaves running for later checks.
     private static final String IDLE_CONTAINER = "idle";
 
+    /// The memory limit of the container in the OOM kill test.
     private static final long MEMORY_LIMIT_BYTES = 32L << 20;
     private static final long EXIT_CODE_OF_SIGKILL = 137;
     /// The time for which a paused container is watched for writes. A running probe writes five times in this
     /// period.
     private static final Duration PAUSE_LENGTH = Duration.ofMillis(250);
 
+    /// Imports the test image, and verifies that a container runs and writes to a volume.
     void checkRun() throws IOException {
         node.upload("/images/create?fromSrc=-&repo=" + ProbeImage.NAME, ProbeImage.packRoot());
         Path ticks = startTicking(IDLE_CONTAINER, "bridge");
@@ -38,6 +40,7 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
         return node.volumes().resolve(name).resolve("_data/ticks");
     }
 
+    /// Verifies that `docker exec` returns a command's output and exit code.
     void checkExec() throws IOException {
         expectFile(IDLE_CONTAINER, "/data/seed");
         CheckProgress.expect(
@@ -46,6 +49,7 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
                 node.execute(IDLE_CONTAINER, "exit 7").exitCode());
     }
 
+    /// Builds a Dockerfile with `COPY` and `RUN`, and verifies the resulting files.
     void checkBuild() throws IOException {
         String dockerfile = """
                 FROM %s
@@ -59,12 +63,14 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
         expectFile(container, "/written");
     }
 
+    /// Verifies that a new volume is populated with the image's files.
     void checkVolume() throws IOException {
         node.startContainer("filled", ProbeImage.NAME, Map.of("Binds", List.of("filled:/data")), "exit 0");
         String content = Files.readString(node.volumes().resolve("filled/_data/seed"));
         CheckProgress.expect("the image's file in the volume", ProbeImage.CONTENT, content);
     }
 
+    /// Verifies `docker cp` in both directions, and `docker export`.
     void checkCopy() throws IOException {
         String container = "/containers/" + IDLE_CONTAINER;
         byte[] archive = ProbeImage.pack(Map.of("uploaded", ProbeImage.CONTENT.getBytes(UTF_8)));
@@ -86,6 +92,7 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
                 () -> node.get(container + "/json").isTrue("State.OOMKilled"));
     }
 
+    /// Verifies that a paused container stops writing, and continues after unpause.
     void checkPause() throws IOException {
         Path ticks = startTicking("paused", "none");
         progress.await("the container to write", () -> Files.size(ticks) > 0);
@@ -97,11 +104,13 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
         progress.await("the container to write again", () -> Files.size(ticks) > sizeAtPause);
     }
 
+    /// Fails unless a file in the container has the self-test's marker content.
     private void expectFile(String container, String path) throws IOException {
         String content = node.execute(container, "read " + path).output();
         CheckProgress.expect("the container's file " + path, ProbeImage.CONTENT, content);
     }
 
+    /// Fails unless a tar archive has the named file with the self-test's marker content.
     private static void expectEntry(byte[] archive, String name) throws IOException {
         var tar = new TarReader(new ByteArrayInputStream(archive));
         for (Optional<TarEntry> entry = tar.next(); entry.isPresent(); entry = tar.next()) {

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 
 /// Builds the self-test's image without a registry, from the server's Perl, which every Debian and Ubuntu has.
 final class ProbeImage {
+    /// The repository name of the self-test's container image.
     static final String NAME = "selftest";
     /// The content of the image's file `/data/seed`, and of all other files and pages that the checks compare.
     static final String CONTENT = "panal-" + UUID.randomUUID();
@@ -28,6 +29,7 @@ final class ProbeImage {
     /// The preferred Perl binary, because a version manager may have put a wrapper script on the search path.
     private static final Path SYSTEM_PERL = Path.of("/usr/bin/perl");
 
+    /// Extracts a shared library's path from the output of `ldd`.
     private static final Pattern LDD_LIBRARY_PATH = Pattern.compile("(/\\S+) \\(0x");
 
     private ProbeImage() {}

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 /// Implements `panal selftest`. The exit code is 0 only if no check has failed and nothing is left behind.
 public final class SelfTestCommand implements Subcommand.Action {
+    /// The description in `panal selftest --help`.
     private static final String SUMMARY = """
             Prove that this server can run Panal, on a temporary swarm beside its services
 
@@ -35,14 +36,17 @@ public final class SelfTestCommand implements Subcommand.Action {
               sudo panal selftest
               sudo panal selftest --directory /mnt/new-disk volume standby
               sudo panal selftest --format json""";
+    /// The help text that also declares the flags of `panal selftest`.
     private static final String OPTIONS = """
             --directory string   Directory whose file system is tested (default: the daemon's data root)
             --format string   "table" or "json" (default "table")
             --timeout duration   Time limit of each check (default 1m)
             """;
+    /// The number of daemon warnings shown per node after a failed self-test.
     private static final int LOG_LINES_MAX = 8;
     private static final int INTERRUPTED_EXIT_CODE = 130;
 
+    /// The self-test's temporary nodes, which the shutdown hook removes; empty before the start.
     private Optional<TestCluster> running = Optional.empty();
 
     private SelfTestCommand() {}
@@ -79,6 +83,7 @@ public final class SelfTestCommand implements Subcommand.Action {
         return report.hasPassed() ? 0 : 1;
     }
 
+    /// Returns the number of temporary nodes that the selected checks need.
     private static int countNodes(Set<Check> checks) {
         return checks.contains(Check.SWARM) ? 2 : 1;
     }
@@ -118,6 +123,7 @@ public final class SelfTestCommand implements Subcommand.Action {
         }
     }
 
+    /// Runs the selected checks and fills the report, adding the daemons' warnings after a failure.
     private static void runChecks(TestCluster cluster, Set<Check> checks, Duration timeout, SelfTestReport report)
             throws IOException, CommandFailure {
         var runner = new CheckRunner(cluster, checks, timeout);
@@ -139,6 +145,7 @@ public final class SelfTestCommand implements Subcommand.Action {
         }
     }
 
+    /// Removes the self-test's temporary nodes when the process is interrupted.
     private synchronized void closeAtSignal(Session session) {
         if (running.isEmpty()) {
             return;

@@ -17,13 +17,18 @@ import java.util.stream.Stream;
 
 /// Prints the results of the self-test: a table row by row, or one JSON object at the end.
 final class SelfTestReport {
+    /// The layout of a table row: check, status, time and detail.
     private static final String ROW_FORMAT = "%-13s%-10s%6s   %s%n";
 
     private final PrintStream out;
+    /// Selects a JSON report at the end, instead of a live table.
     private final boolean isJson;
+    /// The tested host's Panal version, kernel, architecture, cgroup version and file system.
     private final JsonObject server;
+    /// Measures the duration of the whole self-test.
     private final Stopwatch stopwatch = Stopwatch.start();
     private final List<CheckResult> results = new ArrayList<>();
+    /// The warnings from the test daemons' logs, each prefixed with the node's name.
     private final List<String> warnings = new ArrayList<>();
 
     /// Creates a report, and reads the server's kernel, architecture, cgroup version and file system type.
@@ -56,6 +61,7 @@ final class SelfTestReport {
         }
     }
 
+    /// Records a check's result, and prints a table row unless the format is JSON.
     void add(CheckResult result) {
         results.add(result);
         if (isJson) {
@@ -126,6 +132,7 @@ final class SelfTestReport {
         return results.stream().filter(result -> result.status() == status).count();
     }
 
+    /// Returns a check's status in lower case, for the report.
     private static String label(CheckResult.Status status) {
         return status.name().toLowerCase(Locale.ROOT);
     }

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 
 /// Rejects a self-test that cannot start, or that would take memory or disk space from running services.
 final class ServerRequirements {
+    /// The free memory that the self-test needs per temporary node.
     private static final long NODE_MEMORY_MEBIBYTES = 300;
+    /// The free disk space that the self-test needs.
     private static final long DISK_MEBIBYTES = 256;
 
     private ServerRequirements() {}
@@ -29,6 +31,7 @@ final class ServerRequirements {
                 .orElseThrow(() -> new IOException("the self-test needs %1$s: apt-get install %1$s".formatted(name)));
     }
 
+    /// Fails unless the host has enough free memory for the self-test's temporary nodes.
     static void requireMemory(int nodeCount) throws CommandFailure, IOException {
         long needed = nodeCount * NODE_MEMORY_MEBIBYTES;
         long available = new CgroupShares().memoryOfHost().remaining() >> 20;
@@ -39,7 +42,8 @@ final class ServerRequirements {
         }
     }
 
-    /// Verifies that a directory can hold the nodes' data, and returns the real path.
+    /// Verifies that a directory can hold the data of the self-test's temporary nodes, and returns the path with
+    /// symlinks resolved.
     static Path requireDirectory(Path directory) throws CommandFailure, IOException {
         if (!Files.isDirectory(directory)) {
             throw unusableDirectoryError(directory, "there is no such directory");

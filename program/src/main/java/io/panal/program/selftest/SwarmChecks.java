@@ -29,11 +29,16 @@ import javax.net.ssl.SSLContext;
 /// Only the manager has imported the image, so the worker's tasks also prove that nodes share images.
 record SwarmChecks(TestCluster cluster, CheckProgress progress) {
     private static final int MANAGER_PORT = 2377;
+    /// The routing mesh port of the self-test's web service.
     private static final int PUBLISHED_PORT = 8080;
+    /// The published port of the test task that the split-brain protection must cut off.
     private static final int FENCED_PORT = 8081;
+    /// The domain name of the self-test's HTTPS route.
     private static final String HOST_NAME = "selftest.test";
+    /// The arguments that make the test image serve a known page over HTTP.
     private static final String SERVE_ARGUMENTS = "serve " + ProbeImage.CONTENT;
 
+    /// Waits until every test daemon responds to a ping, and fails if a daemon exits.
     void awaitDaemons() throws IOException {
         for (TestNode node : cluster.nodes()) {
             progress.await("the daemon to start", () -> node.hasDaemonEnded() || node.download("/_ping").length > 0);
@@ -43,6 +48,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         }
     }
 
+    /// Creates a swarm, joins the worker, and waits until both nodes are ready.
     void checkJoin() throws IOException {
         TestNode manager = cluster.manager();
         manager.panal("swarm init --advertise-addr", manager.address());
@@ -57,6 +63,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         }
     }
 
+    /// Verifies that a container reaches a service on the other node by name, over an overlay network.
     void checkOverlay() throws IOException {
         TestNode manager = cluster.manager();
         manager.panal("network create --driver overlay --attachable inner");
@@ -67,6 +74,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
                 () -> validatePage(manager.execute(client, "fetch backend").output()));
     }
 
+    /// Verifies that the routing mesh serves a published port on both nodes.
     void checkPublishedPort() throws IOException {
         startService("web", placeOn(cluster.worker()) + " --publish %d:80".formatted(PUBLISHED_PORT), SERVE_ARGUMENTS);
         for (TestNode node : cluster.nodes()) {
@@ -74,8 +82,8 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         }
     }
 
-    /// Checks that a volume is replicated to a standby on the other node. The task keeps writing, so a replication
-    /// round must pause the task.
+    /// Verifies that a volume is replicated to the other node. The task keeps writing, so the replication must
+    /// pause the task.
     void checkStandby() throws IOException {
         String mount = "--mount src=database,dst=/data,volume-label=io.panal.volume.standby=5s";
         startService("database", mount, "tick /data/ticks");
@@ -91,6 +99,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         });
     }
 
+    /// Returns whether the test volume's replica has arrived on a node, and verifies the content.
     private static boolean hasStandbyCopy(TestNode node) throws IOException {
         for (Path copy : Directories.list(node.volumes().resolve(".incoming"))) {
             if (Files.exists(copy.resolve("_data/ticks"))) {
@@ -102,6 +111,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         return false;
     }
 
+    /// Backs up a volume with restic, restores the backup, and compares the content.
     void checkBackup() throws IOException {
         TestNode manager = cluster.manager();
         String settings = "RESTIC_REPOSITORY=%s\nRESTIC_PASSWORD=%s\n"
@@ -116,6 +126,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         CheckProgress.expect("the restored file", ProbeImage.CONTENT, content);
     }
 
+    /// Verifies that the reverse proxy serves a service over HTTPS, with a certificate from the swarm's CA.
     void checkRoute() throws IOException {
         TestNode manager = cluster.manager();
         startService(
@@ -131,14 +142,18 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         });
     }
 
+    /// Adds a floating IP address, and waits until the manager is reachable there.
     void checkMovingAddress() throws IOException {
         String address = TestCluster.SUBNET + 100;
         cluster.manager().panal("address add --detach --constraint node.role==manager", address);
         progress.await("the manager to take the address", () -> acceptsConnections(address, MANAGER_PORT));
     }
 
-    /// Checks that an expired lease cuts off and kills a fenced task. Kills the worker's daemon first, because a
-    /// fence must hold without the daemon, and then shortens the lease.
+    /// Verifies the split-brain protection: when the lease from the leader expires, a protected task must be cut
+    /// off and killed.
+    ///
+    /// Kills the worker's daemon first, because the protection must hold without the daemon, and then shortens the
+    /// lease.
     void checkFence() throws IOException {
         TestNode worker = cluster.worker();
         String options = " --label io.panal.fence=true --publish %d:80".formatted(FENCED_PORT);
@@ -160,19 +175,23 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         progress.await("the watcher to kill the task", () -> !Files.exists(process));
     }
 
-    /// Returns whether the fenced task's port is unreachable while an unfenced port responds, so that a busy
-    /// server or a broken network is not mistaken for a fence.
+    /// Returns whether the split-brain protection has cut off the test task's port, while another service's port
+    /// still responds.
+    ///
+    /// The second port rules out a busy server or a broken network.
     private boolean isOnlyFencedPortSilent(String address) {
         return !acceptsConnections(address, FENCED_PORT)
                 && acceptsConnections(address, PUBLISHED_PORT)
                 && !acceptsConnections(address, FENCED_PORT);
     }
 
+    /// Returns the `--constraint` option that schedules a service on this node.
     private static String placeOn(TestNode node) {
         return "--constraint node.hostname==" + node.name();
     }
 
-    /// Creates a service with one task that runs the probe, and returns the ID of the running container.
+    /// Creates a single-task service that runs the self-test's script, and returns the ID of the running
+    /// container.
     private String startService(String name, String options, String arguments) throws IOException {
         String create =
                 "service create --detach --no-resolve-image --name %s %s %s".formatted(name, options, ProbeImage.NAME);
@@ -193,6 +212,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         return status.text("ContainerStatus.ContainerID");
     }
 
+    /// Returns the JSON of a service's oldest task.
     private JsonObject readFirstTask(String service) throws IOException {
         String path =
                 RequestPath.of(Operation.TASK_LIST).filter("service", service).toString();
@@ -201,6 +221,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
                 .orElseThrow(() -> new IOException("the service has no task"));
     }
 
+    /// Polls an address over HTTP until the expected test page arrives.
     private void awaitPage(String address, int port) throws IOException {
         progress.await("a page from %s:%d".formatted(address, port), () -> {
             try (Socket socket = cluster.connect(address, port)) {
@@ -217,13 +238,15 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         }
     }
 
+    /// Sends `GET /` on a socket, and returns the raw HTTP response.
     private static String requestPage(Socket socket) throws IOException {
         socket.getOutputStream()
                 .write("GET / HTTP/1.0\r\nHost: %s\r\n\r\n".formatted(HOST_NAME).getBytes(UTF_8));
         return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
 
-    /// Returns true for the probe's page, and throws with the first line of any other response.
+    /// Returns true if an HTTP response is the expected test page, and otherwise throws with the response's first
+    /// line.
     private static boolean validatePage(String response) throws IOException {
         if (!response.endsWith(ProbeImage.CONTENT)) {
             throw new IOException(response.lines().findFirst().orElse("the response is empty"));

@@ -28,15 +28,22 @@ final class TestCluster implements AutoCloseable {
     /// (RFC 5737).
     static final String SUBNET = "198.51.100.";
 
+    /// The `PATH` of the test nodes: the caller's value plus the system directories.
     private static final String SEARCH_PATH = Objects.requireNonNullElse(System.getenv("PATH"), "/usr/local/bin")
             + ":/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin";
+    /// The longest wait for the removal of the test nodes.
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
+    /// The connect timeout toward the test nodes; reads may take five times as long.
     private static final int SOCKET_TIMEOUT_MILLIS = 1000;
 
+    /// The `sandbox.sh` process that creates the test nodes, and cleans up when stdin closes.
     private final Process supervisor;
+    /// The temporary directory with the data of all test nodes.
     private final Path directory;
+    /// The private network namespace from which the test nodes are reachable.
     private final NetworkNamespace network;
     private final List<TestNode> nodes = new ArrayList<>();
+    /// Indicates that the removal of the test nodes has begun.
     private volatile boolean isClosing;
 
     /// Wraps the nodes that a supervisor has started.
@@ -60,6 +67,10 @@ final class TestCluster implements AutoCloseable {
         return awaitReady(startSupervisor(parent, launcher, nodeCount), nodeCount);
     }
 
+    /// Launches `sandbox.sh`, which creates the test nodes, in a new network namespace.
+    ///
+    /// @param parent the directory for temporary data
+    /// @param launcher the program `panal`
     private static Process startSupervisor(Path parent, Path launcher, int nodeCount) throws IOException {
         List<String> command = new ArrayList<>(List.of("setsid", "--wait", "unshare", "--net", "--", "sh", "-c"));
         command.addAll(List.of(readResource("sandbox.sh"), "panal-selftest", parent.toString()));
@@ -70,6 +81,7 @@ final class TestCluster implements AutoCloseable {
         return builder.start();
     }
 
+    /// Waits until the setup script reports that the test nodes exist, or fails with the script's output.
     private static TestCluster awaitReady(Process supervisor, int nodeCount) throws IOException {
         BufferedReader output = supervisor.inputReader(UTF_8);
         List<String> errors = new ArrayList<>();
@@ -82,6 +94,7 @@ final class TestCluster implements AutoCloseable {
         throw new IOException("could not create the test's nodes: " + String.join("; ", errors));
     }
 
+    /// Reads a bundled self-test script from the class path.
     static String readResource(String name) throws IOException {
         try (InputStream resource = TestCluster.class.getResourceAsStream(name)) {
             return new String(Objects.requireNonNull(resource, name).readAllBytes(), UTF_8);

@@ -39,6 +39,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
         return "node-" + number;
     }
 
+    /// Returns the node's IP address in the self-test's private network.
     String address() {
         return TestCluster.SUBNET + number;
     }
@@ -82,6 +83,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
         return lines.subList(Math.max(0, lines.size() - countMax), lines.size());
     }
 
+    /// Returns the `unix://` URL of the node's Engine API.
     private String socket() {
         return "unix://" + execRoot().resolve("docker.sock");
     }
@@ -119,14 +121,17 @@ record TestNode(int number, long pid, Path clusterDirectory) {
         }
     }
 
+    /// Sends a `GET` to the node's Engine API, and returns the raw body.
     byte[] download(String path) throws IOException {
         return send("GET", path, new byte[0]);
     }
 
+    /// Sends a `GET` to the node's Engine API, and parses the JSON response.
     JsonObject get(String path) throws IOException {
         return JsonObject.of(Json.read(download(path)));
     }
 
+    /// Posts JSON to the node's Engine API, and parses any response.
     JsonObject post(String path, Map<String, ?> body) throws IOException {
         byte[] response = send(
                 "POST", path, body.isEmpty() ? new byte[0] : Json.compact(body).getBytes(UTF_8));

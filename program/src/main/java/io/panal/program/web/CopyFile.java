@@ -16,8 +16,10 @@ import java.util.regex.Pattern;
 
 /// Implements `panal play cp`, which copies a file to or from a playground machine.
 record CopyFile(Playground playground) implements Subcommand.Action {
+    /// Matches the `SESSION:MACHINE:/PATH` argument of `panal play cp`.
     private static final Pattern REMOTE_PATH = Pattern.compile("([^:/]+):([^:/]+):(/.+)");
 
+    /// Returns the definition of `panal play cp` for the command line.
     static Subcommand command(Playground playground) {
         return new Subcommand.Leaf(
                 PlayProgram.usage(
@@ -59,6 +61,7 @@ record CopyFile(Playground playground) implements Subcommand.Action {
         return 0;
     }
 
+    /// Returns file access to the playground machine in a matched `SESSION:MACHINE:/PATH` argument.
     private MachineFiles files(Matcher place) throws CommandFailure, IOException {
         PlaySession chosen = SessionLookup.require(playground, place.group(1));
         return new MachineFiles(chosen.shell(), chosen.machine(place.group(2)));

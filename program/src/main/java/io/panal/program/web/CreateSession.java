@@ -16,12 +16,14 @@ import java.nio.file.Path;
 /// Implements `panal play create`: creates a playground session from a template, waits until the session is ready,
 /// and prints the session's number.
 record CreateSession(Playground playground) implements Subcommand.Action {
+    /// The help text that also declares the flags of `panal play create`.
     private static final String OPTIONS = """
             --name string          Name of the session (default "session N")
             -q, --quiet            Print only the session's number
             -t, --template string   Name of a template, or a YAML file (default "3-managers-2-workers")
             """;
 
+    /// Returns the definition of `panal play create` for the command line.
     static Subcommand command(Playground playground) {
         return new Subcommand.Leaf(
                 PlayProgram.usage(
@@ -52,6 +54,7 @@ record CreateSession(Playground playground) implements Subcommand.Action {
         return 0;
     }
 
+    /// Loads a playground session's template from a YAML file, or by name.
     private SessionTemplate template(String text) throws IOException {
         Path file = Path.of(text);
         if (text.matches(".*\\.ya?ml") && !Files.exists(file)) {

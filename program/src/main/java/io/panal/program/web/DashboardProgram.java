@@ -41,6 +41,7 @@ public final class DashboardProgram {
         return 0;
     }
 
+    /// Prints the dashboard's full-access and read-only URLs.
     private static void printLinks(Session session, PageAddress pageAddress, int port, List<DaemonAddress> managers)
             throws IOException {
         RequestAuthenticator.Tokens tokens = pageAddress.guard().tokens();

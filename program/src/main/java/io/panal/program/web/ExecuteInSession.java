@@ -15,6 +15,7 @@ import java.util.List;
 /// Implements `panal play exec`, which runs a command in a playground machine with the caller's stdin, stdout and
 /// exit status.
 record ExecuteInSession(Playground playground) implements Subcommand.Action {
+    /// Returns the definition of `panal play exec` for the command line.
     static Subcommand command(Playground playground) {
         return new Subcommand.Leaf(
                 PlayProgram.usage(

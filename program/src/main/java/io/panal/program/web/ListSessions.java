@@ -14,6 +14,7 @@ import java.time.Instant;
 
 /// Implements `panal play ls`, which lists the playground's sessions and machines.
 record ListSessions(Playground playground) implements Subcommand.Action {
+    /// Returns the definition of `panal play ls` for the command line.
     static Subcommand command(Playground playground) {
         return new Subcommand.Leaf(
                 PlayProgram.usage(
@@ -55,6 +56,7 @@ record ListSessions(Playground playground) implements Subcommand.Action {
         return 0;
     }
 
+    /// Formats a machine's name with the role or state, such as `manager1 (leader)`.
     private static String formatMachine(SessionView.MachineView machine) {
         String role = machine.leader() ? "leader" : machine.role();
         String state = machine.state().equals("running") ? role : machine.state();

@@ -23,6 +23,7 @@ import java.util.Optional;
 ///
 /// @param tls the TLS settings; present if browsers reach the address over a network
 record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Optional<Tls> tls) {
+    /// The number of random bytes in a web page's access token.
     private static final int TOKEN_BYTES = 16;
 
     /// Builds the listen address, tokens and TLS settings from the command line.
@@ -49,7 +50,8 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
         return of(parseListenAddress(arguments, defaultAddress), directory, userTls);
     }
 
-    /// Returns plain HTTP settings for a loopback address, and otherwise TLS with persistent tokens.
+    /// Chooses the security settings for serving a web UI at an address. A loopback address gets plain HTTP; any
+    /// other address gets TLS and persistent access tokens.
     ///
     /// @param userTls the user's server certificate; empty for a self-signed certificate
     static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> userTls) throws IOException {
@@ -61,8 +63,8 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
                 address, new RequestAuthenticator(loadOrCreateTokens(directory), true), Optional.of(tls));
     }
 
-    /// Returns plain HTTP settings with new tokens, for browsers that connect through loopback. The guard rejects
-    /// all other browsers.
+    /// Returns plain HTTP settings with new access tokens. Only browsers that connect through loopback are
+    /// accepted.
     private static PageAddress withoutTls(InetSocketAddress address) {
         // Tokens are not reused: any user can bind this port after the server exits, and then receives the token
         // from open pages.
@@ -79,6 +81,7 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
         return "%s://%s:%d/?token=%s".formatted(guard.isTls() ? "https" : "http", host(), port, token);
     }
 
+    /// Returns the host name or IP address to print in links to the web page.
     private String host() throws UnknownHostException {
         if (!guard.isTls() && !address.getAddress().isLoopbackAddress()) {
             return "127.0.0.1";
@@ -130,6 +133,7 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
         return JsonRecords.JSON.readValue(Files.readAllBytes(file), RequestAuthenticator.Tokens.class);
     }
 
+    /// Generates a random, URL-safe access token for the web page.
     private static String newToken() {
         var bytes = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(bytes);

@@ -35,6 +35,7 @@ public final class PlayProgram {
                 .run(arguments.operands(), session);
     }
 
+    /// Returns the `panal play` subcommand with this name, if any.
     private static Optional<Subcommand> find(String word, Playground playground) {
         return switch (word) {
             case "create" -> Optional.of(CreateSession.command(playground));
@@ -46,6 +47,7 @@ public final class PlayProgram {
         };
     }
 
+    /// Opens the playground with the directory and the session limits from the command line.
     private static Playground playground(Arguments arguments, Session session) throws CommandFailure, IOException {
         String home = session.variable("PANAL_HOME");
         if (home.isEmpty()) {
@@ -63,6 +65,7 @@ public final class PlayProgram {
         return new Playground(directory, Path.of(home), allowance, InstantSource.system());
     }
 
+    /// Parses a flag as a number from 1 to 99.
     private static int parseCount(Arguments arguments, String option, String defaultValue) throws CommandFailure {
         String text = arguments.text(option, defaultValue);
         if (!text.matches("[1-9]\\d?")) {
@@ -71,6 +74,7 @@ public final class PlayProgram {
         return Integer.parseInt(text);
     }
 
+    /// Parses `--duration`, the time after which a playground session ends.
     private static Duration lifetime(Arguments arguments) throws CommandFailure {
         String text = arguments.text("duration", "4h");
         Duration lifetime = Durations.parse(text).orElseThrow();

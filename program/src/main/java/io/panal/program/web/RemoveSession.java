@@ -13,6 +13,7 @@ import java.util.List;
 
 /// Implements `panal play rm`, which closes playground sessions and removes the sessions' machines and networks.
 record RemoveSession(Playground playground) implements Subcommand.Action {
+    /// Returns the definition of `panal play rm` for the command line.
     static Subcommand command(Playground playground) {
         return new Subcommand.Leaf(
                 PlayProgram.usage(

@@ -26,8 +26,11 @@ final class ServePlayground {
     /// The directory for images built from Debian's packages, shared with the lab.
     private static final Path IMAGE_CACHE = Path.of("/var/cache/panal/images");
 
+    /// Manages the students' sessions and machines.
     private final Playground playground;
+    /// The parsed flags of `panal play`.
     private final Arguments arguments;
+    /// The CLI's environment and output streams.
     private final Session session;
 
     ServePlayground(Playground playground, Arguments arguments, Session session) {
@@ -36,6 +39,7 @@ final class ServePlayground {
         this.session = session;
     }
 
+    /// Serves the playground's web page and image mirror until interrupted, and returns the exit code.
     int run() throws CommandFailure, IOException {
         Path directory = playground.directory();
         var pageAddress = PageAddress.of(arguments, "127.0.0.1:8880", directory);
@@ -69,6 +73,7 @@ final class ServePlayground {
         return 0;
     }
 
+    /// Parses `--ports`, the host ports that may forward to the machines' published ports.
     private Optional<PortRange> ports() throws CommandFailure {
         String text = arguments.text("ports", "");
         Optional<PortRange> range = PortRange.parse(text);
@@ -97,6 +102,7 @@ final class ServePlayground {
         }
     }
 
+    /// Prints the playground's URL for the teacher, and with TLS also for students.
     private void printLinks(PageAddress pageAddress, int port) throws IOException {
         RequestAuthenticator.Tokens tokens = pageAddress.guard().tokens();
         session.out().println("The playground is open: " + pageAddress.link(port, tokens.teacher()));

@@ -42,7 +42,9 @@ import org.shredzone.acme4j.provider.GenericAcmeProvider;
 
 /// An ACME client (RFC 8555) for the swarm's account at one CA, based on acme4j. Not thread-safe.
 final class AcmeClient implements AutoCloseable {
+    /// The timeout of a single HTTP request to the ACME CA.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /// The longest wait for an ACME challenge or order to reach the next status.
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(45);
 
     /// The timeout for all requests of one call together, because acme4j has no timeout for reading a response
@@ -53,16 +55,26 @@ final class AcmeClient implements AutoCloseable {
     /// most once a minute, at least once a day, and after 6 hours by default.
     private static final Duration DEFAULT_ARI_INTERVAL = Duration.ofHours(6);
 
+    /// The shortest time between queries for ACME renewal information (RFC 9773).
     private static final Duration ARI_INTERVAL_MIN = Duration.ofMinutes(1);
+    /// The longest time between queries for ACME renewal information (RFC 9773).
     private static final Duration ARI_INTERVAL_MAX = Duration.ofDays(1);
 
+    /// The swarm's ACME directory URL, contact email and related settings.
     private final HttpsSettings settings;
+    /// The key pair of the swarm's ACME account.
     private final KeyPair account;
+    /// The credentials of an existing account at the CA, if configured.
     private final Optional<ExternalAccountBinding> binding;
+    /// Creates the HTTP client with the daemon's outbound connection settings.
     private final WebClient web = new WebClient(OutboundSettings.ofProcess(), TIMEOUT);
+    /// The client for the ACME CA, which is shut down to abort an overdue call.
     private final HttpClient http;
+    /// The acme4j session with the CA's directory.
     private final Session session;
+    /// The cached ACME account login; empty before the first use.
     private Optional<Login> login = Optional.empty();
+    /// Indicates that a call has timed out, and the HTTP client was shut down.
     private volatile boolean isAborted;
 
     /// Signals that the ACME CA has rejected a request or failed a validation, as opposed to being unreachable.
@@ -85,6 +97,8 @@ final class AcmeClient implements AutoCloseable {
     /// The key ID and HMAC key of an account that the user already has at the CA: an external account binding (RFC
     /// 8555, 7.3.4).
     record ExternalAccountBinding(String id, String key) {
+        /// Reads the ACME external account credentials from the configured swarm secret; empty if not
+        /// configured.
         static Optional<ExternalAccountBinding> of(HttpsSettings settings, View view) throws IOException {
             Optional<String> secret = settings.eabSecret();
             if (secret.isEmpty()) {
@@ -126,7 +140,7 @@ final class AcmeClient implements AutoCloseable {
 
     /// A sequence of acme4j requests that runs under one timeout.
     private interface AcmeOperation<T> {
-        /// Sends the requests and returns the result.
+        /// Sends one operation's requests to the ACME CA, and returns the result.
         T run() throws AcmeException, IOException, InterruptedException;
     }
 
@@ -150,6 +164,7 @@ final class AcmeClient implements AutoCloseable {
         }
     }
 
+    /// Shuts the HTTP client down after [#CALL_TIMEOUT], unless interrupted first.
     private void abortAfterTimeout() {
         try {
             Thread.sleep(CALL_TIMEOUT);
@@ -160,6 +175,7 @@ final class AcmeClient implements AutoCloseable {
         }
     }
 
+    /// Converts an acme4j failure to an error for the user, distinguishing rejections from outages.
     private IOException translateFailure(Throwable failure) {
         String caHost = URI.create(settings.directory()).getHost();
         if (isAborted) {
@@ -195,6 +211,7 @@ final class AcmeClient implements AutoCloseable {
         };
     }
 
+    /// Returns whether the CA's error has this ACME error type, such as `badNonce`.
     private static boolean isType(AcmeServerException refusal, String type) {
         return refusal.getType().toString().equals("urn:ietf:params:acme:error:" + type);
     }
@@ -264,6 +281,7 @@ final class AcmeClient implements AutoCloseable {
         return proof;
     }
 
+    /// Returns an authorization's DNS-01 or HTTP-01 challenge, and fails if the CA does not offer that type.
     private static Challenge challenge(Authorization authorization, boolean isByDns) throws RefusedException {
         String type = isByDns ? Dns01Challenge.TYPE : Http01Challenge.TYPE;
         return authorization
@@ -271,6 +289,7 @@ final class AcmeClient implements AutoCloseable {
                 .orElseThrow(() -> new RefusedException("the CA offers no challenge " + type, true, Optional.empty()));
     }
 
+    /// Returns whether the CA suggests renewal times (ARI, RFC 9773).
     private boolean hasRenewalInformation() throws AcmeException {
         return session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent();
     }
@@ -308,6 +327,7 @@ final class AcmeClient implements AutoCloseable {
         }
     }
 
+    /// Has the CA validate a DNS-01 or HTTP-01 challenge, and waits for the result, unless already authorized.
     private static void authorize(Authorization authorization, boolean isByDns)
             throws AcmeException, IOException, InterruptedException {
         if (authorization.getStatus() != Status.VALID) {
@@ -321,6 +341,7 @@ final class AcmeClient implements AutoCloseable {
         }
     }
 
+    /// Builds the error for a failed domain validation, which ends the ACME order.
     private static RefusedException validationFailure(Optional<Problem> problem) {
         return new RefusedException(
                 "the CA could not validate the name: "

@@ -21,12 +21,14 @@ import java.util.concurrent.ThreadLocalRandom;
 /// @param view the state from which the plan was made, which must have an `Issuer`
 record AcmeJobs(View view, CertificateIssuer.Log log) {
     private static final System.Logger LOG = System.getLogger(AcmeJobs.class.getName());
+    /// The delay after a failed query for the CA's suggested renewal time.
     private static final Duration ARI_RETRY_DELAY = Duration.ofHours(1);
 
     /// The minimum age of a certificate at renewal. Prevents a loop of orders if a CA suggests renewing each new
     /// certificate immediately.
     private static final Duration RENEWAL_AGE_MIN = Duration.ofMinutes(10);
 
+    /// Creates an ACME client with the swarm's account and settings.
     private AcmeClient client() throws IOException {
         return new AcmeClient(
                 view.httpsSettings(),
@@ -105,6 +107,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         }
     }
 
+    /// Deletes the DNS-01 TXT record of a certificate's order, if any.
     private void removeRecord(Certificate ordered) throws IOException, InterruptedException {
         Optional<Certificate.TxtRecord> record = ordered.order().flatMap(Certificate.Order::record);
         if (record.isPresent()) {
@@ -118,6 +121,10 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         var _ = store(job.present().withOrder(Optional.empty()));
     }
 
+    /// Logs a failed certificate request, and records the failure in the cluster state.
+    ///
+    /// @param isCounted whether the CA has rejected the attempt, as opposed to being unreachable
+    /// @param earliest the CA's earliest time for a retry, if any
     private void storeFailure(
             CertificatePlan.Job job, IOException failure, boolean isCounted, Optional<Instant> earliest)
             throws IOException, InterruptedException {
@@ -139,6 +146,8 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         }
     }
 
+    /// Queries the CA for a certificate's renewal time. On failure, keeps the current time and schedules another
+    /// query.
     private static Certificate.Renewal renewal(AcmeClient client, Certificate.Issued issued)
             throws InterruptedException {
         try {

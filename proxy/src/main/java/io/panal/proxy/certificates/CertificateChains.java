@@ -29,7 +29,8 @@ import org.bouncycastle.asn1.x509.GeneralName;
 /// Validates certificate chains, and converts keys and certificates to and from the PEM strings in the cluster
 /// state.
 final class CertificateChains {
-    /// Limits the PEM of a chain with the key, because a command to HAProxy must fit into a buffer of 16 KB.
+    /// The maximum length of a certificate chain together with the private key, in PEM format. Both are sent to
+    /// HAProxy in one command, which must fit into a 16 KB buffer.
     private static final int PEM_CHARACTERS_MAX = 14_000;
 
     private static final int RSA_BITS_MIN = 2048;
@@ -103,6 +104,7 @@ final class CertificateChains {
         }
     }
 
+    /// Returns the issuing CA's organization or common name, for display.
     private static String issuerOf(X509Certificate certificate) {
         var name = X500Name.getInstance(certificate.getIssuerX500Principal().getEncoded());
         return Stream.of(BCStyle.O, BCStyle.CN)

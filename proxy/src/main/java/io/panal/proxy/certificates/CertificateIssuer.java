@@ -29,19 +29,26 @@ import java.util.concurrent.TimeUnit;
 public final class CertificateIssuer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(CertificateIssuer.class.getName());
 
-    /// The longest sleep between two passes, because the plan uses wall-clock times, and the clock may be changed.
+    /// The longest interval between checks for certificates to issue or renew. A longer sleep would be unreliable,
+    /// because the due times use the wall clock, which may be changed.
     private static final Duration RECONCILE_INTERVAL_MAX = Duration.ofMinutes(1);
 
+    /// The pause after a certificate change could not be stored or an ACME job has failed.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
+    /// The maximum number of ACME jobs that run in parallel.
     private static final int CONCURRENT_ORDERS_MAX = 8;
 
     /// Limits the certificates in one command, so that even the largest certificates fit into a Raft log entry.
     private static final int CERTIFICATES_PER_BATCH = 50;
 
+    /// Reads the cluster state, and commits certificate changes through Raft.
     private final Log log;
+    /// Wakes the thread that reconciles the certificates.
     private final Semaphore changes = new Semaphore(0);
+    /// The threads of the active ACME jobs, by hostname.
     private final Map<String, Thread> running = new ConcurrentHashMap<>();
+    /// Runs the loop that obtains and renews certificates.
     private final Thread thread = LastingThreads.virtual("certificates").unstarted(this::run);
 
     /// The HTTPS settings with which the running jobs were started; used only on the issuer's thread.
@@ -70,8 +77,8 @@ public final class CertificateIssuer implements AutoCloseable {
         changes.release();
     }
 
-    /// Triggers a new pass if a change of the cluster state affects services, certificates or the swarm's
-    /// settings. Never blocks.
+    /// Wakes the issuer to recheck which certificates are needed, if services, certificates or the swarm's
+    /// settings have changed. Never blocks.
     @SuppressWarnings("ReferenceEquality") // an unchanged table is the same object
     public void onStateChanged(View before, View after) {
         if (hasRoutesOrCertificates(after)
@@ -82,10 +89,12 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
+    /// Returns whether any service requests an HTTPS route, or any certificate is stored.
     private static boolean hasRoutesOrCertificates(View view) {
         return view.certificates().size() > 0 || Routes.hasClaimants(view);
     }
 
+    /// Reconciles the certificates on each change or timer, until interrupted.
     private void run() {
         try {
             Duration pause = Duration.ZERO;
@@ -100,9 +109,9 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    /// Computes the certificate plan, and starts the jobs that are due.
+    /// Starts obtaining or renewing the TLS certificates of routes that are due.
     ///
-    /// @return the time until the next pass, if nothing changes
+    /// @return the time until the next check, if nothing changes
     private Duration reconcile() throws InterruptedException {
         boolean isLeading = log.isLeading();
 
@@ -159,7 +168,8 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    /// Returns the record with a certificate from the user's secret or the swarm's CA, or with the failure.
+    /// Obtains a host's TLS certificate without ACME, from the user's secret or from the swarm's CA. Returns the
+    /// host's certificate record, updated with the new certificate or with the failure.
     private static Certificate obtainLocally(CertificatePlan.Job job, View view, Instant now) {
         String host = job.present().host();
         try {
@@ -173,6 +183,7 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
+    /// Commits a command through Raft, and throws on any other outcome.
     private void submit(Command command) throws IOException, InterruptedException {
         Response response = log.submit(command);
         if (!(response instanceof Response.Done)) {
@@ -186,6 +197,7 @@ public final class CertificateIssuer implements AutoCloseable {
         void run() throws IOException, InterruptedException;
     }
 
+    /// Starts an ACME job in the background, unless the hostname is in `busy` or too many jobs run.
     private void startJobIfIdle(CertificatePlan.Job job, Set<String> busy, AcmeJobAction work) {
         String host = job.present().host();
         if (job.source() instanceof CertificateSource.Acme
@@ -197,6 +209,7 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
+    /// Runs a hostname's ACME job, and then triggers the next reconciliation, after a delay on failure.
     private void runJob(String host, AcmeJobAction work) {
         try {
             try {

@@ -26,15 +26,22 @@ import tools.jackson.databind.JsonNode;
 /// Adds and removes the TXT records of DNS-01 challenges through Cloudflare's API, version 4: `/zones` and
 /// `/zones/ID/dns_records`.
 final class Cloudflare implements DnsProvider {
+    /// The name of the API token's entry in the DNS provider's secret.
     static final String TOKEN_KEY = "CF_DNS_API_TOKEN";
 
+    /// The name of the secret's optional entry that overrides Cloudflare's API URL.
     private static final String BASE_URL_KEY = "CLOUDFLARE_BASE_URL";
+    /// The name of the secret's optional entry for a preferred name server.
     private static final String RESOLVER_KEY = "DNS_RESOLVER";
+    /// The time limit for a whole request to Cloudflare's API.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int RESPONSE_BYTES_MAX = 256 << 10;
 
+    /// The bearer token for Cloudflare's API.
     private final String token;
+    /// The base URL of Cloudflare's API.
     private final URI base;
+    /// The name server to query before the host's resolvers, if configured.
     private final Optional<InetSocketAddress> server;
 
     Cloudflare(ProviderCredentials credentials) throws IOException {
@@ -80,10 +87,12 @@ final class Cloudflare implements DnsProvider {
         }
     }
 
+    /// Returns a TXT record's name without the trailing dot.
     private static String name(Certificate.TxtRecord record) {
         return record.name().substring(0, record.name().length() - 1);
     }
 
+    /// Looks up a zone's ID at Cloudflare, and returns the API path of the zone's DNS records.
     private String recordsPath(Name zone) throws IOException, InterruptedException {
         String id = id(call("GET", "/zones?name=" + URLEncoder.encode(zone.toString(true), UTF_8), Map.of())
                 .path(0));
@@ -94,6 +103,9 @@ final class Cloudflare implements DnsProvider {
         return "/zones/%s/dns_records".formatted(id);
     }
 
+    /// Returns Cloudflare's IDs of the TXT records with this name and value.
+    ///
+    /// @param records the API path of the zone's records
     private List<String> findRecordIds(String records, Certificate.TxtRecord record)
             throws IOException, InterruptedException {
         return call("GET", records + "?type=TXT&name=" + URLEncoder.encode(name(record), UTF_8), Map.of())
@@ -104,6 +116,7 @@ final class Cloudflare implements DnsProvider {
                 .toList();
     }
 
+    /// Returns the URL-encoded `id` of a Cloudflare zone or record.
     private static String id(JsonNode object) {
         return URLEncoder.encode(object.path("id").asString(""), UTF_8);
     }

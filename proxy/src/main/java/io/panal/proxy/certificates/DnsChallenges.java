@@ -20,9 +20,11 @@ import org.xbill.DNS.Name;
 /// @param providers the DNS providers, by configured zone
 record DnsChallenges(Map<String, DnsProvider> providers) {
     private static final System.Logger LOG = System.getLogger(DnsChallenges.class.getName());
+    /// The longest wait for a challenge's TXT record to reach all name servers.
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+    /// Creates a DNS provider for each zone in the swarm's HTTPS settings.
     static DnsChallenges of(View view) throws IOException {
         Map<String, DnsProvider> providers = new TreeMap<>();
         for (var zone : view.httpsSettings().dnsSecrets().entrySet()) {
@@ -52,6 +54,7 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
         return zoneOf(recordName).map(zone -> new Certificate.TxtRecord(recordName.toString(), "", zone));
     }
 
+    /// Returns the most specific configured DNS zone that contains the name.
     private Optional<String> zoneOf(Name name) {
         return providers.keySet().stream()
                 .filter(zone -> name.subdomain(Name.fromConstantString(zone + ".")))
@@ -96,6 +99,7 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
         return lookups.zoneOf(Name.fromString(record.zone(), Name.root));
     }
 
+    /// Returns the DNS provider for a record's zone, or fails if the zone is no longer configured.
     private DnsProvider provider(Certificate.TxtRecord record) throws IOException {
         return Optional.ofNullable(providers.get(record.zone()))
                 .orElseThrow(() -> new IOException("the settings no longer have the zone " + record.zone()));

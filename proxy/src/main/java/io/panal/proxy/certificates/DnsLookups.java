@@ -32,6 +32,7 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int CNAME_CHAIN_MAX = 8;
 
+    /// Creates a DNS client for a single name server, with a timeout of three seconds.
     static Resolver resolver(InetSocketAddress server) throws IOException {
         var resolver = new SimpleResolver(resolveAddress(server));
         resolver.setTimeout(TIMEOUT);
@@ -62,11 +63,14 @@ record DnsLookups(Optional<InetSocketAddress> first) {
                         || response.getHeader().getFlag(Flags.RA));
     }
 
+    /// Sends a DNS query to the configured name server, falling back to the host's resolvers; empty without a
+    /// usable response.
     private Optional<Message> query(Name name, int type) throws IOException {
         Optional<Message> response = first.isEmpty() ? Optional.empty() : query(resolver(first.get()), name, type);
         return response.or(() -> query(new ExtendedResolver(), name, type));
     }
 
+    /// Returns the records of a type in a DNS response's answer section.
     private static <T> List<T> records(Optional<Message> response, Class<T> type) {
         return response.stream()
                 .flatMap(message -> message.getSection(Section.ANSWER).stream())

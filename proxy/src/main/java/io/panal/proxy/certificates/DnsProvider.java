@@ -10,6 +10,7 @@ import org.xbill.DNS.Name;
 ///
 /// A hostname and the matching wildcard share one record name, so no method touches other values under that name.
 sealed interface DnsProvider permits Rfc2136, Cloudflare {
+    /// The TTL of the TXT records for ACME DNS-01 challenges.
     int TTL_SECONDS = 60;
 
     /// Adds a TXT value to a zone. Idempotent.

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 /// Fetches a test token through a hostname, as the ACME CA will for HTTP-01. A failure here does not count against
 /// the CA's rate limit for failed attempts.
 record Http01Precheck(String host, View view) {
+    /// The connect and read timeout for fetching an ACME challenge token.
     private static final int TIMEOUT_MILLIS = 3000;
     private static final int RESPONSE_BYTES_MAX = 4096;
 
@@ -31,13 +32,18 @@ record Http01Precheck(String host, View view) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+    /// The longest wait for the nodes to serve a new ACME challenge token.
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(3);
+    /// The number of nodes sampled to confirm that a challenge token is served.
     private static final int POLLED_NODES_MAX = 32;
 
     /// The result of fetching a challenge token: the expected content, other content, or no response.
     private enum Reply {
+        /// The server returned the expected challenge response.
         RIGHT,
+        /// The server responded with other content.
         WRONG,
+        /// The connection failed or timed out.
         NONE
     }
 
@@ -72,6 +78,7 @@ record Http01Precheck(String host, View view) {
         }
     }
 
+    /// Returns the swarm node that has this IP address, including floating addresses.
     private Optional<Node> findNodeAt(InetAddress address) {
         return view.nodes().all().stream()
                 .filter(node -> node.senderAddresses().contains(Cidr.formatAddress(address))
@@ -84,8 +91,8 @@ record Http01Precheck(String host, View view) {
                 .findFirst();
     }
 
-    /// Waits a few seconds until the nodes serve a challenge token. All nodes receive the token with the orders at
-    /// the same time, so polling some nodes is enough.
+    /// Waits a few seconds until the nodes serve an ACME challenge token. The leader sends the token to all nodes
+    /// at once, so polling some nodes is enough.
     void awaitNodes(String token) throws InterruptedException {
         Deadline end = Deadline.after(PROPAGATION_TIMEOUT);
         List<Callable<Reply>> polls = view.nodes().all().stream()
@@ -99,6 +106,7 @@ record Http01Precheck(String host, View view) {
         }
     }
 
+    /// Requests an HTTP-01 challenge until the response is correct or the deadline passes.
     private Reply pollToken(InetAddress address, String token, Deadline end) throws InterruptedException {
         Reply reply = fetchToken(address, token);
         while (reply != Reply.RIGHT && !end.isOver()) {
@@ -108,6 +116,7 @@ record Http01Precheck(String host, View view) {
         return reply;
     }
 
+    /// Requests an HTTP-01 challenge from port 80 of an address, and classifies the response.
     private Reply fetchToken(InetAddress address, String token) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, 80), TIMEOUT_MILLIS);

@@ -47,14 +47,17 @@ import org.shredzone.acme4j.toolbox.JoseUtils;
 final class LocalCa {
     private static final Duration ROOT_VALIDITY = Duration.ofDays(20 * 365);
 
-    /// The fixed start of the root certificate's validity. Users import the root, so a root created while the
-    /// clock was ahead could not be replaced.
+    /// The start of the root certificate's validity, fixed so that a wrong clock cannot produce a root that is not
+    /// valid yet. Such a root could not be replaced, because users import the root.
     private static final Instant ROOT_NOT_BEFORE = Instant.parse("2025-01-01T00:00:00Z");
 
+    /// The number of random bits in a certificate's serial number.
     private static final int SERIAL_BITS = 127;
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /// The root certificate of the swarm's CA for private HTTPS hostnames.
     private final X509Certificate root;
+    /// The root CA's signing key.
     private final PrivateKey key;
 
     LocalCa(Issuer issuer) throws IOException {
@@ -93,6 +96,7 @@ final class LocalCa {
                 AcmeUtils.base64UrlEncode(JoseUtils.thumbprint(account.getPublic())));
     }
 
+    /// Creates a key and a TLS server certificate for a hostname, signed by the swarm's private CA.
     Certificate.Issued issue(String host, Instant now) throws IOException {
         KeyPair keys = SigningRequest.newKey();
         var issuer = X500Name.getInstance(root.getSubjectX500Principal().getEncoded());
@@ -122,12 +126,14 @@ final class LocalCa {
                 CertificateChains.defaultRenewal(leaf));
     }
 
+    /// Starts an X.509 certificate with a random serial number.
     private static X509v3CertificateBuilder builder(
             X500Name issuer, X500Name subject, PublicKey key, Instant begin, Instant end) {
         var serial = new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
         return new JcaX509v3CertificateBuilder(issuer, serial, Date.from(begin), Date.from(end), subject, key);
     }
 
+    /// Returns the factory for X.509 subject and authority key identifiers.
     private static JcaX509ExtensionUtils identifiers() {
         try {
             return new JcaX509ExtensionUtils();

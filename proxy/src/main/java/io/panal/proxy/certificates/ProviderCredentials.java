@@ -17,7 +17,9 @@ import java.util.TreeMap;
 
 /// The `KEY=VALUE` lines of a swarm secret that holds credentials for a DNS provider or an external ACME account.
 public final class ProviderCredentials {
+    /// The name of the swarm secret, for error messages.
     private final String secret;
+    /// The secret's `KEY=VALUE` entries.
     private final Map<String, String> values = new TreeMap<>();
 
     ProviderCredentials(String secret, String text) {
@@ -28,6 +30,7 @@ public final class ProviderCredentials {
                 .forEach(parts -> values.put(parts[0].strip(), parts[1].strip()));
     }
 
+    /// Parses the `KEY=VALUE` lines of the named swarm secret.
     static ProviderCredentials of(String name, View view) throws IOException {
         Secret secret = view.secretNamed(name).orElseThrow(() -> new IOException("secret not found: " + name));
         return new ProviderCredentials(
@@ -52,6 +55,7 @@ public final class ProviderCredentials {
         }
     }
 
+    /// Returns the value of a `KEY=VALUE` line in the secret, if present.
     Optional<String> find(String key) {
         return Optional.ofNullable(values.get(key));
     }

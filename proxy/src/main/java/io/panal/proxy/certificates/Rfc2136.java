@@ -15,9 +15,12 @@ import org.xbill.DNS.Update;
 
 /// Adds and removes the TXT records of DNS-01 challenges with dynamic DNS updates (RFC 2136), signed with TSIG.
 final class Rfc2136 implements DnsProvider {
+    /// The name of the secret's entry with the server for dynamic DNS updates.
     static final String NAMESERVER_KEY = "RFC2136_NAMESERVER";
 
+    /// The name server that receives the dynamic updates.
     private final InetSocketAddress server;
+    /// The shared key that signs the DNS updates.
     private final TSIG key;
 
     Rfc2136(ProviderCredentials credentials) throws IOException {
@@ -47,10 +50,12 @@ final class Rfc2136 implements DnsProvider {
         send(update);
     }
 
+    /// Converts an ACME challenge record to dnsjava's format.
     private static TXTRecord txt(Certificate.TxtRecord record) throws IOException {
         return new TXTRecord(Name.fromString(record.name()), DClass.IN, TTL_SECONDS, record.value());
     }
 
+    /// Sends a signed dynamic DNS update, and fails unless the server accepts the update.
     private void send(Update update) throws IOException {
         Resolver resolver = DnsLookups.resolver(server);
         resolver.setTSIGKey(key);

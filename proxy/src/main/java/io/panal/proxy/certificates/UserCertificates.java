@@ -18,6 +18,7 @@ import java.util.Optional;
 
 /// Reads and validates the certificates that users supply in a secret: the chain and the key, in PEM.
 public final class UserCertificates {
+    /// The advice in the error for an incomplete certificate secret.
     static final String CHAIN_AND_KEY_HINT =
             "it needs the chain and the key: cat fullchain.pem key.pem | docker secret create NAME -";
 
@@ -52,6 +53,7 @@ public final class UserCertificates {
         }
     }
 
+    /// Parses the PEM chain and key in a secret, and validates both for the hostname.
     static Certificate.Issued read(Secret secret, String host) throws IOException {
         try {
             String text = new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.ISO_8859_1);

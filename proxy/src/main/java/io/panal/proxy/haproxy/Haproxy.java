@@ -30,10 +30,14 @@ final class Haproxy {
     /// certificate there, and inject a command.
     private static final Pattern PEM = Pattern.compile("(?:[A-Za-z0-9+/= -]++\n)++");
 
+    /// The configuration, map and certificate files from which HAProxy starts.
     private final HaproxyFiles files;
+    /// The client for HAProxy's runtime API.
     private final HaproxySocket socket;
     private final HaproxyProcess process;
+    /// Verifies HTTP Basic credentials on HAProxy's behalf.
     private final PasswordChecker passwords;
+    /// Counts the proxied requests per service, for autoscaling.
     private final RequestCounter counter;
 
     /// The configuration that the HAProxy process has loaded, or had loaded before exiting; empty if unknown.
@@ -68,6 +72,7 @@ final class Haproxy {
         return process.isRunning();
     }
 
+    /// Returns the backends, maps and certificates that HAProxy has loaded; an empty layout if unknown.
     HaproxyLayout layout() {
         return layout.orElse(HaproxyLayout.NONE);
     }
@@ -76,8 +81,9 @@ final class Haproxy {
         return List.copyOf(rejectedCertificates.keySet());
     }
 
-    /// Starts HAProxy with the last known layout if the process is not running. Used while the node has no orders,
-    /// as after a restart without a leader.
+    /// Starts HAProxy with the last known configuration if the process is not running.
+    ///
+    /// Used until the leader has sent the desired routes, as after a restart without a leader.
     void restartWithLastLayout() throws IOException, InterruptedException {
         if (layout.isPresent() && !process.isRunning()) {
             start(layout.get());
@@ -174,6 +180,7 @@ final class Haproxy {
         }
     }
 
+    /// Writes the configuration files, and starts or reloads HAProxy.
     private void start(HaproxyLayout next) throws IOException, InterruptedException {
         files.write(next);
         process.start();

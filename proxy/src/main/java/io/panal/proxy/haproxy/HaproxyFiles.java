@@ -38,14 +38,15 @@ record HaproxyFiles(Path directory) {
     /// short purge delay closes an idle connection before the task does, which could race with a request.
     private static final String SERVER_OPTIONS = " pool-max-conn -1 pool-purge-delay 200ms";
 
-    /// The host memory that is required for each allowed connection. A busy connection has four buffers of 48 KB
-    /// and the TLS state, and all connections together may take a quarter of the host's memory.
+    /// The divisor that derives HAProxy's connection limit from the host's memory. A busy connection has four
+    /// buffers of 48 KB and the TLS state. The value is four times that size, so that connections take at most a
+    /// quarter of the memory.
     private static final long MEMORY_BYTES_PER_CONNECTION = 4 * 200_000;
 
     /// The file descriptors that are budgeted for each connection: two, plus a spare. A HAProxy without free
     /// descriptors does not even respond to the daemon.
     private static final int DESCRIPTORS_PER_CONNECTION = 3;
-    /// Limits the requests that wait for a service to get a ready task, because all of these requests connect to
+    /// Limits the requests that HAProxy holds while a service has no ready task. All of these requests connect to
     /// the new task at the same moment.
     private static final int WAITING_REQUESTS_MAX = 4000;
 
@@ -59,8 +60,11 @@ record HaproxyFiles(Path directory) {
     /// Limits the requests that take a second hop through HAProxy's internal frontend `predecessors`, because each
     /// hop takes two more file descriptors.
     private static final int DETOURS_MAX = 1000;
+    /// The size limit of the file with HAProxy's stderr.
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
+    /// The upper bound of HAProxy's thread count, which otherwise equals the CPU count.
     private static final int THREADS_MAX = 8;
+    /// The UID and GID under which HAProxy runs on a host without the user `haproxy`.
     private static final int NOBODY_UID = 65_534;
 
     /// A protocol between HAProxy and tasks, with the naming and options of the protocol's backends.
@@ -68,6 +72,7 @@ record HaproxyFiles(Path directory) {
     /// @param prefix the part of a backend's name before the number
     /// @param options the additional options of each server, with a leading space, or empty
     record Protocol(String prefix, String options, String alpn) {
+        /// Returns the HAProxy backend's name for this protocol, such as `b3` or `grpc_b3`.
         String backendName(int number) {
             return prefix + number;
         }
@@ -80,10 +85,12 @@ record HaproxyFiles(Path directory) {
         }
     }
 
+    /// Returns the path of `haproxy.cfg`.
     Path configuration() {
         return directory.resolve("haproxy.cfg");
     }
 
+    /// Returns the path of HAProxy's runtime API socket.
     Path socket() {
         return directory.resolve("haproxy.sock");
     }
@@ -103,11 +110,12 @@ record HaproxyFiles(Path directory) {
         return directory.resolve("empty/waiting.sock");
     }
 
-    /// Returns the path of the file in which [IsolationMonitor] saves the neighbouring nodes.
+    /// Returns the file in which [IsolationMonitor] saves the nodes to probe for detecting a network partition.
     Path neighbours() {
         return directory.resolve("neighbours");
     }
 
+    /// Returns the path of HAProxy's `crt-list`, which maps certificates to hostnames.
     Path certificateList() {
         return directory.resolve("certificates.list");
     }
@@ -118,10 +126,12 @@ record HaproxyFiles(Path directory) {
         return directory.resolve(Hashes.hex(host).substring(0, 32) + ".pem");
     }
 
+    /// Returns the file that records HAProxy's loaded configuration for the next daemon.
     private Path layout() {
         return directory.resolve("layout");
     }
 
+    /// Creates HAProxy's private directory and chroot directory.
     void createDirectories() throws IOException {
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
@@ -134,8 +144,8 @@ record HaproxyFiles(Path directory) {
     /// @param template the digest of the configuration template, which may differ between releases of Panal
     private record StoredLayout(String template, HaproxyLayout layout) {}
 
-    /// Reads the layout that a previous daemon applied to HAProxy. Returns empty if the file is missing, malformed
-    /// or written for another configuration template.
+    /// Reads the routes and backends that a previous daemon configured in HAProxy. Returns empty if the file is
+    /// missing, malformed or written for another configuration template.
     Optional<HaproxyLayout> readLayout() {
         try {
             return Optional.of(Codec.BINARY.read(Files.readAllBytes(layout()), StoredLayout.class))
@@ -146,20 +156,22 @@ record HaproxyFiles(Path directory) {
         }
     }
 
+    /// Records HAProxy's loaded configuration, so that a restarted daemon can adopt the process.
     void writeLayout(HaproxyLayout applied) throws IOException {
         Files.write(layout(), Codec.BINARY.write(new StoredLayout(Template.DIGEST, applied)));
     }
 
     /// Truncates HAProxy's stderr file to [#MESSAGE_BYTES_MAX].
     ///
-    /// The file is in memory, and HAProxy 2.6 writes a line for each client that disconnects while a guard's check
-    /// is pending.
+    /// The file is in memory, and HAProxy 2.6 writes a line for each client that disconnects during an access
+    /// check.
     void limitMessages() throws IOException {
         try (var channel = FileChannel.open(messages(), StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
             channel.truncate(MESSAGE_BYTES_MAX);
         }
     }
 
+    /// Deletes the record of HAProxy's loaded configuration, before that configuration changes.
     void deleteLayout() throws IOException {
         Files.deleteIfExists(layout());
     }
@@ -244,13 +256,18 @@ record HaproxyFiles(Path directory) {
 
     /// Holds the template of `haproxy.cfg` and the Lua script, which are loaded from the class path on first use.
     private static final class Template {
+        /// The file name of HAProxy's Lua script.
         static final String SCRIPT_NAME = "routes.lua";
+        /// The template of `haproxy.cfg`, with placeholders for host-specific values.
         static final String TEXT = read("haproxy.cfg")
                 .replace("@LAST_STEPS@", read("last-steps.cfg"))
                 .replace("@HEADER_NAMES@", formatCaseAdjustments())
                 .replace("@GZIP@", read("gzip.cfg"))
                 .replace("@DETOUR@", read("detour.cfg"));
+        /// The source of HAProxy's Lua script.
         static final String SCRIPT = read(SCRIPT_NAME);
+        /// The hash of the configuration template and the script, for detecting a HAProxy started by another
+        /// release.
         static final String DIGEST = Hashes.hex(TEXT + SCRIPT);
 
         /// Returns the lines that make HAProxy capitalise well-known header names in HTTP/1.1, as Traefik does.
@@ -261,6 +278,7 @@ record HaproxyFiles(Path directory) {
                     .collect(Collectors.joining("\n"));
         }
 
+        /// Reads a bundled HAProxy configuration file from the class path.
         private static String read(String name) {
             try (InputStream text = Objects.requireNonNull(HaproxyFiles.class.getResourceAsStream(name))) {
                 return new String(text.readAllBytes(), StandardCharsets.UTF_8);

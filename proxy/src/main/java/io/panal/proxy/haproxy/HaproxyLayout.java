@@ -35,13 +35,17 @@ record HaproxyLayout(
         Map<String, String> certificates,
         Map<String, List<String>> passwords,
         HttpsSettings settings) {
+    /// The empty configuration, without backends, routes or certificates.
     static final HaproxyLayout NONE = new HaproxyLayout(List.of(), Map.of(), Map.of(), Map.of(), HttpsSettings.NONE);
 
     /// The HAProxy map from a backend's name to the time until which requests wait for a ready task, in seconds
     /// since 1970.
     private static final String AWAITED_MAP = "awaited.map";
-    /// The value in [#AWAITED_MAP] that marks a service that starts on demand: each request has a separate
-    /// timeout, and asks for a task. `routes.lua` contains the same number.
+    /// Marks a service that is scaled to zero and starts on demand. The value takes the place of a deadline in
+    /// HAProxy's [#AWAITED_MAP].
+    ///
+    /// Each HTTP request for such a service asks for a task, and waits with a separate timeout. `routes.lua`
+    /// contains the same number.
     private static final String ON_DEMAND = "99999999999";
 
     /// The HAProxy map from the token of an ACME HTTP-01 challenge to the response.
@@ -61,6 +65,7 @@ record HaproxyLayout(
     static final List<String> MAPS =
             List.of(NODES_MAP, AWAITED_MAP, CHALLENGES_MAP, TARGETS_MAP, RULES_MAP, ROUTES_MAP);
 
+    /// The minimum number of unused backends to preallocate, so that new routes need no HAProxy reload.
     private static final int SPARE_BACKENDS_MIN = 16;
 
     /// The time for which requests wait for a new task, from the moment in which a service loses the last ready
@@ -75,6 +80,7 @@ record HaproxyLayout(
     /// @param target the service and port, as in [Sites]; empty for a spare backend
     /// @param servers the `IP:PORT` of each ready task
     record Backend(String target, List<String> servers) {
+        /// An unused, preallocated backend that a new route can take without a reload.
         static final Backend SPARE = new Backend("", List.of());
 
         /// Returns an HAProxy server for each address of this backend.
@@ -105,8 +111,8 @@ record HaproxyLayout(
         }
     }
 
-    /// Returns the layout that serves the desired sites, with each remaining target in the same backend as before.
-    /// Adds backends only if the spare backends do not suffice.
+    /// Returns the HAProxy configuration for a new set of routes. Each service port that is still routed keeps the
+    /// same HAProxy backend. Adds backends only if the unused backends do not suffice.
     ///
     /// @param digests the digests of the certificates, by host name
     HaproxyLayout withSites(Sites desired, Map<String, String> digests, Instant now) {
@@ -141,6 +147,9 @@ record HaproxyLayout(
                 next, buildMaps(desired, numbers, now), digests, desired.passwords(), desired.settings());
     }
 
+    /// Returns the entries of all HAProxy map files for the desired routes, by file name.
+    ///
+    /// @param backendNumbers the backend index of each `SERVICE_ID:PORT`
     private Map<String, Map<String, String>> buildMaps(
             Sites desired, Map<String, Integer> backendNumbers, Instant now) {
         Map<String, String> targets = new TreeMap<>();
@@ -166,15 +175,16 @@ record HaproxyLayout(
                 routes);
     }
 
+    /// Returns the entries of the named HAProxy map file.
     Map<String, String> map(String name) {
         return maps.getOrDefault(name, Map.of());
     }
 
-    /// Returns the next entries of [#AWAITED_MAP]: for each backend that lacks a ready task, the time until which
-    /// requests wait.
+    /// Computes until when HAProxy holds requests for each backend that has no ready task, as the new entries of
+    /// [#AWAITED_MAP].
     ///
     /// Requests do not wait for a service that has never had a ready task, unless the service starts on demand.
-    /// Deadlines carry over by service, because the port may have changed.
+    /// Existing deadlines are matched by service, because the port may have changed.
     private Map<String, String> buildAwaitedMap(Sites desired, Map<String, Integer> numbers, Instant now) {
         Map<String, String> byService = new HashMap<>();
         for (int number = 0; number < backends.size(); number++) {
@@ -227,6 +237,7 @@ record HaproxyLayout(
                 .toList();
     }
 
+    /// Returns the task endpoints of all HAProxy backends, as a new mutable set.
     Set<Server> servers() {
         Set<Server> servers = new LinkedHashSet<>();
         for (int number = 0; number < backends.size(); number++) {

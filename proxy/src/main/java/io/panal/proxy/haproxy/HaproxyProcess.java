@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 /// Starts, monitors and stops the HAProxy process. HAProxy runs in a separate session (`setsid`), and so outlives
 /// the daemon, as containers do.
 final class HaproxyProcess {
+    /// The HTTP and HTTPS ports on which HAProxy listens.
     static final List<Integer> PORTS = List.of(80, 443);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
@@ -31,15 +32,22 @@ final class HaproxyProcess {
     /// The time for which HAProxy may neither respond nor use the CPU before the process counts as hung.
     private static final Duration HANG_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    /// Finds the name of a rejected certificate file in HAProxy's startup errors.
     private static final Pattern CERTIFICATE_FILE = Pattern.compile("[0-9a-f]{32}\\.pem");
 
+    /// The paths of HAProxy's configuration, socket and stderr file.
     private final HaproxyFiles files;
+    /// The access log that receives HAProxy's stdout.
     private final AccessLog log;
+    /// Locates the `haproxy` executable.
     private final HaproxyProgram program;
+    /// The newest HAProxy process, which accepts new connections.
     private Optional<ProcessHandle> current = Optional.empty();
     /// The `cat` process that appends HAProxy's stdout to the access log.
     private Optional<ProcessHandle> appender = Optional.empty();
+    /// Tracks how long HAProxy has failed the liveness check; empty while responsive.
     private Optional<UnresponsivePeriod> unresponsivePeriod = Optional.empty();
+    /// Indicates that HAProxy is stuck or has lost the API socket, and must be replaced.
     private boolean isHung;
 
     /// The HAProxy processes from before a reload, which serve their remaining connections and no longer have a
@@ -93,6 +101,7 @@ final class HaproxyProcess {
         return !isHung && current.filter(this::isOwnHaproxy).isPresent();
     }
 
+    /// Returns whether HAProxy has failed the last liveness check.
     boolean isUnresponsive() {
         return unresponsivePeriod.isPresent();
     }
@@ -126,6 +135,7 @@ final class HaproxyProcess {
         throw new IOException(isHung ? "HAProxy hangs, and will be replaced" : "HAProxy does not respond");
     }
 
+    /// Returns HAProxy's total CPU time, which distinguishes a busy process from a hung process.
     private Optional<Duration> readCpuTime() {
         return current.flatMap(process -> process.info().totalCpuDuration());
     }
@@ -199,8 +209,9 @@ final class HaproxyProcess {
                 .toHandle());
     }
 
-    /// Restarts the access log's appender if the process has exited or the log file is missing. The appender exits
-    /// when the disk is full, and does not notice a deleted or moved file.
+    /// Keeps the helper process running that appends HAProxy's output to the access log. Restarts the helper after
+    /// an exit, which a full disk causes. Also restarts the helper if the log file was deleted or moved, which the
+    /// helper does not notice.
     void ensureAppender() throws IOException {
         if (Files.notExists(log.file())) {
             appender.ifPresent(ProcessHandle::destroy);
@@ -211,6 +222,7 @@ final class HaproxyProcess {
         }
     }
 
+    /// Lists all HAProxy processes that use this daemon's configuration file.
     private List<ProcessHandle> findOwnProcesses() {
         return ProcessHandle.allProcesses().filter(this::isOwnHaproxy).toList();
     }
@@ -225,6 +237,7 @@ final class HaproxyProcess {
                 .filter(this::isOwnHaproxy);
     }
 
+    /// Fails, naming the owner, if port 80 or 443 is in use.
     private static void requireFreePorts() throws IOException {
         for (int port : PORTS) {
             try (var probe = new ServerSocket()) {
@@ -243,6 +256,7 @@ final class HaproxyProcess {
         }
     }
 
+    /// Waits until a new HAProxy responds on the runtime API, and fails on exit or timeout.
     private void awaitResponse(Process started) throws IOException, InterruptedException {
         Deadline end = Deadline.after(START_TIMEOUT);
         // A command that reaches the previous process during its shutdown gets no response.

@@ -33,7 +33,9 @@ import java.util.stream.Stream;
 ///
 /// @param timeout the time limit for each command
 record HaproxySocket(HaproxyFiles files, Duration timeout) {
+    /// The default time limit for a command of HAProxy's runtime API.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// Extracts the PID from the output of `show info`.
     private static final Pattern PID_LINE = Pattern.compile("(?m)^Pid: ([0-9]{1,9})$");
 
     /// The index of the column `scur` (current sessions) in the output of `show stat`.
@@ -143,10 +145,10 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    /// Adds, updates and deletes the entries of HAProxy's maps that differ between two layouts.
+    /// Adds, updates and deletes the entries of HAProxy's maps that differ between two configurations.
     ///
-    /// A longer path is added before a shorter path and deleted after it, so that the shorter path never gets the
-    /// requests of a guarded path.
+    /// Longer URL paths are added first and deleted last. Otherwise a request could briefly match a shorter path,
+    /// and bypass access control.
     private void changeMaps(HaproxyLayout previous, HaproxyLayout next) throws IOException {
         for (String map : HaproxyLayout.MAPS) {
             for (var entry : new TreeMap<>(next.map(map)).reversed().entrySet()) {
@@ -174,6 +176,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
                 .formatted(isCutOff, leaderLeaseEnd.getEpochSecond()));
     }
 
+    /// Loads or replaces a host's certificate in the running HAProxy, without a reload.
     private void installCertificate(String host, String pem, boolean isNew) throws IOException {
         Path file = files.certificate(host).getFileName();
         if (isNew) {
@@ -188,6 +191,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
+    /// Registers and enables a backend server in the running HAProxy, for HTTP/1.1 and gRPC.
     private void add(HaproxyLayout.Server server) throws IOException {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
             // The disabled server of a previous task with this address may still exist.
@@ -199,6 +203,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
+    /// Returns `BACKEND/SERVER`, as the runtime API names a server.
     private static String qualifiedServerName(HaproxyFiles.Protocol protocol, HaproxyLayout.Server server) {
         return protocol.backendName(server.backend()) + "/" + server.name();
     }

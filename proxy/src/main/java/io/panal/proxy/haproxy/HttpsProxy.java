@@ -33,47 +33,65 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// Runs this node's reverse proxy for routes: applies the leader's orders to HAProxy, and restarts HAProxy after
-/// an exit. Thread-safe.
+/// Runs this node's reverse proxy: applies the routes from the leader to HAProxy, and restarts HAProxy after an
+/// exit. Thread-safe.
 ///
 /// On a node that has never had a route, no thread and no files are created for HAProxy.
 public final class HttpsProxy implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpsProxy.class.getName());
+    /// The time between checks of HAProxy while no backend is draining.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    /// The time between checks whether removed backend servers still handle requests.
     private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(25);
+    /// The delay before retrying a failed HAProxy update, and also the maintenance interval.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
-    /// The time in which a task that was removed from the proxy may finish open requests before getting the stop
-    /// signal. The leader waits 15 s for a node.
+    /// Limits connection draining: a task that was removed from the proxy has this long to finish open requests
+    /// before the stop signal. The limit is below the 15 s for which the leader waits for a node.
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
+    /// The paths of HAProxy's configuration and sockets.
     private final HaproxyFiles files;
     private final AccessLog log;
+    /// Opens ports 80 and 443 in the host firewall.
     private final NodeListeners listeners;
+    /// Detects ready tasks that do not listen on a routed or published port.
     private final TaskPortChecker ports;
+    /// Supplies the addresses of unreachable nodes, whose tasks the proxy avoids.
     private final Supplier<Set<InetAddress>> unresponsiveHosts;
+    /// Counts the proxied requests per service, for autoscaling and statistics.
     private final RequestCounter counter;
+    /// Manages this node's floating IP addresses.
     private final MovingAddresses addresses;
+    /// Guards the pending desired state, the thread and the closed flag.
     private final ReentrantLock lock = new ReentrantLock();
+    /// Wakes the proxy's thread when a new desired state is queued.
     private final Condition changed = lock.newCondition();
+    /// The newest desired routes and addresses that the proxy's thread has not taken yet.
     private Optional<Order> pending = Optional.empty();
+    /// Supervises HAProxy; empty until this node has had a route.
     private Optional<Thread> thread = Optional.empty();
     private boolean isClosed;
     /// The reason why this node does not serve all routes; empty if there is no problem.
     private volatile String problem = "";
+    /// Indicates that the running HAProxy has failed the last liveness check.
     private volatile boolean isUnresponsive;
+    /// The desired network state last received from the leader.
     private volatile NetworkOrders latestOrders = NetworkOrders.NONE;
+    /// The configuration that HAProxy has loaded last.
     private volatile HaproxyLayout applied = HaproxyLayout.NONE;
+    /// Supplies the state of this node's session with the leader, for the readiness probe.
     private volatile Supplier<Session> session = () -> Session.SEEKING;
+    /// Supplies the peer nodes to probe for detecting a network partition.
     private volatile Supplier<Surroundings> surroundings = () -> Surroundings.NONE;
 
-    /// A desired state that waits for the proxy's thread.
+    /// The desired routes and addresses, queued for the proxy's thread.
     ///
-    /// @param addresses the orders for the moving addresses
+    /// @param addresses the desired state of the floating IP addresses
     /// @param done the callback to run once the state is applied and the removed servers are drained
     private record Order(Sites sites, List<AddressOrder> addresses, Runnable done) {}
 
-    /// An applied order whose removed backend servers may still be handling requests.
+    /// Tracks the backend servers that a proxy update has removed, until the open requests finish.
     ///
     /// @param servers the removed servers that are still busy
     /// @param end the deadline after which the drain counts as complete
@@ -97,15 +115,16 @@ public final class HttpsProxy implements AutoCloseable {
         }
     }
 
+    /// Starts the thread that configures and supervises HAProxy.
     private Thread start() {
         return LastingThreads.platform("https-proxy").start(this::run);
     }
 
-    /// Queues the leader's orders for the proxy, without blocking. If several orders arrive while earlier orders
-    /// are being applied, only the latest are applied next.
+    /// Queues the desired routes from the leader, without blocking. If several updates arrive while the proxy is
+    /// busy, only the latest is applied next.
     ///
-    /// @param done the callback to run when the tasks that these or later orders remove have finished their
-    ///     requests; also runs if HAProxy cannot run, because no requests are sent then
+    /// @param done the callback for when this or a later update is applied and the removed tasks are drained; also
+    ///     runs if HAProxy cannot run, because no requests are sent then
     public void submitOrders(NetworkOrders orders, Runnable done) {
         Sites sites = Sites.of(orders);
         latestOrders = orders;
@@ -131,8 +150,8 @@ public final class HttpsProxy implements AutoCloseable {
         session = leaderSession;
     }
 
-    /// Stops HAProxy and releases the moving addresses, after this node has left the swarm. Waits up to 20 s for
-    /// HAProxy to stop.
+    /// Stops HAProxy and releases the floating IP addresses, after this node has left the swarm. Waits up to 20 s
+    /// for HAProxy to stop.
     public void clear() throws InterruptedIOException {
         var done = new CountDownLatch(1);
         try {
@@ -154,14 +173,14 @@ public final class HttpsProxy implements AutoCloseable {
                 .or(() -> isUnresponsive ? Optional.of(busy) : Optional.empty());
     }
 
-    /// Finds the routes that have a ready task on this node that does not listen on the route's port.
+    /// Finds the routes whose backend port is closed in a ready task on this node.
     ///
     /// @return a message about such a task, by route name
     public Map<String, String> closedPorts() {
         return ports.findClosedRoutePorts(latestOrders);
     }
 
-    /// Returns a warning for each service that has a ready task on this node that listens on none of the published
+    /// Returns a warning per service if a ready task on this node listens on none of the service's published
     /// ports.
     public List<io.panal.core.model.Condition> closedPublishedPorts() {
         return ports.findClosedPublishedPorts(latestOrders);
@@ -175,8 +194,10 @@ public final class HttpsProxy implements AutoCloseable {
                 .anyMatch(List.of(target, target + Sites.TLS_SUFFIX)::contains);
     }
 
-    /// Returns the controller of this node's moving (VRRP) addresses. The controller gets each order after
-    /// HAProxy, so that the node claims no address before being able to serve there.
+    /// Returns the controller of this node's floating (VRRP) IP addresses.
+    ///
+    /// The controller is updated after HAProxy, so that the node claims no address before being able to serve
+    /// there.
     public MovingAddresses addresses() {
         return addresses;
     }
@@ -191,6 +212,7 @@ public final class HttpsProxy implements AutoCloseable {
         return log.tail(count);
     }
 
+    /// Takes the queued desired state, waiting up to `timeout`; empty if nothing arrives.
     private Optional<Order> pollOrder(Duration timeout) throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -206,6 +228,7 @@ public final class HttpsProxy implements AutoCloseable {
         }
     }
 
+    /// Configures and supervises HAProxy until interrupted, and then leaves HAProxy running.
     private void run() {
         var loop = new ReconcileLoop();
         counter.traffic().seekToEnd(log.file());
@@ -218,18 +241,26 @@ public final class HttpsProxy implements AutoCloseable {
         }
     }
 
-    /// The loop of the proxy's thread, which applies orders, retries after failures, completes drains and does
-    /// periodic maintenance.
+    /// The loop of the proxy's thread, which applies the desired routes to HAProxy, retries after failures,
+    /// completes drains and does periodic maintenance.
     private final class ReconcileLoop {
         private final Haproxy haproxy = new Haproxy(files, log, HaproxyProgram.OF_HOST, counter);
+        /// Fails HAProxy's readiness probe while this node is partitioned from the swarm.
         private final IsolationMonitor contact = new IsolationMonitor(files);
+        /// The applied updates whose removed backend servers may still have requests, oldest first.
         private final Deque<Drain> drains = new ArrayDeque<>();
+        /// The routes, backends and certificates to serve; empty until received from the leader.
         private Optional<Sites> desired = Optional.empty();
+        /// The unreachable nodes whose tasks are left out of load balancing.
         private Set<InetAddress> avoidedHosts = Set.of();
+        /// The time of the next attempt after a failed HAProxy update; otherwise empty.
         private Optional<Deadline> retry = Optional.empty();
+        /// The time of the next HAProxy liveness check and log rotation.
         private Deadline nextMaintenance = Deadline.after(RETRY_DELAY);
+        /// Indicates that ports 80 and 443 are open in the host firewall.
         private boolean isFirewallOpen;
 
+        /// Applies route updates, restarts HAProxy and drains removed backend servers, until interrupted.
         void run() throws InterruptedException {
             while (true) {
                 updateFirewall();
@@ -253,7 +284,8 @@ public final class HttpsProxy implements AutoCloseable {
             }
         }
 
-        /// Returns whether HAProxy should run: there are routes, or no orders have arrived yet.
+        /// Returns whether HAProxy should run: there are routes, or the leader has not sent the desired routes
+        /// yet.
         private boolean isNeeded() {
             return desired.filter(sites -> sites.routes().isEmpty()).isEmpty();
         }
@@ -286,6 +318,8 @@ public final class HttpsProxy implements AutoCloseable {
             return gone;
         }
 
+        /// Stores why this node does not serve all routes, and logs a new reason. An empty string clears the
+        /// problem.
         private void setProblem(String next) {
             if (!next.isEmpty() && !next.equals(problem)) {
                 LOG.log(WARNING, next);
@@ -304,7 +338,8 @@ public final class HttpsProxy implements AutoCloseable {
             }
         }
 
-        /// Runs the callbacks of the drains whose servers are idle or whose deadline has passed, oldest first.
+        /// Signals the end of connection draining for removed HAProxy backend servers. Runs each pending
+        /// callback, oldest first, once the servers are idle or the deadline has passed.
         private void completeDrains() {
             while (!drains.isEmpty()) {
                 Drain first = drains.getFirst();
@@ -316,6 +351,8 @@ public final class HttpsProxy implements AutoCloseable {
             }
         }
 
+        /// Checks HAProxy's liveness, processes the access log and updates the readiness probe, at most every
+        /// two seconds.
         private void runMaintenanceIfDue() {
             if (isFirewallOpen && nextMaintenance.isOver()) {
                 nextMaintenance = Deadline.after(RETRY_DELAY);
@@ -339,7 +376,7 @@ public final class HttpsProxy implements AutoCloseable {
         }
     }
 
-    /// Stops supervising HAProxy and the moving addresses. The HAProxy process keeps running.
+    /// Stops supervising HAProxy and the floating IP addresses. The HAProxy process keeps running.
     @Override
     public void close() {
         addresses.close();

@@ -27,20 +27,26 @@ import java.util.concurrent.Executors;
 final class IsolationMonitor {
     private static final System.Logger LOG = System.getLogger(IsolationMonitor.class.getName());
 
-    /// The time after the daemon's last update for which HAProxy still reports to other nodes that this node has a
-    /// leader.
+    /// The time for which HAProxy keeps telling other nodes that this node reaches a leader, unless the daemon
+    /// confirms this again.
     ///
-    /// HAProxy outlives the daemon, which may be the leader. The lease expires before the sessions of other nodes
-    /// count as lost.
+    /// The statement must expire, because HAProxy outlives the daemon, which may have been the leader. The expiry
+    /// comes before the other nodes' sessions count as lost.
     private static final Duration LEADER_LEASE = Duration.ofSeconds(6);
 
+    /// The connect and read timeout for probing another node's HAProxy.
     private static final int TIMEOUT_MILLIS = 900;
+    /// The HTTP request that checks whether another node can reach a leader.
     private static final String LEADER_PROBE_REQUEST =
             "GET / HTTP/1.1\r\nHost: panal-leader\r\nConnection: close\r\n\r\n";
+    /// The response by which another node's HAProxy confirms contact with a leader.
     private static final String HAS_LEADER_STATUS_LINE = "HTTP/1.1 204";
 
+    /// Locates HAProxy's API socket and the saved list of peer nodes.
     private final HaproxyFiles files;
+    /// The peer node list last saved to a file, to avoid needless writes.
     private Surroundings savedSurroundings = Surroundings.NONE;
+    /// The previous result of the partition check, for logging changes.
     private boolean wasCutOff;
 
     IsolationMonitor(HaproxyFiles files) {
@@ -89,6 +95,7 @@ final class IsolationMonitor {
         return responses;
     }
 
+    /// Reads the peer nodes to probe during a suspected partition; empty if the file is unreadable.
     private List<Surroundings.Peer> readSavedNeighbours() {
         try {
             return Codec.BINARY

@@ -24,8 +24,11 @@ final class LineServer {
     private static final int BACKLOG = 128;
     private static final int REQUEST_BYTES_MAX = 1024;
 
+    /// The Unix socket to which HAProxy's Lua script connects.
     private final Path socket;
+    /// Maps a request line from HAProxy to the response line.
     private final UnaryOperator<String> responder;
+    /// Accepts and serves connections; empty while the server is stopped.
     private Optional<Thread> thread = Optional.empty();
 
     LineServer(Path socket, UnaryOperator<String> responder) {
@@ -58,6 +61,7 @@ final class LineServer {
         thread = Optional.empty();
     }
 
+    /// Serves HAProxy's connections sequentially, until interrupted or the socket fails.
     private void run(ServerSocketChannel server) {
         try (server) {
             while (true) {
@@ -73,6 +77,7 @@ final class LineServer {
         }
     }
 
+    /// Reads a request line, writes the response line, and closes the connection.
     private void respond(SocketChannel haproxy) {
         try (haproxy) {
             var request = ByteBuffer.allocate(REQUEST_BYTES_MAX);

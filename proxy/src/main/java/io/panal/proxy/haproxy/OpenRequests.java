@@ -16,18 +16,19 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Waits for the in-flight requests that the proxies of all nodes have at a local task, after the task was removed
-/// from load balancing.
+/// Drains a local task that was removed from load balancing, by waiting for the in-flight requests from all nodes'
+/// proxies.
 ///
 /// HAProxy closes idle connections to such a task, so each remaining connection carries a request.
 ///
 /// @param namespace the task's network namespace
-/// @param orders the source of this node's current network orders
+/// @param orders the source of this node's desired network state
 public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supplier<NetworkOrders> orders) {
+    /// The time between checks of a draining task's open connections.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /// Waits until the task has no open requests, but reserves the default grace period for the task's stop
-    /// signal.
+    /// Waits until a stopping task has finished all in-flight HTTP requests. The wait ends early enough to leave
+    /// the task the default grace period after the stop signal.
     ///
     /// @param grace the task's whole stop grace period
     /// @return the rest of the grace period
@@ -44,7 +45,8 @@ public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supp
         return left.isNegative() && !grace.isNegative() ? ContainerSpec.DEFAULT_GRACE : left;
     }
 
-    /// Returns whether the task has a connection from the ingress network on a proxied port.
+    /// Returns whether the task's stop must still wait for in-flight requests, that is, for open connections from
+    /// the nodes' HTTP proxies.
     ///
     /// Returns false if the service has no ready task left: a service that is stopped as a whole, as before a
     /// backup, should stop promptly.

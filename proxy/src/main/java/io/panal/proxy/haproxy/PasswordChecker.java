@@ -31,14 +31,17 @@ final class PasswordChecker {
     /// Extracts the cost factor of bcrypt (group 1) or the rounds of SHA-crypt (group 2) from an htpasswd line.
     private static final Pattern COST = Pattern.compile(":\\$(?:2.\\$([0-9]+)|.\\$rounds=([0-9]+))\\$");
 
+    /// Receives HAProxy's password queries on a Unix socket.
     private final LineServer server;
+    /// The lists of htpasswd lines, by the digest of each list.
     private volatile Map<String, List<String>> passwords = Map.of();
 
     PasswordChecker(Path socket) {
         server = new LineServer(socket, line -> respond(line.split(" ", 2)));
     }
 
-    /// Replaces the known password lists, and listens on the socket as long as there is any list.
+    /// Sets the passwords against which HAProxy's basic authentication requests are checked. The socket for these
+    /// requests is open only while a password list exists.
     ///
     /// @param desired the lists of htpasswd lines, by the digest of each list
     void serve(Map<String, List<String>> desired) throws IOException {
@@ -57,6 +60,7 @@ final class PasswordChecker {
                 .reduce(10_000, Math::max);
     }
 
+    /// Stops listening for HAProxy's password queries.
     void stop() {
         server.stop();
     }
@@ -92,6 +96,7 @@ final class PasswordChecker {
         return matches(password, line.substring(line.indexOf(':') + 1)) ? userLine.map(_ -> name) : Optional.empty();
     }
 
+    /// Verifies a password against an htpasswd hash: bcrypt, SHA-1, APR1 or crypt.
     private static boolean matches(byte[] password, String hash) {
         if (hash.startsWith("$2")) {
             return OpenBSDBCrypt.checkPassword(hash, password);

@@ -23,19 +23,29 @@ import java.util.stream.IntStream;
 /// HAProxy's statistics cover the requests that have reached a task. For requests that wait for a task,
 /// `routes.lua` sends the line `BACKEND COUNT` at the first request, and then once a second.
 public final class RequestCounter {
+    /// The validity period of the number of waiting requests that HAProxy last reported. These requests wait for a
+    /// task of an autoscaled service.
     private static final Duration WAITING_REPORT_TTL = Duration.ofMillis(2500);
+    /// Matches a line from `routes.lua`: a backend's number, and how many requests wait for a task of that
+    /// backend.
     private static final Pattern WAITING_REPORT_LINE = Pattern.compile("b([0-9]{1,6}) ([0-9]{1,6})");
 
+    /// Queries HAProxy's request statistics.
     private final HaproxySocket socket;
+    /// Receives HAProxy's reports of requests that wait for a ready task.
     private final LineServer server;
+    /// Derives each route's traffic statistics from the access log.
     private final TrafficCounter traffic = new TrafficCounter();
 
     /// The latest report of requests that wait for a ready task, by target (service and port).
     private final Map<String, WaitingRequests> waiting = new ConcurrentHashMap<>();
+    /// HAProxy's current backends, for mapping a backend's number to a service.
     private volatile HaproxyLayout layout = HaproxyLayout.NONE;
+    /// Records whether HAProxy processes from before a reload still run.
     private volatile boolean hasPredecessors;
+    /// Runs when requests begin to wait for a service without a ready task.
     private volatile Runnable listener = () -> {};
-    /// The total number of requests of each target at the previous call of [#count].
+    /// The total number of requests by target (service and port), at the previous call of [#count].
     private Map<String, Long> totals = Map.of();
 
     /// A report from HAProxy of how many requests wait for a ready task of a target.
@@ -72,13 +82,15 @@ public final class RequestCounter {
         }
     }
 
+    /// Stops counting requests for autoscaling. Discards the list of backends, and stops listening for HAProxy's
+    /// reports of waiting requests.
     void stop() {
         layout = HaproxyLayout.NONE;
         server.stop();
     }
 
-    /// Records a line `BACKEND COUNT` from `routes.lua`, and runs the callback if requests have just begun to
-    /// wait. Returns the empty response.
+    /// Records how many requests are waiting in HAProxy for a backend, from a line `BACKEND COUNT` of
+    /// `routes.lua`. Notifies the listener when requests begin to wait. Returns an empty response.
     private String onWaitingReport(String line) {
         Matcher parts = WAITING_REPORT_LINE.matcher(line);
         List<HaproxyLayout.Backend> backends = layout.backends();
@@ -127,8 +139,8 @@ public final class RequestCounter {
         return counts;
     }
 
-    /// Counts this host's TCP connections to a backend's servers, including idle connections. The WebSockets of
-    /// HAProxy processes from before a reload show only in the kernel's socket table.
+    /// Counts this host's TCP connections to a backend's servers, including idle connections. Reads the kernel's
+    /// socket table, because HAProxy's statistics omit the WebSockets of processes from before a reload.
     private static int countConnections(HaproxyLayout.Backend backend) throws IOException {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             return sockets.connectionsTo(backend.servers().stream()

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 /// @param lines the rules in order, each as the kind followed by comma-separated, URL-encoded fields
 /// @param compresses whether responses are compressed with gzip
 record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, boolean allowsPlainHttp) {
-    /// Serializes the rules of a route.
+    /// Serializes the rules of a route for HAProxy's Lua script.
     ///
-    /// @param guarded the keys of other routes with guards, which must not be bypassed through this route by
-    ///     another spelling of a path
+    /// @param guarded the keys (host and path) of other routes with access restrictions; another spelling of such
+    ///     a path must not bypass the restriction through this route
     /// @param services the IDs of the services in the ingress network, by name
     static RuleLines of(Route route, List<String> guarded, Map<String, Id<Service>> services) {
         Stream<String> outside =
@@ -39,6 +39,8 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
                 route.rules().contains(new RouteRule.PlainHttp()));
     }
 
+    /// Serializes a rule as a line for `routes.lua`. Returns an empty string for a rule that needs no line, such
+    /// as compression.
     private static String formatRule(RouteRule rule, Map<String, Id<Service>> services) {
         return switch (rule) {
             case RouteRule.Allow(List<String> networks) -> formatLine("allow", networks);
@@ -73,6 +75,8 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
         };
     }
 
+    /// Returns the fields of a serialized forward authentication rule: backend, `Host` header, path and header
+    /// names.
     private static List<String> fields(RouteRule.ForwardAuth auth, Optional<Id<Service>> service) {
         // Tomcat and Django refuse a host name with an underscore.
         String host = auth.service().replaceAll("[^A-Za-z0-9]", "-");
@@ -84,6 +88,7 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
         return fields;
     }
 
+    /// Returns the fields of a serialized CORS rule, in the order that `routes.lua` expects.
     private static List<String> fields(RouteRule.Cors cors) {
         List<String> fields = new ArrayList<>(List.of(cors.methods(), cors.headers(), cors.exposed()));
         fields.add(cors.allowsCredentials() ? "true" : "");
@@ -92,6 +97,7 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
         return fields;
     }
 
+    /// Joins a rule's kind and URL-encoded fields with commas.
     private static String formatLine(String kind, List<?> fields) {
         return fields.stream()
                 .map(field -> "," + URLEncoder.encode(field.toString(), UTF_8).replace("+", "%20"))
@@ -103,16 +109,21 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
         return Stream.of("allow,", "passwords,", "auth,").anyMatch(line::startsWith);
     }
 
+    /// Returns a hash of the lines as 32 hex digits, for use as an ID.
     static String digest(List<String> lines) {
         return Hashes.hex(String.join("\n", lines)).substring(0, 32);
     }
 
+    /// Returns the ID of this rule list in HAProxy's maps, as `DIGEST-LINE_COUNT`.
     private String id() {
         return digest(lines) + "-" + lines.size();
     }
 
-    /// Returns the rules' ID and the flags that follow the backend's name in `routes.map`, or an empty string if
-    /// there are neither. Sharing an entry makes a route and its guards change atomically.
+    /// Returns the suffix that attaches a route's rules to the backend name in HAProxy's `routes.map`. The suffix
+    /// has the rules' ID and the flags; empty if there are no rules or flags.
+    ///
+    /// A single map entry holds the backend and the rules, so a route and the route's access checks change
+    /// atomically.
     String suffix() {
         String flags =
                 (allowsPlainHttp ? ":plain" : "") + (allowsTunnels ? ":tunnels" : "") + (compresses ? ":gzip" : "");

@@ -40,9 +40,10 @@ record Sites(
         Map<String, List<String>> passwords,
         Map<String, String> nodes,
         HttpsSettings settings) {
+    /// The proxy's desired state when no service has a route.
     static final Sites NONE = empty(HttpsSettings.NONE);
 
-    /// The placeholder target of closed routes, which never has a task.
+    /// The name of a placeholder backend without tasks, for routes that must respond with 503.
     private static final String CLOSED_TARGET = "closed";
 
     /// The suffix of a backend target (service and port) whose tasks expect TLS connections from the proxy.
@@ -53,6 +54,7 @@ record Sites(
     /// @param target the destination as `SERVICE_ID:PORT`
     record Site(String target, RuleLines rules) {}
 
+    /// Returns a proxy state without routes, with mutable maps for the caller to fill.
     private static Sites empty(HttpsSettings settings) {
         return new Sites(
                 new TreeMap<>(),
@@ -72,6 +74,9 @@ record Sites(
         return of(proxiedServices(orders), orders.https(), orders.nodes());
     }
 
+    /// Derives the proxy's desired state from the services' routes and the HTTPS settings.
+    ///
+    /// @param nodes the IP addresses of the swarm's nodes
     static Sites of(List<NetworkOrders.BalancedService> services, NetworkOrders.Https https, List<String> nodes) {
         if (services.stream().allMatch(service -> service.routes().isEmpty())) {
             return NONE;
@@ -109,7 +114,7 @@ record Sites(
         servers.put(CLOSED_TARGET, List.of());
     }
 
-    /// Adds routing entries that send the paths excluded from a host's route to the matching routes without a
+    /// Lets requests for paths that a host's route excludes fall through to the matching routes that apply to any
     /// host.
     private void addHostlessPaths(List<Route> allRoutes) {
         Map<String, Site> hostless = new TreeMap<>(routes);
@@ -139,8 +144,9 @@ record Sites(
         return key;
     }
 
-    /// Returns the routes with access restrictions on a path, indexed by host, by the wildcard that covers the
-    /// host, and by [Route#ANY_HOST] if requests can fall through to a route without a host.
+    /// Builds a lookup table from host names to the routes that restrict access to a path. Each route is listed
+    /// under the route's host, and under the wildcard that covers the host. The route is also listed under
+    /// [Route#ANY_HOST] if the host's requests can fall through to a catch-all route.
     private static Map<String, List<Route>> indexGuardedRoutes(
             List<NetworkOrders.BalancedService> services, List<Route> closed) {
         Map<String, List<Route>> guarded = new HashMap<>();
@@ -165,8 +171,9 @@ record Sites(
         return guarded;
     }
 
-    /// Returns the keys of the other guarded routes whose requests would reach `route` if a client spelt the path
-    /// differently.
+    /// Finds the access-restricted routes whose restrictions a client could bypass through `route`, and returns
+    /// the host and path of each. These routes lie below the path of `route`, which would receive their requests
+    /// if a client spelt the path differently.
     private static List<String> findGuardedKeysBelow(Route route, Map<String, List<Route>> guarded) {
         String path = route.keys().getFirst().substring(route.host().length());
         return guarded.getOrDefault(route.host(), List.of()).stream()
@@ -176,6 +183,8 @@ record Sites(
                 .toList();
     }
 
+    /// Records the IP addresses of the swarm's nodes, and whether each address is explicitly listed as a trusted
+    /// proxy.
     private void addNodes(List<String> addresses) {
         List<String> named = settings.trustedProxies().stream()
                 .flatMap(
@@ -197,6 +206,8 @@ record Sites(
         }
     }
 
+    /// Registers a service's route, with the backend servers and password lists. A host and path that is claimed
+    /// twice responds with 503.
     private void add(NetworkOrders.BalancedService service, Route route, RuleLines rules) {
         boolean usesTls = route.rules().contains(new RouteRule.BackendTls());
         String target = target(service.id(), route.port()) + (usesTls ? TLS_SUFFIX : "");
@@ -215,8 +226,8 @@ record Sites(
         }
     }
 
-    /// Registers the addresses of a service's tasks as the servers of a backend target, and records whether
-    /// requests must wait for a task.
+    /// Adds a service's tasks as the HAProxy servers for one port of the service. Also records whether requests
+    /// must wait until a task is ready.
     private void addTarget(
             NetworkOrders.BalancedService service, String target, ToIntFunction<NetworkOrders.Backend> portOfTask) {
         if (service.awaitsTask()) {
@@ -241,17 +252,18 @@ record Sites(
                 .toList();
     }
 
-    /// Returns the name of a target, `SERVICE_ID:PORT`.
+    /// Returns the name under which the proxy identifies a service's port as a backend: `SERVICE_ID:PORT`.
     static String target(Id<Service> service, int port) {
         return service + ":" + port;
     }
 
+    /// Extracts the service ID from a backend target of the form `SERVICE_ID:PORT`.
     static String serviceIdOf(String target) {
         return target.split(":", -1)[0];
     }
 
-    /// Returns a copy without the tasks on the given hosts. A target that has no other tasks stays unchanged, as a
-    /// service's virtual IP does.
+    /// Returns this proxy configuration without the backend tasks on the given hosts. A service port that would
+    /// lose all backends stays unchanged, as in the load balancing of virtual IPs.
     Sites withoutTasksOn(Set<InetAddress> hosts, NetworkOrders orders) {
         if (hosts.isEmpty()) {
             return this;
@@ -272,6 +284,7 @@ record Sites(
         return new Sites(routes, rest, awaited, certificates, challenges, passwords, nodes, settings);
     }
 
+    /// Returns a copy without the TLS certificates of the given host names.
     Sites withoutCertificates(Set<String> hosts) {
         Map<String, String> rest = new TreeMap<>(certificates);
         rest.keySet().removeAll(hosts);

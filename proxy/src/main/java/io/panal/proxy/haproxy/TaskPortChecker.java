@@ -30,15 +30,17 @@ import java.util.stream.Stream;
 /// Without a health check such a task counts as ready, so only its clients would notice a wrong port in the label.
 final class TaskPortChecker {
     private static final int CONNECT_TIMEOUT_MILLIS = 200;
+    /// The maximum number of listening ports in a warning, and of published ports to probe for a task.
     private static final int PORTS_SHOWN_MAX = 5;
 
-    /// The highest listening port that a message lists. The daemon's relay for IPv6 clients also listens in each
-    /// task, on a very high port.
+    /// The highest port that is shown when a message lists a task's listening ports. The limit hides the daemon's
+    /// own relay for IPv6 clients, which listens on a very high port in each task.
     private static final int LAST_PORT_SHOWN = 65_000;
 
     /// The time that a newly seen task has to listen on a published port before a warning.
     private static final Duration START_GRACE = Duration.ofSeconds(29);
 
+    /// Locates the network namespaces of this node's tasks.
     private final Dataplane dataplane;
 
     /// Caches the task ports that were found open. A dashboard polls every few seconds, so these ports are not
@@ -110,8 +112,8 @@ final class TaskPortChecker {
         return List.copyOf(found.values());
     }
 
-    /// Returns a message about the service's first local task that refuses all published TCP ports after the start
-    /// grace period.
+    /// Checks that a service's tasks on this node listen on a published TCP port. Returns a message about the
+    /// first task that refuses connections on all such ports, once the startup grace period has passed.
     ///
     /// @param next the map that receives each task's deadline for the next check
     private Optional<String> checkPublishedPorts(
@@ -148,6 +150,7 @@ final class TaskPortChecker {
                 : Optional.empty();
     }
 
+    /// Returns the routes that use the given service and port for forward authentication.
     private static Stream<Route> routesAuthenticatedBy(
             List<NetworkOrders.BalancedService> all, String service, int port) {
         return all.stream()
@@ -158,6 +161,7 @@ final class TaskPortChecker {
                                 && auth.port() == port));
     }
 
+    /// Extracts the task ID, which follows the last dot of the task's name.
     private static String id(NetworkOrders.Backend task) {
         return task.name().substring(task.name().lastIndexOf('.') + 1);
     }
@@ -189,8 +193,8 @@ final class TaskPortChecker {
         }
     }
 
-    /// Returns whether a TCP connection to the port is refused. The list of sockets is no proof, because a task
-    /// may redirect a port with its own nf_tables rules.
+    /// Confirms that a task does not serve a port, by testing whether a TCP connection is refused. A missing
+    /// listening socket is no proof, because the task's own nf_tables rules may redirect the port.
     private static boolean refusesConnection(String address, int port) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);

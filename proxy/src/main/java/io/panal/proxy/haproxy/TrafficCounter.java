@@ -31,15 +31,18 @@ import java.util.function.BiFunction;
 /// HAProxy's own statistics do not suffice: the counters are by backend and not by route, are reset by a reload,
 /// and omit the processes from before a reload.
 public final class TrafficCounter {
+    /// The minimum time between two notifications that new request counts are ready.
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(3);
     private static final int READ_BUFFER_BYTES = 64 << 10;
-    /// The length from which a log line is ignored. HAProxy truncates a line at 2048 bytes, and the last fields
-    /// are then untrusted text from the client.
+    /// The length limit for access log lines; a line that reaches the limit is ignored. HAProxy truncates a line
+    /// at 2048 bytes, and the last fields are then untrusted text from the client.
     private static final int LINE_BYTES_MAX = 2040;
     /// The shortest wait after which a client's disconnect counts as a timeout and not as a cancellation. The
     /// value is below one second, because a client's one-second timeout includes the handshake.
     private static final int TIMEOUT_MILLIS_MIN = 800;
 
+    /// The threshold for slow requests in the route statistics. A request counts as slow if the response takes at
+    /// least this long.
     private static final int SLOW_REQUEST_MILLIS = 5000;
 
     /// A path prefix, and the route to which matching requests are attributed.
@@ -47,7 +50,9 @@ public final class TrafficCounter {
     /// @param path an element of [Route#keys], without the host
     private record RoutePrefix(String path, RouteTraffic.Key route) {}
 
+    /// The request counts of each route that have not been reported yet.
     private final SequencedMap<RouteTraffic.Key, RequestCounts> countsByRoute = new LinkedHashMap<>();
+    /// The request counts of each task that have not been reported yet.
     private final SequencedMap<Id<Task>, RequestCounts> countsByTask = new LinkedHashMap<>();
     /// The path prefixes of the routes by host name, with the longest prefix first.
     private final Map<String, List<RoutePrefix>> prefixes = new HashMap<>();
@@ -55,7 +60,9 @@ public final class TrafficCounter {
     /// of a removed task are still counted.
     private final Map<String, Id<Task>> tasksByAddress = new HashMap<>();
 
+    /// Runs when [#takeReport] has new request counts to return.
     private volatile Runnable listener = () -> {};
+    /// The earliest time at which the listener is notified of new counts again.
     private Deadline nextReport = Deadline.after(Duration.ZERO);
     /// The offset in the access log up to which lines have been counted, in bytes.
     private long position;
@@ -175,6 +182,7 @@ public final class TrafficCounter {
         return hasTask ? new RequestCounts(1, 0, 0, millis >= SLOW_REQUEST_MILLIS ? 1 : 0, millis) : RequestCounts.NONE;
     }
 
+    /// Returns the host's route with the longest prefix of a request's path, if any.
     private Optional<RouteTraffic.Key> findRoute(String host, String path) {
         for (RoutePrefix prefix : prefixes.getOrDefault(host, List.of())) {
             if (path.startsWith(prefix.path())) {
@@ -201,6 +209,8 @@ public final class TrafficCounter {
                 takeFirst(countsByTask, TrafficReport.OfTask::new)));
     }
 
+    /// Removes up to [TrafficReport#ENTRIES_MAX] of the oldest counts from the map, and converts each to a report
+    /// entry.
     private static <K, E> List<E> takeFirst(
             SequencedMap<K, RequestCounts> counts, BiFunction<K, RequestCounts, E> entry) {
         List<E> taken = new ArrayList<>();
@@ -213,10 +223,14 @@ public final class TrafficCounter {
 
     /// Splits an access log line into space-separated fields. The line is untrusted, and may be malformed.
     private static final class LogFields {
+        /// The number of fields in a valid access log line.
         private static final int COUNT = 11;
 
+        /// The raw line of HAProxy's access log.
         private final String line;
+        /// The offset of each field in the line, followed by an end marker.
         private final int[] starts = new int[COUNT + 1];
+        /// The number of fields found in the line.
         private int count = 1;
 
         LogFields(String line) {
@@ -227,10 +241,12 @@ public final class TrafficCounter {
             starts[COUNT] = line.length() + 1;
         }
 
+        /// Returns whether the log line has exactly the expected fields, each long enough to parse.
         boolean isComplete() {
             return count == COUNT && length(6) >= 2 && length(7) >= 2 && length(9) == 2;
         }
 
+        /// Returns the number of characters in the field with the given index.
         private int length(int field) {
             return starts[field + 1] - starts[field] - 1;
         }
@@ -242,6 +258,7 @@ public final class TrafficCounter {
             return line.substring(starts[field] + quotes, starts[field + 1] - 1 - quotes);
         }
 
+        /// Returns the character at offset `at` of the field with the given index.
         char letter(int field, int at) {
             return line.charAt(starts[field] + at);
         }

@@ -16,23 +16,28 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Drains the connections to a moving address before this node releases the address, because the next holder would
-/// reset open connections.
+/// Drains the connections to a floating IP address before this node releases the address, because the next node
+/// would reset open connections.
 ///
-/// New connections are dropped meanwhile. The clients retry after a second, and reach the next holder.
+/// New connections are dropped meanwhile. The clients retry after a second, and reach the next node.
 final class AddressHandover {
+    /// The name prefix of the nf_tables tables that drop new connections while a floating IP address is drained.
     static final String TABLE_PREFIX = "panal_handover_";
 
     private static final System.Logger LOG = System.getLogger(AddressHandover.class.getName());
 
-    /// Limits each wait for open connections. A connection that lasts longer is a stream or is idle, and is not
-    /// worth delaying new clients.
+    /// Limits each wait for connections to drain before this node releases a floating IP address. A connection
+    /// that lasts longer is a stream or is idle, and is not worth delaying new clients.
     private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1700);
 
+    /// The time between two checks for open connections to the address.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+    /// The floating IP address that this node is about to release.
     private final InetAddress address;
+    /// The nf_tables address family, `ip` or `ip6`.
     private final String family;
+    /// The name of the nf_tables table that drops new connections to the address.
     private final String table;
 
     AddressHandover(AddressOrder order) {
@@ -41,8 +46,8 @@ final class AddressHandover {
         table = TABLE_PREFIX + order.routerId();
     }
 
-    /// Waits for open connections, drops new SYN packets, and then waits for the connections that began meanwhile.
-    /// Returns when the address may be released. A failure is only logged.
+    /// Drains the floating IP address, and returns when the address may be released. Waits for open connections,
+    /// drops new SYN packets, and then waits for the connections that began meanwhile. A failure is only logged.
     void begin() throws InterruptedException {
         try (Netlink netfilter = Netlink.netfilter(NetworkNamespace.ofProcess())) {
             Set<InetSocketAddress> longLivedClients =
@@ -68,7 +73,8 @@ final class AddressHandover {
         Programs.run("nft", "add table %1$s %2$s; delete table %1$s %2$s".formatted(family, table));
     }
 
-    /// Waits up to [#REQUEST_TIMEOUT] until the selected clients have no open connection to the address.
+    /// Waits for the selected clients to close their connections to the floating IP address, for at most
+    /// [#REQUEST_TIMEOUT].
     ///
     /// @return the selected clients that are still connected
     private Set<InetSocketAddress> awaitDisconnect(Netlink netfilter, Predicate<InetSocketAddress> isAwaited)
@@ -82,6 +88,7 @@ final class AddressHandover {
         return open;
     }
 
+    /// Returns the selected clients with an open connection to the floating IP address, according to conntrack.
     private Set<InetSocketAddress> connectedClients(Netlink netfilter, Predicate<InetSocketAddress> isAwaited)
             throws IOException {
         return Conntrack.list(

@@ -30,8 +30,11 @@ import java.util.stream.Stream;
 /// @param user a description of the host that already uses the address; empty if the address is free
 /// @param routerIds the VRRP router IDs of the host's own keepalived, which would receive Panal's packets too
 public record AddressProbe(String user, List<Integer> routerIds) {
+    /// The configuration directory of the host's own keepalived, which is searched for VRRP router IDs in use.
     private static final Path HOST_CONFIG_DIRECTORY = Path.of("/etc/keepalived");
+    /// Matches a VRRP router ID in a keepalived configuration file.
     private static final Pattern ROUTER_ID = Pattern.compile("virtual_router_id\\s+([0-9]{1,3})");
+    /// The UDP port to which a dummy packet is sent, to trigger ARP or neighbour discovery.
     private static final int DISCARD_PORT = 9;
 
     /// The time to wait for a reply from the probed address. Covers the kernel's second ARP or neighbour request,

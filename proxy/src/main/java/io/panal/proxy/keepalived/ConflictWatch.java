@@ -14,17 +14,22 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// Detects an IP address conflict: another host on the link that uses a moving address while this node is the
-/// holder.
+/// Detects an IP address conflict: another host on the link uses a floating IP address that this node holds.
 final class ConflictWatch {
     private static final System.Logger LOG = System.getLogger(ConflictWatch.class.getName());
+    /// The time between two probes for another host with the same IP address.
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(3);
+    /// The time to wait for replies to an ARP probe or a neighbour solicitation.
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(500);
     private static final int MAC_BYTES = 6;
 
+    /// The floating IP address that no other host should use.
     private final InetAddress address;
+    /// The time at which the next probe for an IP address conflict is due.
     private Deadline nextProbe = Deadline.after(PROBE_INTERVAL);
+    /// The MAC of the other host that responded to the previous probe, if any.
     private Optional<String> lastResponse = Optional.empty();
+    /// The MAC of another host with the same IP address, confirmed by two probes in a row.
     private Optional<String> conflictingMac = Optional.empty();
 
     ConflictWatch(InetAddress address) {
@@ -45,6 +50,7 @@ final class ConflictWatch {
         return conflictingMac;
     }
 
+    /// Checks once whether another host responds for the IP address, and records the result.
     private void probe() throws InterruptedException {
         try {
             recordResponse(address instanceof Inet4Address ipv4 ? probeIpv4(ipv4) : probeIpv6());
@@ -53,8 +59,9 @@ final class ConflictWatch {
         }
     }
 
-    /// Records a probe's result, and reports or clears a conflict only when two probes in a row agree. During a
-    /// failover, two nodes hold the address for a moment.
+    /// Records whether another host responded to a probe for this node's floating IP address. A conflict is
+    /// reported or cleared only when two probes in a row agree, because during a failover two nodes briefly hold
+    /// the address.
     ///
     /// @param mac the MAC of the other host that responded, if any
     private synchronized void recordResponse(Optional<String> mac) {
@@ -64,6 +71,7 @@ final class ConflictWatch {
         lastResponse = mac;
     }
 
+    /// Sends ARP probes, and returns the MAC of another host that uses the address, if any.
     private static Optional<String> probeIpv4(Inet4Address address) throws IOException, InterruptedException {
         Optional<ArpProbes> sent = ArpProbes.send(NetworkNamespace.ofProcess(), address);
         if (sent.isEmpty()) {
@@ -75,6 +83,7 @@ final class ConflictWatch {
         }
     }
 
+    /// Sends a neighbour solicitation, and returns the MAC of another host that uses the address, if any.
     private Optional<String> probeIpv6() throws IOException, InterruptedException {
         NetworkInterface device = NetworkInterface.getByInetAddress(address);
         if (device == null) {

@@ -19,21 +19,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the proxy's ports that this host's firewall blocks for all clients of a moving address.
+/// Finds the proxy's ports that this host's firewall blocks for all clients of a floating IP address.
 ///
 /// The result does not depend on which node holds the address, so a failover cannot trigger another failover.
 final class FirewallWatch {
     private static final System.Logger LOG = System.getLogger(FirewallWatch.class.getName());
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
+    /// The earliest time at which the firewall rules are checked again.
     private Deadline nextCheck = Deadline.after(Duration.ZERO);
 
-    /// The generation of the nf_tables ruleset in which all ports were found open. The rules are not read again
-    /// until the generation changes.
+    /// The version of the nf_tables ruleset in which none of the proxy's ports was blocked. Avoids reading the
+    /// rules again while the ruleset is unchanged.
     private Optional<Integer> openGeneration = Optional.empty();
 
+    /// The blocked ports that the previous check found; empty before the first check.
     private Optional<List<BlockedPort>> lastResult = Optional.empty();
+    /// The blocked ports to report, which change only after two equal checks in a row.
     private List<BlockedPort> confirmed = List.of();
+    /// Records whether the last attempt to read the firewall failed, to suppress repeated warnings.
     private boolean hasFailed;
 
     /// Returns the ports that the firewall blocks for an address, checking at most once a second. A change counts
@@ -62,6 +66,8 @@ final class FirewallWatch {
         return confirmed;
     }
 
+    /// Returns which of the HTTP and HTTPS ports the firewall blocks on every interface that receives clients of
+    /// the floating IP address.
     private static List<BlockedPort> findBlockedPorts(Netlink netfilter, AddressOrder order) throws IOException {
         List<Links.Link> devices = findClientDevices(order);
         List<BlockedPort> blocked = new ArrayList<>();
@@ -79,8 +85,11 @@ final class FirewallWatch {
         return blocked;
     }
 
-    /// Returns the network interfaces on which clients of the address may arrive: the VRRP interface or, for an
-    /// address with a cloud provider's hook, all external interfaces, because the provider may route to any.
+    /// Returns the network interfaces on which clients of a floating IP address may arrive, usually only the VRRP
+    /// interface.
+    ///
+    /// For an address with a cloud provider's hook, returns all external interfaces, because the provider may
+    /// route to any.
     private static List<Links.Link> findClientDevices(AddressOrder order) throws IOException {
         InetAddress source = InetAddress.ofLiteral(order.source());
         List<Links.Link> devices = new ArrayList<>();

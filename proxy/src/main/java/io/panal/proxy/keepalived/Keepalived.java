@@ -27,17 +27,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reconciles the keepalived process of a single moving address with the leader's order. Not thread-safe.
+/// Keeps the keepalived process of a single floating IP address in the state that the leader requests. Not
+/// thread-safe.
 ///
 /// The daemon starts the supervisor script `watch.sh` in a separate session, and the script starts keepalived.
 /// Both outlive the daemon.
 final class Keepalived {
     private static final System.Logger LOG = System.getLogger(Keepalived.class.getName());
+    /// The delay after a failure to configure or start keepalived.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+    /// The time that keepalived has to reach the `MASTER` or `BACKUP` state before an error is reported.
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+    /// The time that keepalived has to exit before being killed. Also the pause after a start.
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
-    /// The time for which `watch.sh` may be suspended before the process is replaced.
+    /// The time for which keepalived's supervisor script, `watch.sh`, may be suspended before the script is
+    /// restarted.
     private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(5);
+    /// The maximum number of current and previous peers that get VRRP advertisements.
     private static final int PEERS_MAX = 64;
     private static final int PING_TIMEOUT_MILLIS = 200;
     /// The number of ping replies in a row that prove that this node is not partitioned.
@@ -47,25 +53,43 @@ final class Keepalived {
     /// `docs/decisions/addresses.md` lists all priorities.
     private static final int HOLDER_PRIORITY = 250;
 
+    /// The lowered VRRP priority of the master while the host's firewall blocks the HTTP port.
     private static final int HOLDER_PRIORITY_WITHOUT_HTTP = 116;
+    /// The lowered VRRP priority of the master while the host's firewall blocks the HTTPS port.
     private static final int HOLDER_PRIORITY_WITHOUT_HTTPS = 76;
 
+    /// The configuration and state files that the daemon shares with keepalived.
     private final KeepalivedFiles files;
+    /// The floating IP address that this keepalived manages.
     private final InetAddress address;
+    /// Detects whether the host's firewall blocks HTTP or HTTPS for the floating IP address.
     private final FirewallWatch firewall = new FirewallWatch();
+    /// Detects another host that uses the same IP address.
     private final ConflictWatch conflicts;
+    /// The proxy's ports that the host's firewall blocked at the last check.
     private List<BlockedPort> blockedPorts = List.of();
+    /// The MAC of another host that also uses the floating IP address, if any.
     private Optional<String> conflictingMac = Optional.empty();
+    /// The desired VRRP configuration, as last received from the leader.
     private StoredOrder desired;
+    /// Records whether keepalived's files match the desired configuration.
     private boolean isConfigWritten;
     /// The `watch.sh` process that supervises keepalived.
     private Optional<ProcessHandle> watcher;
+    /// The earliest time for the next attempt to configure and start keepalived.
     private Deadline retry = Deadline.after(Duration.ZERO);
+    /// The time by which keepalived must be `MASTER` or `BACKUP`, or an error is reported.
     private Deadline startDeadline = Deadline.after(START_TIMEOUT);
+    /// The deadline for keepalived's supervisor script to resume after being suspended. Afterwards, the script
+    /// counts as dead and is replaced.
     private Deadline freezeDeadline = Deadline.after(FREEZE_TIMEOUT);
+    /// The time at which this node acquired the floating IP address; empty while the node lacks the address.
     private Optional<Instant> heldSince = Optional.empty();
+    /// The reason why the last attempt to run keepalived failed; empty after a success.
     private String error = "";
+    /// The number of pings in a row to which a peer replied, as evidence that this node is not partitioned.
     private int consecutivePingReplies;
+    /// The number of unanswered or skipped pings, used to rotate to the next peer.
     private int lostPings;
 
     /// Creates the controller for an address, and adopts the `watch.sh` process of a previous daemon, if any.
@@ -78,8 +102,8 @@ final class Keepalived {
         HostAddresses.setMoving(address, true);
     }
 
-    /// Returns whether the running keepalived can apply an order by a reload: the address, the VRRP source and the
-    /// router ID are unchanged.
+    /// Returns whether keepalived can switch to a new configuration by a reload, without a restart. The floating
+    /// IP address, the VRRP source address and the router ID must be unchanged.
     boolean canReloadTo(AddressOrder order) {
         AddressOrder present = desired.order();
         return order.address().equals(present.address())
@@ -87,10 +111,10 @@ final class Keepalived {
                 && order.routerId() == present.routerId();
     }
 
-    /// Stores a new order as the desired state, which the next [#reconcile] applies.
+    /// Stores the leader's new VRRP configuration, which the next [#reconcile] applies.
     ///
-    /// Previous peers keep getting VRRP advertisements: a peer that has not yet learnt of its removal would take
-    /// the silence for a failure of the holder.
+    /// Previous peers keep getting VRRP advertisements. Otherwise a peer that is unaware of being removed would
+    /// assume that the master has failed.
     void updateOrder(AddressOrder order, boolean hasRoutes) {
         List<String> peers = Stream.concat(order.group().stream(), desired.peers().stream())
                 .filter(peer -> !peer.equals(order.source()))
@@ -102,8 +126,8 @@ final class Keepalived {
         desired = next;
     }
 
-    /// Starts keepalived if needed, renews the lease of `watch.sh`, and returns the address's state. A failure
-    /// becomes part of that state, and is retried after a delay.
+    /// Keeps keepalived running for a floating IP address, and returns the address's status. Also renews the lease
+    /// that the script `watch.sh` checks. A failure is reported in the status, and is retried after a delay.
     ///
     /// @param hostAddresses the IP addresses that this host has now
     /// @param witnesses other hosts whose ping replies show that this node is not partitioned
@@ -154,11 +178,11 @@ final class Keepalived {
         conflictingMac = mac;
     }
 
-    /// Writes the lease file, from which `watch.sh` reads this node's VRRP priority as a backup and the bonus as
-    /// the holder.
+    /// Sends a heartbeat and this node's VRRP priorities to keepalived's supervisor `watch.sh`, by rewriting the
+    /// file `lease`. The file has the priority as a backup, and the priority bonus as the master.
     ///
-    /// A blocked port lowers both priorities into the same band, so the address does not move if all candidates
-    /// are blocked alike.
+    /// A port that the firewall blocks lowers both priorities to nearly the same value, so the floating IP address
+    /// does not move if all candidates are blocked alike.
     private void renewLease(int bonus) throws IOException {
         // Different priorities keep two candidates from taking over in the same moment.
         List<String> group = desired.order().group();
@@ -190,7 +214,8 @@ final class Keepalived {
         }
     }
 
-    /// Writes the configuration if changed, renews the lease, and starts `watch.sh` if the script is not running.
+    /// Keeps keepalived running for this floating IP address. Writes a changed configuration, renews the lease,
+    /// and starts the supervising script `watch.sh` if needed.
     ///
     /// @param bonus the amount to add to the VRRP priority while this node holds the address
     private void ensureRunning(int bonus) throws IOException, InterruptedException {
@@ -223,10 +248,11 @@ final class Keepalived {
         }
     }
 
-    /// Pings one peer while this node holds the address, and returns true after two replies in a row.
+    /// Returns whether this node can reach other hosts while holding the floating IP address. Each call pings one
+    /// peer, and two consecutive replies are required.
     ///
-    /// During a partition, both sides claim the address. A holder that reaches its peers gets a higher VRRP
-    /// priority, and so keeps the address when the partition heals.
+    /// During a partition, both sides claim the address. A holder that reaches peers gets a higher VRRP priority,
+    /// and so keeps the address when the partition heals.
     private boolean probePeers(List<String> witnesses) {
         List<String> peers = Stream.concat(desired.peers().stream(), witnesses.stream())
                 .distinct()
@@ -250,6 +276,7 @@ final class Keepalived {
         }
     }
 
+    /// Returns the name of the network interface that has this node's VRRP source address.
     private String findSourceInterface() throws IOException {
         String source = desired.order().source();
         // An address with a label has an interface such as eth0:1.
@@ -258,6 +285,7 @@ final class Keepalived {
                 .orElseThrow(() -> new IOException("no interface has the address " + source));
     }
 
+    /// Builds the floating IP address's status for the leader, from keepalived's VRRP state and the latest errors.
     private AddressReport.State readState() throws IOException {
         String state = files.read("state");
         String hook = files.read("hook-error");
@@ -282,8 +310,8 @@ final class Keepalived {
                 conflictingMac);
     }
 
-    /// Returns the user's message for a failed call of the cloud provider's hook. curl's own message is not used,
-    /// because that would quote the secret.
+    /// Returns the error message for a failed webhook that asks the cloud provider to reroute the floating IP
+    /// address. curl's own message is not used, because that message would quote the secret.
     ///
     /// @param result curl's exit status and the HTTP status
     private static String describeHookError(String[] result) {
@@ -298,6 +326,7 @@ final class Keepalived {
                 };
     }
 
+    /// Returns whether keepalived's supervisor script is alive, and has not been suspended for [#FREEZE_TIMEOUT].
     private boolean isRunning() {
         Optional<ProcessStatus> status =
                 watcher.filter(this::isWatcher).flatMap(process -> ProcessStatus.of((int) process.pid()));
@@ -307,6 +336,7 @@ final class Keepalived {
         return status.isPresent() && !freezeDeadline.isOver();
     }
 
+    /// Returns whether a process is `watch.sh`, the supervisor script of this keepalived.
     private boolean isWatcher(ProcessHandle process) {
         return matchesCommandLine(process, "bash", "watch.sh");
     }

@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Reads and writes the directory through which the daemon, `watch.sh` and keepalived exchange the configuration
-/// and state of a moving address.
+/// Reads and writes the configuration and state files of a floating IP address. The daemon, `watch.sh` and
+/// keepalived share the directory.
 record KeepalivedFiles(Path directory) {
     private static final long LOG_BYTES_MAX = 256 << 10;
 
@@ -33,11 +33,13 @@ record KeepalivedFiles(Path directory) {
         return PathIdentity.of(Path.of("/proc/self/ns/net"));
     }
 
+    /// Returns the path of a file in this keepalived's directory.
     Path path(String name) {
         return directory.resolve(name);
     }
 
-    /// Reads the saved order. Returns empty if the file is unreadable or from another boot.
+    /// Reads the saved desired state of the floating IP address. Returns empty if the file is unreadable or from
+    /// another boot.
     Optional<StoredOrder> load() {
         try {
             StoredOrder stored = Codec.BINARY.read(Files.readAllBytes(path("order")), StoredOrder.class);
@@ -47,8 +49,9 @@ record KeepalivedFiles(Path directory) {
         }
     }
 
-    /// Saves an order, and writes the files for `watch.sh` and keepalived. A changed configuration is validated
-    /// with `keepalived --config-test` before a reload is requested.
+    /// Saves the leader's desired configuration of a floating IP address, and writes the files for keepalived and
+    /// the supervisor script `watch.sh`. A changed configuration is validated with `keepalived --config-test`
+    /// before a reload is requested.
     ///
     /// @param device the name of the interface for VRRP
     void store(StoredOrder stored, String device) throws IOException, InterruptedException {
@@ -74,6 +77,7 @@ record KeepalivedFiles(Path directory) {
         }
     }
 
+    /// Fills in the template of keepalived's `vrrp.conf`, for VRRP on the given network interface.
     private String renderConfiguration(StoredOrder stored, String device) throws IOException {
         AddressOrder order = stored.order();
         // Without a peer keepalived would use multicast. Packets to the moving address stay on its holder.
@@ -90,6 +94,7 @@ record KeepalivedFiles(Path directory) {
                 .replace("@ADDRESS@", withHostPrefix(order.address()));
     }
 
+    /// Appends `/32` to an IPv4 address, or `/128` to an IPv6 address.
     static String withHostPrefix(String address) {
         return address + (address.contains(":") ? "/128" : "/32");
     }
@@ -106,6 +111,7 @@ record KeepalivedFiles(Path directory) {
                 + (hasBody ? formatCurlOption("data-raw", hook.body()) : "");
     }
 
+    /// Formats a line of a curl configuration file, with the value quoted and escaped.
     private static String formatCurlOption(String name, String text) {
         return name + " = \""
                 + text.replace("\\", "\\\\")
@@ -114,6 +120,7 @@ record KeepalivedFiles(Path directory) {
                         .replace("\r", "\\r") + "\"\n";
     }
 
+    /// Reads a script or template from the classpath.
     static String resource(String name) throws IOException {
         try (InputStream in = Objects.requireNonNull(KeepalivedFiles.class.getResourceAsStream(name))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
@@ -126,6 +133,7 @@ record KeepalivedFiles(Path directory) {
         return Files.exists(path(name)) ? Files.readString(path(name)).strip() : "";
     }
 
+    /// Replaces a file in this keepalived's directory atomically.
     void write(String name, String text) throws IOException {
         write(name, text.getBytes(StandardCharsets.UTF_8));
     }

@@ -33,31 +33,44 @@ import java.util.stream.Stream;
 /// addresses and of the host's interfaces. Thread-safe.
 public final class MovingAddresses implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MovingAddresses.class.getName());
+    /// The time between two checks of the running keepalived processes.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /// The poll interval while this node has no moving address, and only the host's interfaces are watched.
+    /// The poll interval while this node runs no keepalived, and only the host's interfaces are watched.
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(3);
 
+    /// The longest wait for all keepalived processes to release the floating IP addresses and stop.
     private static final Duration CLEAR_TIMEOUT = Duration.ofSeconds(8);
 
+    /// Holds a subdirectory with keepalived's files for each floating IP address.
     private final Path directory;
+    /// The keepalived controllers, by floating IP address.
     private final Map<String, Keepalived> running = new ConcurrentSkipListMap<>();
+    /// Wakes the background thread when the desired addresses change.
     private final Semaphore wakeUps = new Semaphore(0);
+    /// The background thread that starts, stops and polls the keepalived processes.
     private final Thread thread = LastingThreads.platform("addresses").unstarted(this::run);
 
-    /// The latest orders; empty until this daemon has received any from a leader.
+    /// The floating IP addresses that the leader last assigned to this node; empty until this daemon has received
+    /// an assignment.
     private volatile Optional<Orders> orders = Optional.empty();
 
+    /// Records whether the host is shutting down, and must therefore hold no floating IP address.
     private volatile boolean isHostStopping;
+    /// The latest status for the leader: the host's interfaces, and the state of each floating IP address.
     private volatile AddressReport report;
+    /// Returns whether this node is in contact with the swarm's leader. While in contact, a node that holds a
+    /// floating IP gets a higher VRRP priority.
     private volatile BooleanSupplier hasLeader = () -> false;
+    /// Supplies the neighbouring nodes, which are pinged to detect a partition.
     private volatile Supplier<Surroundings> surroundings = () -> Surroundings.NONE;
+    /// Runs when the status of the host's interfaces or floating IP addresses has changed.
     private volatile Runnable reportListener = () -> {};
 
     /// The host's IP addresses from which the last report was built. Only the background thread uses this field.
     private List<Routes.LinkAddress> lastHostAddresses = List.of();
 
-    /// The desired moving addresses of this node.
+    /// The floating IP addresses for which this node should run keepalived.
     ///
     /// @param hasRoutes whether the swarm has routes, which this node's proxy must serve
     private record Orders(List<AddressOrder> addresses, boolean hasRoutes) {}
@@ -83,7 +96,7 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
-    /// Starts the background thread that applies orders and polls keepalived.
+    /// Starts the background thread that configures this node's floating IP addresses and polls keepalived.
     ///
     /// @param leaderContact whether this node currently has a leader
     /// @param currentSurroundings the source of the neighbouring nodes, which are pinged to detect a partition
@@ -96,8 +109,8 @@ public final class MovingAddresses implements AutoCloseable {
         thread.start();
     }
 
-    /// Sets the moving addresses for which this node is a candidate, without blocking. Call this method only after
-    /// the kernel's network state and the proxy match the same orders.
+    /// Sets the floating IP addresses that this node may hold, without blocking. Call this method only after the
+    /// kernel's network state and the proxy match the same desired state.
     public void submitOrders(List<AddressOrder> addresses, boolean hasRoutes) {
         var next = Optional.of(new Orders(addresses, hasRoutes));
         if (!next.equals(orders)) {
@@ -106,7 +119,7 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
-    /// Releases all moving addresses, and waits up to 8 s until keepalived has stopped.
+    /// Releases all floating IP addresses, and waits up to 8 s until keepalived has stopped.
     public void clear() throws InterruptedException {
         submitOrders(List.of(), false);
         for (Deadline end = Deadline.after(CLEAR_TIMEOUT); !running.isEmpty() && !end.isOver(); ) {
@@ -114,19 +127,21 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
-    /// Releases all moving addresses as [#clear] does, and ignores all later orders, because the host is shutting
-    /// down.
+    /// Releases all floating IP addresses as [#clear] does, and ignores later assignments from the leader, because
+    /// the host is shutting down.
     public void clearForShutdown() throws InterruptedException {
         isHostStopping = true;
         clear();
     }
 
-    /// Returns the latest report for the leader: this host's interface addresses, and the state of each moving
-    /// address.
+    /// Returns the latest report for the leader: this host's interface addresses, and the state of each floating
+    /// IP address.
     public AddressReport report() {
         return report;
     }
 
+    /// Reconciles the keepalived processes and updates the status report in a loop, until the thread is
+    /// interrupted.
     private void run() {
         try {
             while (true) {
@@ -145,8 +160,8 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
-    /// Removes each keepalived that fits no current order, and passes each order to an existing or a new
-    /// [Keepalived].
+    /// Creates, updates and removes [Keepalived] instances to match the floating IP addresses that the leader has
+    /// assigned.
     private void applyOrders() throws IOException {
         Optional<Orders> currentOrders = orders;
         if (currentOrders.isEmpty()) {
@@ -174,7 +189,8 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
-    /// Reconciles each keepalived, and publishes a new report if anything has changed.
+    /// Reconciles the keepalived process of each floating IP address. Publishes a new status report if these
+    /// addresses or the host's interfaces have changed.
     private void reconcileAndReport(Netlink route) throws IOException, InterruptedException {
         List<Routes.LinkAddress> present = Routes.addresses(route).stream()
                 .filter(held -> !held.address().isLinkLocalAddress())

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 /// Runs external programs of the Linux distribution, such as `keepalived` and `nft`.
 final class Programs {
+    /// The search path for executables: the daemon's `PATH` plus the `sbin` directories.
     private static final String PATH = Objects.requireNonNullElse(System.getenv("PATH"), "") + ":/usr/sbin:/sbin";
 
     private Programs() {}

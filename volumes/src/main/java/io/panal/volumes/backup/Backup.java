@@ -13,10 +13,15 @@ import java.util.stream.Stream;
 /// @param host the name of the host that made the snapshot
 /// @param tags the snapshot's tags, mostly as `name=value`
 public record Backup(String id, Instant time, String host, List<String> tags) {
+    /// The prefix of the restic tag with the consistency method, such as `dump` or `pause`.
     static final String METHOD_TAG = "method=";
+    /// The prefix of the restic tag with the total size of the saved files.
     static final String BYTES_TAG = "bytes=";
+    /// The prefix of the restic tag that identifies the swarm behind a snapshot.
     static final String AUTHOR_TAG = "swarm=";
+    /// The prefix of the restic tag that the snapshots of one backup run share.
     static final String RUN_TAG = "run=";
+    /// The prefix of the restic tags that name other volumes saved at the same moment.
     static final String COMPANION_TAG = "with=";
 
     public Backup {
@@ -60,10 +65,12 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
         return tagValue(RUN_TAG).isPresent() && tagValue(RUN_TAG).equals(other.tagValue(RUN_TAG));
     }
 
+    /// Returns the text after `prefix` in the snapshot's first matching tag, if any.
     Optional<String> tagValue(String prefix) {
         return tagValues(prefix).findFirst();
     }
 
+    /// Returns the text after `prefix` in each matching tag of the snapshot.
     Stream<String> tagValues(String prefix) {
         return tags.stream().filter(tag -> tag.startsWith(prefix)).map(tag -> tag.substring(prefix.length()));
     }

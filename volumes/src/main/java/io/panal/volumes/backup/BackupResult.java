@@ -29,7 +29,7 @@ public record BackupResult(String snapshot, String notice, long sizeBytes) {
         }
     }
 
-    /// Returns a copy with a message appended to the notice.
+    /// Returns a copy of this successful backup's result with an additional warning for the user.
     public BackupResult withNotice(String message) {
         return new BackupResult(snapshot, notice.isEmpty() ? message : notice + "; " + message, sizeBytes);
     }

@@ -21,19 +21,28 @@ public final class Repository {
     /// messages on.
     static final String SSH_LOG = "ssh.log";
 
+    /// The name of the setting with the restic repository's URL or directory.
     private static final String LOCATION = Repositories.LOCATION;
+    /// The name of the setting with the password that encrypts the backups.
     private static final String PASSWORD = Repositories.PASSWORD;
+    /// The name of the setting with the Base64-encoded SSH key for the SFTP login.
     private static final String PRIVATE_KEY = "SFTP_PRIVATE_KEY";
+    /// The name of the setting with the SFTP server's public key.
     private static final String HOST_KEY = "SFTP_HOST_KEY";
+    /// The name of the setting with the Base64-encoded CA certificate of the backup server.
     private static final String CERTIFICATE = "CA_CERTIFICATE";
 
+    /// Matches a repository location of the form `sftp://USER@HOST[:PORT]/PATH`.
     private static final Pattern SFTP = Pattern.compile(
             "sftp://(?<user>\\w[\\w.-]*)@(?<host>\\w[\\w.-]*|\\[[0-9a-fA-F:]+])(:(?<port>\\d{1,5}))?/.+");
+    /// Matches a repository location of the form `sftp:USER@HOST:PATH`.
     private static final Pattern SHORT_SFTP = Pattern.compile("sftp:([^/:]+):(.+)");
+    /// Extracts the key type and the key from a line of `ssh-keyscan`.
     private static final Pattern PUBLIC_KEY = Pattern.compile("(?:^|\\s)((?:ssh|ecdsa)-\\S+ [A-Za-z0-9+/=]+)");
 
     /// The source of the settings, as error messages name it: `secret backups`, or `the file`.
     private final String origin;
+    /// The backup repository's settings by name, such as `RESTIC_PASSWORD`.
     private final Map<String, String> values;
 
     private Repository(String origin, Map<String, String> values) {
@@ -83,6 +92,7 @@ public final class Repository {
         return repository;
     }
 
+    /// Checks that the backup location is supported, and that the password and the required credentials are set.
     private void validate() throws IOException {
         require(LOCATION, "a directory, sftp:USER@HOST:PATH or s3:https://HOST/BUCKET");
         require(PASSWORD, "the password that encrypts the backups");
@@ -102,12 +112,16 @@ public final class Repository {
         }
     }
 
+    /// Throws if a repository setting is missing or empty.
+    ///
+    /// @param meaning the description of the expected value, for the message
     private void require(String key, String meaning) throws IOException {
         if (value(key).isEmpty()) {
             throw new IOException("%s lacks %s: add a line %s= with %s".formatted(origin, key, key, meaning));
         }
     }
 
+    /// Returns a repository setting, or an empty string if unset.
     private String value(String key) {
         return values.getOrDefault(key, "");
     }
@@ -123,7 +137,8 @@ public final class Repository {
                         path));
     }
 
-    /// Returns the sibling repository `LOCATION+NUMBER`, which an additional swarm uses.
+    /// Returns a separate backup repository for an additional swarm that has the same backup settings. The
+    /// location gets a suffix: `LOCATION+NUMBER`.
     ///
     /// @param number the repository's number from 1, where 1 is this repository
     Repository withNumber(int number) {
@@ -132,8 +147,8 @@ public final class Repository {
         return new Repository(origin, other);
     }
 
-    /// Returns whether the password has fewer than 20 characters, so that a node with a derived password could
-    /// find this password by brute force.
+    /// Returns whether the repository's password has fewer than 20 characters. A node could recover such a
+    /// password from a derived password by brute force.
     public boolean hasWeakPassword() {
         return value(PASSWORD).length() < 20;
     }
@@ -170,6 +185,7 @@ public final class Repository {
                                 .toString());
     }
 
+    /// Writes an SSH configuration and the key files for the SFTP server, and returns the configuration's path.
     private Path writeSshConfig(Matcher sftp, Path directory) throws IOException {
         String hostKey = PUBLIC_KEY
                 .matcher(value(HOST_KEY))
@@ -199,6 +215,7 @@ public final class Repository {
                         writePrivateFile(directory, "repository " + hostKey + "\n")));
     }
 
+    /// Returns the decoded text of a Base64-encoded repository setting.
     private String decodeBase64Value(String key) throws IOException {
         try {
             return new String(Base64.getDecoder().decode(value(key).strip()), StandardCharsets.UTF_8);

@@ -14,24 +14,28 @@ import java.util.Optional;
 ///
 /// @param first the first repository, derived from the user's file
 public record RepositorySeries(Repository first, Restic.Setup setup) {
-    /// The number of missing repositories in a row that ends a search. Gaps occur when a user has deleted the
-    /// repositories of earlier restore drills.
+    /// Ends the search through the numbered backup repositories (`PATH`, `PATH+2` and so on) after this many
+    /// consecutive numbers are missing. Numbers are missing when a user has deleted the repositories of earlier
+    /// restore tests.
     private static final int GAP_MAX = 3;
 
-    /// Limits the repository numbers that are tried, so that a server that claims to have every repository cannot
-    /// keep a node searching for ever.
+    /// The highest suffix to try when searching the numbered backup repositories `PATH`, `PATH+2` and so on. The
+    /// limit prevents an endless search if a server claims that every repository exists.
     private static final int NUMBER_MAX = 50;
 
     /// A snapshot together with the repository that contains the snapshot.
     record LocatedBackup(Repository repository, Backup backup) {}
 
-    /// Returns the snapshots with a tag from all repositories of the series, oldest first.
+    /// Lists the backups with a tag across the numbered restic repositories (`PATH`, `PATH+2` and so on), oldest
+    /// first.
     ///
     /// @throws IOException if restic fails, or none of the repositories exists
     public List<Backup> list(String tag) throws IOException, InterruptedException {
         return locateAll(tag).stream().map(LocatedBackup::backup).toList();
     }
 
+    /// Returns the backup snapshots with a tag, oldest first, from all restic repositories of the series `PATH`,
+    /// `PATH+2` and so on. Throws if no repository exists.
     List<LocatedBackup> locateAll(String tag) throws IOException, InterruptedException {
         List<LocatedBackup> all = new ArrayList<>();
         boolean exists = false;
@@ -49,6 +53,8 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
         return all;
     }
 
+    /// Finds a backup snapshot by tag and ID prefix, in the restic repositories `PATH`, `PATH+2` and so on. Throws
+    /// without a unique match.
     LocatedBackup find(String tag, String snapshot) throws IOException, InterruptedException {
         List<LocatedBackup> all = locateAll(tag);
         Backup requested = Backup.findByIdPrefix(
@@ -61,6 +67,7 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
                 .orElseThrow();
     }
 
+    /// Returns a repository's snapshots with a tag, or empty if the repository does not exist.
     private Optional<List<Backup>> listIfPresent(Repository repository, String tag)
             throws IOException, InterruptedException {
         try (var restic = new Restic(repository, setup)) {
@@ -68,8 +75,10 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
         }
     }
 
-    /// Opens the repository that has this swarm's snapshots, or else the first repository without another swarm's
-    /// snapshots, which is created if missing.
+    /// Opens the restic repository for this swarm's new backups.
+    ///
+    /// Prefers the repository with this swarm's snapshots. Otherwise takes the first repository that no other
+    /// swarm uses, and creates the repository if missing.
     ///
     /// @param author the identity of this swarm
     Restic openForWriting(String tag, String author) throws IOException, InterruptedException {

@@ -31,8 +31,11 @@ public final class Restic implements Closeable {
     /// The disk space that a restore must leave free on a node.
     static final long RESERVE_BYTES = 64 << 20;
 
+    /// The time between two checks of a running restic for errors and progress.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    /// The delay between attempts to reach an unresponsive repository.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
+    /// The time without I/O progress after which a restic command is aborted.
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(15);
 
     /// The bytes of memory to reserve for each byte of restic's JSON output, because parsed JSON is much larger
@@ -42,16 +45,25 @@ public final class Restic implements Closeable {
     /// joined.
     private static final int FILE_EXPANSION = 2;
 
+    /// The exit status of a restic backup that could not read all files.
     private static final int EXIT_INCOMPLETE_SNAPSHOT = 3;
+    /// The shell's exit status when the restic executable is missing.
     private static final int EXIT_NOT_INSTALLED = 127;
     /// Matches a restic lock that Panal has created, by the host name from [#lockHost].
     private static final Pattern PANALS_LOCK = Pattern.compile("\"hostname\": ?\"panal-[0-9a-f-]{36}-\\d+\"");
+    /// The shell script that sets the host name for restic's locks in a private UTS namespace, and then runs
+    /// restic.
     private static final String RENAME_HOST = "hostname $0 && exec \"$@\"";
+    /// Extracts the new snapshot's ID from the output of `restic backup --json`.
     private static final Pattern SNAPSHOT_ID_FIELD = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8,64})");
 
+    /// The location and credentials of the backup repository.
     private final Repository repository;
+    /// The executable, key directory and timeouts for running restic.
     private final Setup setup;
+    /// The temporary directory with the credential files, which is also restic's default working directory.
     private final Path directory;
+    /// The command line options that make restic use the SSH configuration or CA certificate.
     private final List<String> options;
 
     /// The node's settings for running restic.
@@ -84,6 +96,7 @@ public final class Restic implements Closeable {
     /// Signals a failed restic command, with the classified cause and a message for the user.
     private final class ResticException extends IOException {
         private static final long serialVersionUID = 1L;
+        /// The cause of the failure, such as a wrong password or a locked repository.
         private final ResticFailure kind;
 
         ResticException(ResticFailure kind, String stderr) {
@@ -156,6 +169,7 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Returns whether the restic repository has been initialized, by contacting the repository.
     private boolean exists() throws IOException, InterruptedException {
         try {
             awaitResponse();
@@ -256,6 +270,7 @@ public final class Restic implements Closeable {
         });
     }
 
+    /// Returns the arguments of `restic backup` with the tags and the real host name, followed by `more`.
     private static List<String> backupArguments(List<String> tags, String... more) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("backup", "--json", "--tag", String.join(",", tags)));
         arguments.add("--host=" + readKernelSysctl("hostname"));
@@ -263,6 +278,7 @@ public final class Restic implements Closeable {
         return arguments;
     }
 
+    /// Extracts the new snapshot's ID from the output of `restic backup --json`.
     private String parseSnapshotId(String output) throws IOException {
         Matcher id = SNAPSHOT_ID_FIELD.matcher(output);
         if (!id.find()) {
@@ -305,6 +321,7 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Throws if restoring the snapshot would leave less than [#RESERVE_BYTES] free on the target's file system.
     private static void requireFreeSpace(Backup backup, Path target) throws IOException {
         long free = Files.getFileStore(target).getUsableSpace();
         long needed = backup.sizeBytes().orElse(0L);
@@ -386,10 +403,12 @@ public final class Restic implements Closeable {
                         Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino"));
     }
 
+    /// Returns the first line of a file below `/proc/sys/kernel`.
     private static String readKernelSysctl(String name) throws IOException {
         return Files.readAllLines(Path.of("/proc/sys/kernel", name)).getFirst();
     }
 
+    /// Runs a restic command and returns stdout. Kills restic and throws when the deadline passes.
     private String runWithDeadline(List<String> arguments, Deadline deadline) throws IOException, InterruptedException {
         try (ResticProcess restic = start(arguments, directory)) {
             while (!restic.await(POLL_INTERVAL)) {
@@ -410,12 +429,13 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Waits for restic to exit, and throws if restic stalls or prints a permanent error.
     private void awaitExit(ResticProcess restic) throws IOException, InterruptedException {
         awaitExit(restic, _ -> {});
     }
 
-    /// Waits for restic to exit, as long as the process transfers data. While restic is idle, a second restic
-    /// checks that the repository responds.
+    /// Waits for restic to exit, and fails if the data transfer stalls. While restic is idle, a second restic
+    /// process checks that the repository still responds.
     ///
     /// @param progress the callback for the number of bytes written so far
     private void awaitExit(ResticProcess restic, LongConsumer progress) throws IOException, InterruptedException {
@@ -435,6 +455,7 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Throws if a running restic has printed an error that retries cannot fix.
     private void failOnPermanentError(ResticProcess restic) throws ResticException {
         String stderr = restic.errors();
         if (ResticFailure.classify(stderr).isPermanent()) {
@@ -442,11 +463,13 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Returns the stdout of an exited restic, or throws if the command failed.
     private String outputOrThrow(ResticProcess restic) throws IOException {
         requireSuccess(restic);
         return restic.output();
     }
 
+    /// Throws with a message for the user if restic has failed, is not installed, or printed too much.
     private void requireSuccess(ResticProcess restic) throws IOException {
         if (restic.isOutputTooLarge()) {
             throw new IOException(
@@ -464,6 +487,7 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Reads and deletes the error log of restic's ssh process. Returns an empty string without a log.
     private String takeSshErrors() throws IOException {
         var log = new DurableFile(directory.resolve(Repository.SSH_LOG));
         String errors = log.read()
@@ -473,14 +497,19 @@ public final class Restic implements Closeable {
         return errors;
     }
 
+    /// Starts a restic command with text or JSON output in the given working directory.
     private ResticProcess start(List<String> arguments, Path directory) throws IOException {
         return start(arguments, directory, JSON_EXPANSION);
     }
 
+    /// Starts a restic command in the given working directory.
+    ///
+    /// @param expansion the bytes of memory to reserve for each byte of output
     private ResticProcess start(List<String> arguments, Path directory, int expansion) throws IOException {
         return new ResticProcess(command(arguments), repository.environment(), directory, expansion);
     }
 
+    /// Returns the full command line that runs restic with the arguments, in a private UTS namespace.
     private List<String> command(List<String> arguments) throws IOException {
         List<String> renaming = List.of("unshare", "--uts", "sh", "-c", RENAME_HOST, lockHost());
         return Stream.of(renaming, List.of(setup.program(), "--no-cache", "--quiet"), options, arguments)

@@ -6,33 +6,46 @@ import java.util.regex.Pattern;
 /// Classifies a failure of restic by patterns in stderr, because version 0.14 exits with status 1 for every error.
 /// The first matching constant wins.
 enum ResticFailure {
+    /// The password does not decrypt the repository.
     WRONG_PASSWORD("wrong password or no key found", "does not accept the password: correct RESTIC_PASSWORD"),
+    /// The repository's configuration or key is damaged, as after two concurrent runs of `restic init`.
     TWO_KEYS(
             "config or key \\w+ is damaged",
             "is damaged, as when two programs create it at once: if it has no backups yet, delete it and try again"),
+    /// The SFTP server's host key differs from the configured key.
     WRONG_HOST(
             "Host key verification failed",
             "is on a server with another key: check that server, then correct SFTP_HOST_KEY"),
+    /// The server's TLS certificate is not trusted.
     UNTRUSTED("x509: ", "has a certificate that this node does not accept: correct the address, or add CA_CERTIFICATE"),
+    /// The ssh client, which SFTP needs, is not installed.
     NO_SSH("\"ssh\": executable file not found", "needs ssh on this node: install openssh-client"),
+    /// The S3 or SFTP server rejects the credentials.
     DENIED(
             "Access ?Denied|signature we calculated|Access Key Id|Permission denied \\(",
             "refuses the login: correct the keys, or give them the right to read, write and delete there"),
+    /// The repository or the local disk has no space left.
     FULL(
             "no space left on device|quota exceeded|SSH_FX_NO_SPACE",
             "or this node's disk is full: free some space, and try again"),
+    /// Another restic process holds the repository's lock.
     LOCKED(
             "repository is already locked",
             "is locked by another restic: wait for its end; if it no longer runs, remove its lock with restic unlock"),
+    /// The repository or the bucket does not exist.
     MISSING(
             "bucket does not exist|unable to open config file: .*(does not exist|no such file)",
             "does not exist: check RESTIC_REPOSITORY. It exists after the first backup; a directory only on the node that made it, which --node names"),
+    /// The repository's server is unreachable or does not respond.
     SILENT(
             "dial tcp|timeout|deadline exceeded|connection reset|unable to start the sftp session|ssh command exited|connection lost",
             "does not respond: check its server and the network from this node, and try again"),
+    /// Any failure that matches no known error message.
     OTHER("", "cannot be used: remove the cause, and try again");
 
+    /// Matches the text in restic's stderr that indicates this failure.
     private final Pattern pattern;
+    /// The cause and the remedy for the user, as the rest of a sentence that begins with "the repository".
     private final String explanation;
 
     ResticFailure(String pattern, String explanation) {
@@ -40,6 +53,7 @@ enum ResticFailure {
         this.explanation = explanation;
     }
 
+    /// Returns the first kind of failure that matches restic's stderr, or [#OTHER].
     static ResticFailure classify(String stderr) {
         return Arrays.stream(values())
                 .filter(kind -> kind.pattern.matcher(stderr).find())

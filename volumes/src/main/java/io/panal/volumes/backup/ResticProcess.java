@@ -28,20 +28,33 @@ import java.util.regex.Pattern;
 
 /// Runs a restic process, and collects stdout and stderr. The kernel kills the process when the daemon dies.
 final class ResticProcess implements AutoCloseable {
+    /// The number of most recent stderr lines that are kept.
     private static final int ERROR_LINES_MAX = 20;
+    /// The length to which a stderr line is truncated for error messages.
     private static final int KEPT_LINE_CHARS_MAX = 500;
+    /// The maximum number of characters that are buffered for one stderr line.
     private static final int READ_LINE_CHARS_MAX = 65_536;
+    /// Matches restic's messages about files that were deleted during the backup.
     private static final Pattern VANISHED_FILE_ERROR = Pattern.compile(
             "no such file|\"Err\":2\\b|at least one source file could not be read|failed to read all source data");
 
     private final Process process;
+    /// The thread that has started restic. The thread must stay alive, or the kernel sends restic the parent-death
+    /// signal.
     private final Thread parent;
+    /// The threads that serve restic's stdin, stdout and stderr.
     private final List<Thread> pipes = new ArrayList<>();
+    /// The most recent lines of restic's stderr.
     private final Deque<String> errors = new ArrayDeque<>();
+    /// The chunks of restic's stdout read so far.
     private final List<byte[]> output = new ArrayList<>();
+    /// The reservation of daemon memory for restic's buffered stdout.
     private final MemoryAccount.Claim memory = MemoryAccount.claim("restic's output");
+    /// Records that the memory reservation was released, so that further output is discarded.
     private boolean isClosed;
+    /// Stays true while all stderr lines are about files that were deleted during the backup.
     private volatile boolean hasOnlyVanishedFileErrors = true;
+    /// Records that restic was killed because the output exceeded the daemon's memory limit.
     private volatile boolean isOutputTooLarge;
 
     /// Starts the process, and the threads that read the output.
@@ -81,6 +94,9 @@ final class ResticProcess implements AutoCloseable {
         pipes.add(Thread.ofPlatform().daemon().start(this::readErrors));
     }
 
+    /// Buffers restic's stdout to the end, and kills restic if memory runs out.
+    ///
+    /// @param expansion the bytes of memory to reserve for each byte of output
     private void readOutput(int expansion) {
         byte[] piece = new byte[8192];
         InputStream printed = process.getInputStream();
@@ -96,6 +112,7 @@ final class ResticProcess implements AutoCloseable {
         }
     }
 
+    /// Buffers a chunk of restic's stdout, and charges `expansion` times the chunk's size to the memory budget.
     private synchronized void append(byte[] piece, int expansion) throws MemoryExhaustedException {
         if (!isClosed) {
             memory.take((long) piece.length * expansion);
@@ -103,11 +120,13 @@ final class ResticProcess implements AutoCloseable {
         }
     }
 
+    /// Releases the memory reservation for restic's stdout, and stops buffering.
     private synchronized void releaseMemory() {
         isClosed = true;
         memory.close();
     }
 
+    /// Reads restic's stderr to the end, and keeps the most recent lines.
     private void readErrors() {
         try (BufferedReader lines = process.errorReader(UTF_8)) {
             var line = new StringBuilder();
@@ -125,6 +144,7 @@ final class ResticProcess implements AutoCloseable {
         }
     }
 
+    /// Adds a sanitized, truncated line to the kept tail of stderr.
     private synchronized void recordErrorLine(String line) {
         if (line.isBlank()) {
             return;
@@ -176,10 +196,12 @@ final class ResticProcess implements AutoCloseable {
         return isOutputTooLarge;
     }
 
+    /// Returns restic's stdout so far, as UTF-8 text.
     String output() {
         return new String(outputBytes(), UTF_8);
     }
 
+    /// Returns restic's stdout so far.
     synchronized byte[] outputBytes() {
         var joined = ByteBuffer.allocate(
                 output.stream().mapToInt(piece -> piece.length).sum());
@@ -202,6 +224,7 @@ final class ResticProcess implements AutoCloseable {
         return sumIoCounters("[rw]char");
     }
 
+    /// Returns the bytes that restic has written to files and sockets, or 0 after the process has exited.
     long writtenBytes() {
         return sumIoCounters("wchar");
     }

@@ -16,13 +16,16 @@ import java.util.List;
 ///
 /// @param path a directory on the volumes' file system
 record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable {
+    /// The relative path at which a volume's data is bind-mounted with `nosymfollow` for restic.
     private static final String CONFINED_MOUNT_POINT = "view/_data";
 
+    /// Creates a uniquely named temporary directory below `root`, for one backup, restore or check.
     static ScratchDirectory createIn(Path root, VolumeCommands commands) throws IOException {
         return new ScratchDirectory(Files.createTempDirectory(Files.createDirectories(root), ""), commands);
     }
 
-    /// Returns the file that records the container and the PID of a volume's command while the command runs.
+    /// Returns the file that lets the cleanup kill a leftover command of a backup, restore or check. The file
+    /// holds the command's container and PID while the command runs.
     DurableFile pidFile() {
         return new DurableFile(path.resolve("process"));
     }
@@ -39,8 +42,8 @@ record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable
         return view;
     }
 
-    /// Kills a leftover command, removes the confined mount, and deletes the directory. Completes even if the
-    /// thread is interrupted.
+    /// Deletes the temporary directory, after killing any leftover command and unmounting the mount point inside.
+    /// Completes even if the thread is interrupted.
     @Override
     public void close() throws IOException {
         boolean _ = SingleUseThread.run(() -> {
@@ -55,8 +58,10 @@ record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable
 
     /// Collects resources, and closes all in reverse order, even if closing a resource fails.
     static final class ResourceStack implements Closeable {
+        /// The resources that remain to be closed, newest first.
         private final Deque<Closeable> open = new ArrayDeque<>();
 
+        /// Registers a resource to be closed with this stack, and returns the resource.
         <T extends Closeable> T add(T resource) {
             open.push(resource);
             return resource;

@@ -24,12 +24,18 @@ import tools.jackson.core.StreamWriteFeature;
 /// The state contains all secrets, the CA key and the unlock key, and so passes only through pipes and never into
 /// a file. Only the repository's password protects the backup.
 public final class SwarmBackups {
+    /// The restic tag of snapshots that contain the cluster state.
     private static final String STATE_TAG = "swarm";
+    /// The file name of the serialized cluster state within a restic snapshot.
     private static final String STATE_FILE = "swarm-state";
+    /// The restic tag of snapshots that contain a container image.
     private static final String IMAGE_SNAPSHOT_TAG = "image";
+    /// The prefix of the restic tag with the name of an image that a snapshot contains or needs.
     private static final String IMAGE_NAME_TAG = "image=";
+    /// The file name of a container image's tar archive within a restic snapshot.
     private static final String ARCHIVE = "image.tar";
 
+    /// The restic repositories with backups of the cluster state, a separate repository for each swarm.
     private final RepositorySeries series;
 
     /// A container image to include in a backup of the swarm.
@@ -48,7 +54,7 @@ public final class SwarmBackups {
 
     /// Selects the repositories for the swarm's state, without contacting the server.
     ///
-    /// @param root the repository that the user's file names, from which the state's repository is derived
+    /// @param root the repository that the user has configured; the state is stored in a repository below
     public SwarmBackups(Repository root, Restic.Setup setup) throws IOException {
         series = new RepositorySeries(root.derive(Repositories.STATE), setup);
     }
@@ -84,6 +90,7 @@ public final class SwarmBackups {
         }
     }
 
+    /// Serializes the cluster state to the stream, and leaves the stream open.
     private static void write(View view, OutputStream to) throws IOException {
         try (JsonGenerator generator = Codec.BINARY
                 .writer()
@@ -93,7 +100,8 @@ public final class SwarmBackups {
         }
     }
 
-    /// Returns all backups of a swarm's state in the repository series, oldest first.
+    /// Returns all backups of the swarm's state, oldest first. Searches all restic repositories at the backup
+    /// location: `PATH`, `PATH+2` and so on.
     public List<Backup> list() throws IOException, InterruptedException {
         return series.list(STATE_TAG);
     }

@@ -15,27 +15,31 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Loads dumps into the containers of a trial, which run on restored data in isolation, and checks that the
-/// containers can use the data.
+/// Loads database dumps and runs checks in temporary, isolated containers, to verify that restored data is usable.
 ///
 /// @param ids the IDs of the only containers that run a command, and whose health counts
 /// @param note the file that records a running command; see [VolumeCommands#killLeftoverCommand]
 /// @param startupGrace the deadline until which a failure may be caused by another service that is still starting
 record TrialSteps(
         Containers containers, VolumeCommands commands, List<String> ids, DurableFile note, Deadline startupGrace) {
-    /// The time for which a failing step is retried, because a database may have to run crash recovery first.
+    /// The time that a database has to start on a restored backup, including any crash recovery. A failed dump
+    /// import or check is retried during this time.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
-    /// The time for which a failing step is still retried once all running containers are healthy.
+    /// Limits the retries of a failing dump import or check command when a backup is tested. The time counts from
+    /// when all running test containers are healthy.
     private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(15);
 
+    /// The delay between two attempts to load or check a restored backup.
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    /// The delay before the exited containers of a restore test are restarted.
     private static final Duration RESTART_DELAY = Duration.ofSeconds(2);
 
+    /// Pipes a database dump into the load command, in a temporary container that mounts `data`. Retries failures.
     void load(Path data, String command, Path dump) throws IOException, InterruptedException {
         retry(() -> commands.withTrialContainers(ids).load(data, command, dump, note));
     }
 
-    /// Verifies the restored data by a command in the trial's container, with retries.
+    /// Verifies restored backup data by running a command in a temporary test container, with retries.
     ///
     /// @param command the check command; empty to use the containers' health checks
     /// @throws IOException if the check keeps failing, or there is neither a command nor a health check
@@ -51,12 +55,13 @@ record TrialSteps(
         }
     }
 
-    /// Waits until all trial containers with a health check are healthy. Returns at once if no container has a
-    /// health check.
+    /// Waits until all containers of the restore test that have a health check are healthy. Returns at once
+    /// without any health check.
     void awaitHealth() throws IOException, InterruptedException {
         retry(this::requireHealth);
     }
 
+    /// Throws if a container of the restore test has a health check and is not healthy.
     private void requireHealth() throws IOException {
         for (Container container : trialContainers()) {
             if (container.plan().host().health().isPresent() && !hasHealthStatus(container, Health.Status.HEALTHY)) {
@@ -107,8 +112,8 @@ record TrialSteps(
         }
     }
 
-    /// Restarts the trial's exited containers after a delay. Many programs exit if their database does not respond
-    /// yet, and rely on the swarm for a restart.
+    /// Restarts, after a delay, the temporary containers that have exited while verifying a backup. Many programs
+    /// exit if their database does not respond yet, and rely on the swarm for a restart.
     private void restartExitedContainers() throws IOException, InterruptedException {
         Thread.sleep(RESTART_DELAY);
         for (Container container : trialContainers()) {
@@ -126,10 +131,12 @@ record TrialSteps(
                         .isPresent();
     }
 
+    /// Returns the current state of the temporary containers that run on the restored data.
     private List<Container> trialContainers() {
         return ids.stream().flatMap(id -> containers.find(id).stream()).toList();
     }
 
+    /// Returns the last three log lines of each test container, as a suffix for an error message.
     private String formatLastLogLines() throws IOException {
         var output = new StringBuilder();
         for (Container container : trialContainers()) {
@@ -145,9 +152,9 @@ record TrialSteps(
                 : ": " + Printable.line(output.toString(), 500).strip();
     }
 
-    /// A load or check operation that [#retry] retries.
+    /// A retryable action of a restore test: loading a dump or checking the data.
     private interface Step {
-        /// Makes a single attempt at the operation.
+        /// Makes a single attempt to load a dump or check the restored data.
         ///
         /// @throws IOException if the attempt fails
         void run() throws IOException, InterruptedException;

@@ -37,16 +37,23 @@ import java.util.stream.Stream;
 /// A snapshot contains either the directory `_data` or the file `dump`.
 public final class VolumeBackups {
     private static final System.Logger LOG = System.getLogger(VolumeBackups.class.getName());
+    /// The name of the directory with a volume's files, on disk and in a snapshot.
     static final String DATA = "_data";
+    /// The name of the file with the dump command's output in a snapshot.
     static final String DUMP = "dump";
 
     /// The default time for which a volume's command, such as a dump, may run without any output.
     public static final Duration SILENCE_LIMIT = Duration.ofMinutes(5);
 
+    /// This node's container runtime.
     private final Containers containers;
+    /// The working directory for temporary copies and dumps, on the volumes' file system.
     private final Path root;
+    /// The executable, key directory and timeouts for running restic.
     private final Restic.Setup setup;
+    /// Finds and pauses the containers that mount a volume.
     private final VolumeContainers users;
+    /// Runs a volume's dump and flush commands in containers.
     private final VolumeCommands commands;
     /// Serializes the local copies for backups, so that each copy sees the disk space that the other copies have
     /// taken.
@@ -55,10 +62,11 @@ public final class VolumeBackups {
     /// and several hundred megabytes.
     private final Semaphore resticPermits = new Semaphore(3, true);
 
-    /// A volume to include in a backup run, with the volume's settings and the leader's order.
+    /// A volume to include in a backup run, with the volume's settings and the leader's backup instruction.
     ///
     /// @param data the volume's directory `_data`
     public record Part(Path data, VolumeSettings settings, VolumeOrder.Backup order) {
+        /// Returns the name of the volume to back up.
         String name() {
             return Volumes.nameOf(data);
         }
@@ -113,7 +121,7 @@ public final class VolumeBackups {
         return "volume=" + volume;
     }
 
-    /// Parses the repository settings that a leader's order contains.
+    /// Parses the backup repository's settings, as sent by the leader.
     ///
     /// @param content the settings in Base64; empty if the secret was removed
     /// @throws IOException if the settings are empty or invalid
@@ -153,11 +161,12 @@ public final class VolumeBackups {
         return users.runWhileFrozen(data, work);
     }
 
-    /// Backs up volumes as of the same moment, and then applies the retention rules of their orders. No snapshot
-    /// is deleted if any volume has shrunk suspiciously.
+    /// Backs up several volumes at the same point in time, and then deletes old snapshots according to each
+    /// volume's retention rules. Keeps all snapshots if any volume has shrunk suspiciously.
     ///
     /// @param mayPause whether the leader currently allows pausing the containers; the call waits for that
-    /// @return the results, in the order of the parts
+    ///     permission
+    /// @return the results, in the order of `parts`
     public List<BackupResult> backUp(List<Part> parts, BooleanSupplier mayPause)
             throws IOException, InterruptedException {
         try (var open = new ScratchDirectory.ResourceStack()) {
@@ -194,6 +203,7 @@ public final class VolumeBackups {
         T run() throws IOException, InterruptedException;
     }
 
+    /// Runs a restic call, after waiting until the limit of concurrent restic processes allows the call.
     private <T> T runWithResticPermit(ResticCall<T> call) throws IOException, InterruptedException {
         resticPermits.acquire();
         try {
@@ -203,6 +213,8 @@ public final class VolumeBackups {
         }
     }
 
+    /// Returns how a volume's backup is made consistent. Without a label, uses a btrfs snapshot if possible, and
+    /// otherwise pauses the containers.
     private static Method chooseMethod(Part part) throws IOException {
         boolean isSubvolume = Subvolumes.isSubvolume(part.data());
         Method method = part.settings().method().orElse(isSubvolume ? Method.SNAPSHOT : Method.PAUSE);
@@ -274,6 +286,9 @@ public final class VolumeBackups {
         }
     }
 
+    /// Uploads one volume as a tagged restic snapshot, and deletes the temporary files.
+    ///
+    /// @param all the volumes of the same backup run, which the tags list
     private BackupResult save(PreparedPart piece, List<Part> all) throws IOException, InterruptedException {
         Part part = piece.part();
         Path source = prepareSource(piece);

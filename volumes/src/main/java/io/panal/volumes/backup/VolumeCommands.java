@@ -39,12 +39,18 @@ import java.util.concurrent.atomic.AtomicLong;
 /// failed command.
 final class VolumeCommands {
     private static final int EXIT_COMMAND_NOT_FOUND = 127;
+    /// The length of the stderr tail that is quoted when a command fails.
     private static final int STDERR_CHARACTERS_MAX = 300;
+    /// The time between two checks for a command that has stopped producing output.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    /// This node's container runtime, which executes the commands.
     private final Containers containers;
+    /// Finds the running containers that mount a volume.
     private final VolumeContainers users;
+    /// The time without stdout after which a dump, flush or check command is killed.
     private final Duration outputTimeout;
+    /// The IDs of the temporary restore containers in which commands may run.
     private final List<String> allowedTrialContainers;
 
     /// Creates a runner that may not use any trial container yet.
@@ -66,8 +72,8 @@ final class VolumeCommands {
         this.users = users;
     }
 
-    /// Returns a copy that may also run commands in the given containers of a restore trial, for which the leader
-    /// has authorized the commands.
+    /// Returns a command runner that may also run a volume's backup commands in the given containers of a test
+    /// restore. The leader has authorized the commands for these containers.
     VolumeCommands withTrialContainers(List<String> ids) {
         return new VolumeCommands(containers, users, outputTimeout, ids);
     }
@@ -78,13 +84,14 @@ final class VolumeCommands {
     /// @param pidFile the file that records the container and the PID while the command runs
     private record Invocation(
             Setting<String> label, String command, Optional<Path> input, Output output, DurableFile pidFile) {
-        /// Returns the last part of the label's key, such as `dump`, for messages.
+        /// Returns the command's kind for messages: `dump`, `load`, `flush` or `check`, taken from the end of
+        /// the label's key.
         String kind() {
             return label.key().substring(label.key().lastIndexOf('.') + 1);
         }
     }
 
-    /// Receives the stdout of a volume's command.
+    /// Receives the stdout of a backup-related command from a volume's labels, such as a database dump.
     private interface Output {
         /// Consumes the next chunk of stdout. An exception aborts the command.
         void write(byte[] bytes) throws IOException;
@@ -111,15 +118,18 @@ final class VolumeCommands {
         }
     }
 
+    /// Runs a volume's load command in a container that mounts `data`, with the dump `file` as stdin.
     void load(Path data, String command, Path file, DurableFile pidFile) throws IOException, InterruptedException {
         run(data, new Invocation(Label.BACKUP_LOAD, command, Optional.of(file), _ -> {}, pidFile));
     }
 
+    /// Runs the command that verifies a restored backup, in a container that mounts `data`.
     void check(Path data, String command, DurableFile pidFile) throws IOException, InterruptedException {
         run(data, new Invocation(Label.BACKUP_CHECK, command, Optional.empty(), _ -> {}, pidFile));
     }
 
-    /// Runs a volume's flush command. Does nothing if no suitable container is running and healthy.
+    /// Runs the user-defined command from a volume's `flush` label, in a container that mounts the volume. Does
+    /// nothing if no such container is running and healthy.
     void flush(Path data, String command, DurableFile pidFile) throws IOException, InterruptedException {
         var flush = new Invocation(Label.VOLUME_FLUSH, command, Optional.empty(), _ -> {}, pidFile);
         if (!candidates(data, flush).isEmpty()) {
@@ -157,9 +167,10 @@ final class VolumeCommands {
         throw new IOException(failure);
     }
 
-    /// Returns whether a command may run in a container, which requires the same command in the label of the
-    /// container's own mount. The label's author may have no access to the volume's other containers. For a trial,
-    /// the leader chooses the containers.
+    /// Returns whether a volume's command, such as a dump, is authorized to run in a container.
+    ///
+    /// The container's own mount must have the same command in a label, because the label's author may have no
+    /// access to the volume's other containers. For a restore test, the leader chooses the containers.
     private boolean mayRun(Container container, Path data, Invocation run) {
         var origin = container.plan().origin();
         return origin.owner() instanceof Owner.Trial
@@ -171,6 +182,8 @@ final class VolumeCommands {
                                 .equals(run.command()));
     }
 
+    /// Returns the running containers that mount a volume and may run the command. Tasks and writable mounts come
+    /// first.
     private List<Container> candidates(Path data, Invocation run) {
         return users.findRunning(data).stream()
                 .filter(container -> mayRun(container, data, run))
@@ -238,6 +251,7 @@ final class VolumeCommands {
         }
     }
 
+    /// Kills a command and sets `hung` once the stdout byte count `printed` has not grown for the output timeout.
     private void killWhenStalled(Execution execution, AtomicLong printed, AtomicBoolean hung) {
         try {
             for (var stall = new StallDeadline(outputTimeout, printed::get); !stall.isOver(); ) {

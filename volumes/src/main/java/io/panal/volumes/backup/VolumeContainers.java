@@ -26,9 +26,12 @@ import java.util.stream.Stream;
 /// Finds the running containers that mount a volume, and pauses these containers for a consistent copy.
 final class VolumeContainers {
     private static final System.Logger LOG = System.getLogger(VolumeContainers.class.getName());
+    /// The time to wait for a container's exit after a failed pause, before the failure counts as an error.
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
+    /// The time between two checks for a container's exit after a failed pause.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+    /// This node's container runtime.
     private final Containers containers;
     /// The file with the IDs of the paused containers, from which the next daemon resumes the containers after a
     /// crash.
@@ -42,10 +45,12 @@ final class VolumeContainers {
         pausedIdsFile = new DurableFile(pausedIdsPath);
     }
 
+    /// Returns the running or paused containers that mount the volume directory `data`.
     List<Container> findRunning(Path data) {
         return findRunning(List.of(data));
     }
 
+    /// Returns the running or paused containers that mount any of the volume directories.
     private List<Container> findRunning(List<Path> volumes) {
         return containers.list().stream()
                 .filter(container -> container.state() instanceof ContainerState.Running)
@@ -58,6 +63,7 @@ final class VolumeContainers {
                 .anyMatch(data -> mounts(container, data).findAny().isPresent());
     }
 
+    /// Returns the container's mounts of the volume directory `data`.
     static Stream<MountPlan.Volume> mounts(Container container, Path data) {
         return container.plan().mounts().stream()
                 .filter(MountPlan.Volume.class::isInstance)
@@ -93,6 +99,8 @@ final class VolumeContainers {
         }
     }
 
+    /// Pauses the containers, runs the action, and resumes the containers. Returns the pause's length, and whether
+    /// any container of the volumes changed state meanwhile.
     private Pause pauseAndRun(List<String> ids, List<Path> data, Pause.Action work)
             throws IOException, InterruptedException {
         pausedIdsFile.write(String.join("\n", ids).getBytes(UTF_8));
@@ -131,8 +139,8 @@ final class VolumeContainers {
         }
     }
 
-    /// Returns the states of all containers that mount the volumes. Includes stopped containers, so that a
-    /// comparison reveals a short run.
+    /// Returns the states of all containers that mount the volumes, for detecting activity during a copy. Stopped
+    /// containers are included, so that comparing two results reveals a container that ran briefly in between.
     private List<ContainerState> states(List<Path> data) {
         return containers.list().stream()
                 .filter(container -> mountsAny(container, data))
@@ -140,8 +148,8 @@ final class VolumeContainers {
                 .toList();
     }
 
-    /// Resumes the containers of the current pause, or of a pause that a killed daemon has left. Completes even if
-    /// the thread is interrupted.
+    /// Unpauses the containers that were paused for a consistent copy of a volume, including containers that a
+    /// killed daemon has left paused. Completes even if the thread is interrupted.
     void thaw() throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             Optional<byte[]> ids = pausedIdsFile.read();

@@ -28,17 +28,24 @@ import java.util.stream.Stream;
 /// Restores backups on this node, to replace a volume or to verify the backups in temporary containers. A thread
 /// interrupt cancels a call.
 public final class VolumeRestores {
+    /// The name of the directory with a volume's files, on disk and in a snapshot.
     private static final String DATA = VolumeBackups.DATA;
+    /// The name of the database dump file in a snapshot, and of that backup method.
     private static final String DUMP = VolumeBackups.DUMP;
 
-    /// The time after the start of a required service in which failures of a trial are retried. That service may
-    /// have no health check, or may be healthy before listening.
+    /// The time for which a restore test retries failures after starting a required service. That service may have
+    /// no health check, or may be healthy before listening.
     private static final Duration DEPENDENCY_STARTUP_GRACE = Duration.ofSeconds(45);
 
+    /// This node's container runtime.
     private final Containers containers;
+    /// Runs a volume's load and check commands in containers.
     private final VolumeCommands commands;
+    /// The working directory for temporarily restored data, on the volumes' file system.
     private final Path root;
+    /// The executable, key directory and timeouts for running restic.
     private final Restic.Setup setup;
+    /// Starts temporary, isolated containers on restored data.
     private final BackupTrials trials;
 
     VolumeRestores(Containers containers, VolumeCommands commands, Path root, Restic.Setup setup, BackupTrials trials) {
@@ -69,16 +76,20 @@ public final class VolumeRestores {
         }
     }
 
+    /// Returns whether the snapshot contains a database dump in place of the volume's files.
     private static boolean isDump(Backup backup) {
         return backup.method().equals(DUMP);
     }
 
+    /// Returns the error for a database dump that cannot be restored because no service defines a load command.
     private static IOException missingLoaderError(Backup backup) {
         return new IOException(
                 "snapshot %s is a dump: first deploy a service whose volume has the label io.panal.backup.load, with the command that reads it"
                         .formatted(backup.shortId()));
     }
 
+    /// Loads the restored dump in `staging` into the data directory through a temporary container, and then
+    /// deletes the dump.
     private void load(VolumeOrder.Trial loader, Path staging) throws IOException, InterruptedException {
         Path data = staging.resolve(DATA);
         try (ScratchDirectory work = ScratchDirectory.createIn(root, commands);
@@ -151,12 +162,16 @@ public final class VolumeRestores {
         return String.join("; ", gaps);
     }
 
-    /// Starts the containers of a restore trial, and tracks the directories that have been restored for the trial
-    /// so far.
+    /// Runs one test of restored backups: starts the temporary containers, and tracks the directories restored so
+    /// far.
     private final class TrialRun {
+        /// The temporary directory into which the backups are restored for a test.
         private final ScratchDirectory work;
+        /// The isolated environment that runs containers on the restored data.
         private final BackupTrials.OpenTrial trial;
+        /// The restored data directories, by volume name.
         private final Map<String, Path> data;
+        /// The deadline until which failures are retried, because a required service may still be starting.
         private Deadline startupGrace = Deadline.after(Duration.ZERO);
 
         TrialRun(ScratchDirectory work, BackupTrials.OpenTrial trial, Map<String, Path> data) {
@@ -165,6 +180,7 @@ public final class VolumeRestores {
             this.data = new LinkedHashMap<>(data);
         }
 
+        /// Restores a volume's snapshot into the temporary directory, for the test containers to mount.
         void restore(VolumeOrder.Copy copy) throws IOException, InterruptedException {
             Path staging = Files.createDirectories(
                     work.path().resolve("of-" + copy.source().volume()));
@@ -172,10 +188,13 @@ public final class VolumeRestores {
             data.put(copy.source().volume(), staging.resolve(DATA));
         }
 
+        /// Returns the directory into which the volume's backup was restored.
         Path dataOf(VolumeOrder.FromBackup source) {
             return Objects.requireNonNull(data.get(source.volume()));
         }
 
+        /// Starts an isolated container of each service on the restored data, and returns a handle for loading
+        /// dumps and running checks.
         TrialSteps start(List<Assignment> services) throws IOException, InterruptedException {
             List<String> ids = new ArrayList<>();
             for (Assignment service : services) {
@@ -184,6 +203,7 @@ public final class VolumeRestores {
             return new TrialSteps(containers, commands, ids, work.pidFile(), startupGrace);
         }
 
+        /// Runs the volume's load command if the restored backup is a database dump.
         void load(VolumeOrder.Copy copy, TrialSteps steps) throws IOException, InterruptedException {
             Path dump = dataOf(copy.source()).resolveSibling(DUMP);
             if (Files.exists(dump)) {
@@ -191,10 +211,12 @@ public final class VolumeRestores {
             }
         }
 
-        /// Starts a service that the checked service needs, on the dependency's own backups. A failure is not
-        /// fatal, because the check may pass without the dependency.
+        /// Starts a dependency of the service whose backup is being verified. The dependency runs on restored
+        /// backups too.
         ///
-        /// @return the reason why the service does not run; empty after success
+        /// A failure is not fatal, because the check may pass without the dependency.
+        ///
+        /// @return the reason why the dependency does not run; empty after success
         Optional<String> startDependency(VolumeOrder.Partner partner) throws InterruptedException {
             List<VolumeOrder.Copy> copies = partner.copies().stream()
                     .filter(copy -> !data.containsKey(copy.source().volume()))
@@ -220,6 +242,8 @@ public final class VolumeRestores {
         }
     }
 
+    /// Restores a snapshot into `staging` for verification. Throws if disk space is short, or if a dump has no
+    /// load command.
     private void unpackForCheck(VolumeOrder.Copy copy, Path staging) throws IOException, InterruptedException {
         RepositorySeries.LocatedBackup found = find(copy.source());
         if (isDump(found.backup()) && copy.load().isEmpty()) {
@@ -234,6 +258,7 @@ public final class VolumeRestores {
         unpack(found, staging, (_, _) -> {});
     }
 
+    /// Looks up the requested snapshot in the volume's restic repositories, and throws if the snapshot is missing.
     private RepositorySeries.LocatedBackup find(VolumeOrder.FromBackup source)
             throws IOException, InterruptedException {
         return new RepositorySeries(VolumeBackups.parseRepository(source.repository()), setup)

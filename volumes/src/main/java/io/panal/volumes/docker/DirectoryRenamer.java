@@ -21,10 +21,12 @@ record DirectoryRenamer(MountTable table) {
     ///
     /// @param path the path from the root of the file system
     private record Location(String device, Path path) {
+        /// Returns whether this file system location lies in the subtree that the mount exposes.
         boolean isIn(MountTable.Mount mount) {
             return mount.device().equals(device) && path.startsWith(mount.root());
         }
 
+        /// Returns the absolute path at which this location is visible through the mount.
         Path pathUnder(MountTable.Mount mount) {
             return mount.mountPoint().resolve(mount.root().relativize(path));
         }
@@ -33,6 +35,7 @@ record DirectoryRenamer(MountTable table) {
     /// The source and the destination of a rename, both expressed under the same mount.
     private record RenamePaths(Path from, Path to) {}
 
+    /// Creates a renamer from this process's current mount table.
     static DirectoryRenamer read() throws IOException {
         return new DirectoryRenamer(MountTable.read());
     }
@@ -85,6 +88,8 @@ record DirectoryRenamer(MountTable table) {
         }
     }
 
+    /// Returns the mounts of a `/proc/PID` entry. Returns an empty list if the mount namespace was already seen,
+    /// or the process has exited.
     private static List<MountTable.Mount> mounts(Path process, Set<Path> seenNamespaces) {
         if (!Character.isDigit(String.valueOf(process.getFileName()).charAt(0))) {
             return List.of();
@@ -102,6 +107,7 @@ record DirectoryRenamer(MountTable table) {
         }
     }
 
+    /// Expresses both paths under a single mount, as `rename` requires. Returns empty if no mount exposes both.
     private Optional<RenamePaths> findCommonMountPaths(Path from, Path to) throws IOException {
         Location source = location(from);
         Location target = location(to);
@@ -113,6 +119,7 @@ record DirectoryRenamer(MountTable table) {
                 .map(mount -> new RenamePaths(source.pathUnder(mount), target.pathUnder(mount)));
     }
 
+    /// Resolves a path to a device and a path from the root of that file system.
     private Location location(Path data) throws IOException {
         Path real = resolveParentSymlinks(data);
         MountTable.Mount mount =
@@ -121,15 +128,18 @@ record DirectoryRenamer(MountTable table) {
                 mount.device(), mount.root().resolve(mount.mountPoint().relativize(real)));
     }
 
+    /// Returns the device number of the path's nearest existing ancestor.
     private static Object parentDevice(Path path) throws IOException {
         return Files.getAttribute(existingParent(path), "unix:dev");
     }
 
+    /// Resolves the symlinks in the path's existing ancestors, but not in the last component.
     private static Path resolveParentSymlinks(Path path) throws IOException {
         Path parent = existingParent(path);
         return parent.toRealPath().resolve(parent.relativize(path));
     }
 
+    /// Returns the path's nearest ancestor that exists.
     private static Path existingParent(Path path) {
         Path parent = path.resolveSibling("");
         return Files.exists(parent) ? parent : existingParent(parent);

@@ -16,6 +16,7 @@ public record DockerContainer(
         List<String> networks,
         List<String> mounts,
         List<String> labels) {
+    /// The maximum length of a container's reported list of networks, mounts or labels.
     private static final int ENTRIES_MAX = 32;
 
     /// Makes the strings printable and truncates the lists, because the values come from another node.

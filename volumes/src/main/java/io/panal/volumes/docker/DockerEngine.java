@@ -29,16 +29,20 @@ import tools.jackson.databind.JsonNode;
 /// Queries the local dockerd over its Unix socket for volumes and containers, and creates volumes there. Requests
 /// have no API version, so that every Docker release accepts them.
 record DockerEngine(Path socket) {
+    /// The time that dockerd has to respond to a request.
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    /// The Docker container states that count as not running.
     private static final List<String> STOPPED_STATES = List.of("created", "exited", "dead", "removing");
 
-    /// Limits the reported containers, which must fit into one message with the volumes.
+    /// The maximum number of Docker containers to report, so that the report fits into one message between nodes
+    /// together with the volumes.
     private static final int CONTAINERS_MAX = 300;
 
     /// A volume as Docker's Engine API describes it.
     ///
     /// @param mountpoint the path of the volume's data directory
     record VolumeInfo(String name, String driver, String mountpoint, Map<String, String> labels) {
+        /// Returns whether the volume uses Docker's `local` driver, and not a plugin.
         boolean isLocal() {
             return driver.equals("local");
         }
@@ -47,16 +51,19 @@ record DockerEngine(Path socket) {
     /// The body of Docker's response to `GET /volumes`.
     private record VolumeList(List<VolumeInfo> volumes) {}
 
+    /// Lists all volumes of the local dockerd.
     List<VolumeInfo> volumes() throws IOException {
         return call("GET /volumes", new byte[0], VolumeList.class)
                 .map(VolumeList::volumes)
                 .orElse(List.of());
     }
 
+    /// Inspects the named volume in the local dockerd; empty if there is no such volume.
     Optional<VolumeInfo> find(String name) throws IOException {
         return call("GET /volumes/" + name, new byte[0], VolumeInfo.class);
     }
 
+    /// Creates a volume in the local dockerd, or returns the existing volume of that name.
     VolumeInfo create(String name, Map<String, String> labels) throws IOException {
         return call("POST /volumes/create", Codec.JSON.write(Map.of("Name", name, "Labels", labels)), VolumeInfo.class)
                 .orElseThrow(() -> new IOException("Docker did not create volume %s: see its log".formatted(name)));
@@ -128,6 +135,7 @@ record DockerEngine(Path socket) {
                 .orElse("");
     }
 
+    /// Returns dockerd's JSON list of all containers, including stopped containers.
     private JsonNode listContainers() throws IOException {
         return call("GET /containers/json?all=1", new byte[0], JsonNode.class)
                 .orElseThrow(() -> new IOException("Docker did not list its containers: see its log"));
@@ -160,6 +168,9 @@ record DockerEngine(Path socket) {
         }
     }
 
+    /// Sends one HTTP request over dockerd's socket, and returns the response body, or empty for status 404.
+    ///
+    /// @param request the HTTP method and the path
     private Optional<byte[]> exchange(String request, byte[] body) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             byte[] head = "%s HTTP/1.1\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"

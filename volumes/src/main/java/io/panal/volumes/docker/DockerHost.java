@@ -14,14 +14,21 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/// Locates this server's Docker and Docker's volumes only by reading files, so that a hung dockerd delays nothing,
-/// and systemd's socket activation does not start a stopped dockerd.
+/// Locates this server's Docker installation and volumes by reading files only.
+///
+/// A request to dockerd could hang, or could start a stopped dockerd through systemd's socket activation.
 public final class DockerHost {
+    /// The environment variable that overrides Docker's data root. The value `none` makes Panal ignore Docker.
     static final String ROOT_VARIABLE = "PANAL_DOCKER_ROOT";
+    /// The environment variable that overrides the path of dockerd's Unix socket.
     static final String SOCKET_VARIABLE = "PANAL_DOCKER_HOST";
+    /// The runtime directory of the server's regular Panal daemon, as opposed to a test instance.
     private static final Path DEFAULT_EXEC_ROOT = Path.of("/run/panal");
 
+    /// The daemon's environment variables, which may override Docker's data root and socket.
     private final Map<String, String> environment;
+    /// Records whether this is the server's regular Panal daemon. A test instance ignores the server's Docker by
+    /// default.
     private final boolean isSystemDaemon;
 
     /// The last known command line of dockerd, which is kept while dockerd is stopped.
@@ -51,6 +58,7 @@ public final class DockerHost {
         }
     }
 
+    /// Returns Docker's data root from dockerd's flags or `daemon.json`, or else `/var/lib/docker`.
     private String dataRoot() {
         readDockerdArguments().ifPresent(running -> lastArguments = running);
         Path settings = Path.of(dockerdFlag("--config-file").orElse("/etc/docker/daemon.json"));
@@ -59,6 +67,7 @@ public final class DockerHost {
                 .orElse("/var/lib/docker");
     }
 
+    /// Returns a flag's value from dockerd's last known command line.
     private Optional<String> dockerdFlag(String name) {
         return lastArguments.stream()
                 .dropWhile(word -> !word.equals(name))
@@ -98,6 +107,8 @@ public final class DockerHost {
         }
     }
 
+    /// Returns a non-empty top-level string from a JSON file; empty if the field is missing or the file is
+    /// unreadable.
     private static Optional<String> readJsonField(Path file, String name) {
         try {
             return readIfPresent(file)
@@ -112,6 +123,7 @@ public final class DockerHost {
         }
     }
 
+    /// Returns a file's text, or empty if the file is missing or unreadable.
     private static Optional<String> readIfPresent(Path file) {
         try {
             return Files.isRegularFile(file) ? Optional.of(Files.readString(file)) : Optional.empty();

@@ -17,11 +17,13 @@ public record DockerVolume(String name, State state, String obstacle, List<User>
         users = List.copyOf(users);
     }
 
-    /// The state of the data directory under a volume's name.
+    /// Describes a Docker volume's data directory: filled, empty, handed over, or outside the data root.
     public enum State {
+        /// The volume's data directory contains files.
         FILLED,
+        /// The volume's data directory exists, and contains no files.
         EMPTY,
-        /// The data directory is missing, as after a handover to the other side.
+        /// The volume's data directory is missing, as after a move between Docker and Panal.
         CARRIED,
         /// The files are outside the data root, in a place that a volume driver or driver options define.
         ELSEWHERE

@@ -26,17 +26,24 @@ import java.util.stream.Stream;
 /// Moves this server's volumes between Docker's and Panal's data roots, and finds the volumes whose files are
 /// still in Docker.
 public final class VolumeCarrier {
+    /// Docker's label with the name of the stack that owns a volume or container.
     static final String STACK_LABEL = "com.docker.stack.namespace";
+    /// Docker's label that marks a volume as anonymous, and so exposes the volume to `docker volume prune`.
     private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
     private static final System.Logger LOG = System.getLogger(VolumeCarrier.class.getName());
 
     /// Limits the listed Docker volumes to the number that fits into a single message between nodes.
     private static final int LISTED_MAX = 2000;
 
+    /// Panal's store of local volumes.
     private final Volumes volumes;
+    /// Locates Docker's data root and socket on this server.
     private final DockerHost docker;
+    /// Checks that no Panal container runs with a volume that is about to be moved.
     private final UsageCheck users;
+    /// Serializes the moves of volumes between Docker and Panal, and excludes volume reconciliation meanwhile.
     private final Lock lock = new ReentrantLock(true);
+    /// The swarm's records of the volumes bound to this node; empty outside a swarm.
     private volatile Optional<Pins> pins = Optional.empty();
 
     /// Checks whether any of Panal's containers uses a volume.
@@ -47,9 +54,9 @@ public final class VolumeCarrier {
         void requireNoRunningContainer(String name) throws IOException;
     }
 
-    /// Coordinates a handover between Docker and Panal with the swarm's records of pinned volumes.
+    /// Coordinates a volume's move between Docker and Panal with the swarm's record of which node owns the volume.
     public interface Pins {
-        /// Checks that the swarm allows a handover of a volume now.
+        /// Checks that the swarm currently allows moving a volume between Docker and Panal.
         ///
         /// @param isLeaving whether the volume moves from Panal to Docker
         /// @throws IOException if the swarm is moving, saving, restoring or removing the volume
@@ -117,14 +124,15 @@ public final class VolumeCarrier {
         this.users = users;
     }
 
-    /// Sets the swarm's records of pinned volumes, which each handover checks and updates.
+    /// Sets the swarm's records of the volumes bound to this node. Each move between Docker and Panal checks and
+    /// updates the records.
     ///
     /// @param swarm the records; empty while this node is in no swarm
     public void attachSwarm(Optional<Pins> swarm) {
         pins = swarm;
     }
 
-    /// Runs an action under the lock that keeps volumes from moving between Docker and Panal, and returns the
+    /// Runs an action while no volume can move between Docker's and Panal's data roots, and returns the action's
     /// result.
     public <T> T runExclusively(Supplier<T> work) {
         lock.lock();
@@ -166,7 +174,8 @@ public final class VolumeCarrier {
                 .toList();
     }
 
-    /// Checks that a volume's files are not still in Docker, unless the labels say to ignore Docker.
+    /// Prevents a task from starting with a volume whose data has not been migrated from Docker yet. The volume's
+    /// labels can disable this check.
     ///
     /// @throws IOException if a task would start without the files that Docker has
     public void requireCarried(String name, Map<String, String> labels) throws IOException {
@@ -177,7 +186,8 @@ public final class VolumeCarrier {
         }
     }
 
-    /// Returns whether Docker has files for a volume, while Panal's volume is missing, or is empty and not pinned.
+    /// Returns whether a volume's data still has to be migrated from Docker to Panal. Docker's volume must have
+    /// files, and Panal's volume of that name must be missing, or empty and not yet claimed by the swarm.
     private boolean isUncarried(Path root, String name) {
         try {
             if (DockerHost.state(findDockerData(root, name)) != State.FILLED) {
@@ -193,7 +203,7 @@ public final class VolumeCarrier {
     }
 
     /// Returns Docker's data directory for a volume name. The directory has another name if the volume was renamed
-    /// when carried back to Docker.
+    /// when moved from Panal back to Docker.
     private Path findDockerData(Path root, String name) throws IOException {
         Path same = data(root, name);
         return DockerHost.state(same) == State.CARRIED
@@ -201,16 +211,20 @@ public final class VolumeCarrier {
                 : same;
     }
 
+    /// Returns whether Panal's volume of this name has files, is empty, is missing, or is stored outside the data
+    /// root.
     private State stateInPanal(String name) throws IOException {
         return volumes.find(name).filter(Volumes.Volume::hasOwnFileSystem).isPresent()
                 ? State.ELSEWHERE
                 : DockerHost.state(data(volumes.root(), name));
     }
 
+    /// Returns the `_data` directory of the named volume under Docker's or Panal's volume root.
     private static Path data(Path root, String name) {
         return root.resolve(name).resolve("_data");
     }
 
+    /// Lists the valid volume names in a volume root directory; empty if the directory is unreadable.
     private static Stream<String> names(Path root) {
         try {
             return Directories.list(root).stream()
@@ -221,10 +235,10 @@ public final class VolumeCarrier {
         }
     }
 
-    /// Hands a volume over, or lists Docker's volumes and standalone containers. A failure is returned in the
-    /// response.
+    /// Moves a volume between Docker and Panal, or lists Docker's volumes and standalone containers. A failure is
+    /// returned in the response.
     ///
-    /// @param request the handover; empty to get the lists
+    /// @param request the move; empty to get the lists
     public Response respond(Optional<Carry> request) throws InterruptedException {
         try {
             return request.isEmpty()
@@ -281,15 +295,20 @@ public final class VolumeCarrier {
         return found.stream().limit(LISTED_MAX).toList();
     }
 
+    /// Returns whether a volume in this state has a local data directory, with or without files.
     private static boolean isPresent(State state) {
         return state == State.FILLED || state == State.EMPTY;
     }
 
+    /// Returns the reason why Docker's directory `from` cannot become Panal's volume `name`, if any.
     private Optional<String> obstacleInPanal(Path from, String name, DirectoryRenamer renames) throws IOException {
         Optional<String> taken = describeNameConflict("Panal", name, stateInPanal(name));
         return taken.isPresent() ? taken : renames.findObstacle(from, data(volumes.root(), name));
     }
 
+    /// Returns an error message if the destination already has a volume of this name with files or driver options.
+    ///
+    /// @param side the destination, `Docker` or `Panal`
     private static Optional<String> describeNameConflict(String side, String name, State state) {
         return state == State.FILLED || state == State.ELSEWHERE
                 ? Optional.of(
@@ -298,6 +317,7 @@ public final class VolumeCarrier {
                 : Optional.empty();
     }
 
+    /// Throws unless a Docker volume uses the `local` driver, and is stored in the directory `root`.
     private static void requireLocalUnder(Path root, DockerEngine.VolumeInfo volume) throws IOException {
         if (!volume.isLocal()) {
             throw new IOException("Docker's volume belongs to the plugin %s: copy the files with a container"
@@ -310,9 +330,9 @@ public final class VolumeCarrier {
         }
     }
 
-    /// Validates and executes a handover of a volume, and then reports the change to the leader. Idempotent.
+    /// Moves a volume between Docker and Panal after validation, and reports the change to the leader. Idempotent.
     ///
-    /// @return false if the volume was already on the requested side
+    /// @return false if the volume was already at the destination
     private boolean carry(Carry carry) throws IOException, InterruptedException {
         for (String name : List.of(carry.name(), carry.newName())) {
             if (!Volumes.isValidName(name)) {
@@ -346,14 +366,17 @@ public final class VolumeCarrier {
         return isChanged;
     }
 
-    /// The part of a volume's handover that runs under the lock, after Docker has been queried.
+    /// An action that moves a volume's directory between Docker's and Panal's data roots. Runs under the lock for
+    /// such moves, after all queries to dockerd are done.
     private interface PreparedMove {
-        /// Moves the volume's directory.
+        /// Moves the volume's directory between Docker's and Panal's data roots.
         ///
-        /// @return false if the volume was already on the requested side
+        /// @return false if the volume was already at the destination
         boolean run() throws IOException;
     }
 
+    /// Reads a volume's labels from dockerd, checks that the volume's containers are stopped, and returns the
+    /// action that moves the files to Panal.
     private PreparedMove prepareMoveToPanal(Path root, Carry carry) throws IOException {
         Path from = findDockerData(root, carry.name());
         String name = Volumes.nameOf(from);
@@ -375,8 +398,8 @@ public final class VolumeCarrier {
         return () -> moveToPanal(from, carry.newName(), labels);
     }
 
-    /// Returns the labels for a carried volume. A volume with a real name loses the label for anonymous volumes,
-    /// because `docker volume prune` deletes volumes with that label.
+    /// Returns the labels for a volume that moves between Docker and Panal. A named volume loses Docker's label
+    /// for anonymous volumes, because `docker volume prune` deletes volumes with that label.
     private static Map<String, String> labelsFor(String name, Map<String, String> labels) {
         Map<String, String> kept = new TreeMap<>(labels);
         if (!Volumes.isAnonymous(name)) {
@@ -399,6 +422,8 @@ public final class VolumeCarrier {
         return containers;
     }
 
+    /// Renames Docker's unused data directory into Panal's volume store. Returns false if the volume was already
+    /// moved.
     private boolean moveToPanal(Path from, String name, Map<String, String> labels) throws IOException {
         State dockerState = DockerHost.state(from);
         boolean existsInPanal = isPresent(stateInPanal(name));
@@ -428,6 +453,8 @@ public final class VolumeCarrier {
         return true;
     }
 
+    /// Checks that a volume is unused, creates the volume in dockerd, and returns the action that moves the files
+    /// to Docker.
     private PreparedMove prepareMoveToDocker(Path root, Carry carry) throws IOException {
         Path to = data(root, carry.newName());
         Optional<Volumes.Volume> volume = volumes.find(carry.name());
@@ -447,6 +474,8 @@ public final class VolumeCarrier {
         return () -> moveToDocker(carry, to);
     }
 
+    /// Renames the data directory of an unused Panal volume to Docker's path `to`. Returns false if the volume was
+    /// already moved.
     private boolean moveToDocker(Carry carry, Path to) throws IOException {
         String name = carry.name();
         State panalState = stateInPanal(name);
@@ -481,6 +510,9 @@ public final class VolumeCarrier {
         return true;
     }
 
+    /// Throws if a Panal container or a swarm operation, such as a backup, uses the volume.
+    ///
+    /// @param isLeaving whether the volume moves from Panal to Docker
     private void requireUnused(String name, boolean isLeaving) throws IOException {
         users.requireNoRunningContainer(name);
         Optional<Pins> swarm = pins;
@@ -489,6 +521,9 @@ public final class VolumeCarrier {
         }
     }
 
+    /// Throws if the volume to move has no local data directory.
+    ///
+    /// @param side the source for the message, `Docker` or `Panal`
     private static void requirePresent(String side, State state) throws IOException {
         if (state == State.ELSEWHERE) {
             throw new IOException(
@@ -501,6 +536,7 @@ public final class VolumeCarrier {
         }
     }
 
+    /// Throws an `IOException` with the reason as the message, if there is a reason.
     private static void throwIfPresent(Optional<String> reason) throws IOException {
         if (reason.isPresent()) {
             throw new IOException(reason.get());

@@ -21,24 +21,33 @@ import java.util.stream.Collectors;
 /// Runs the backups and backup checks that the leader's orders request, as background jobs. All volumes of the
 /// same run share a job.
 final class BackupJobs {
+    /// Locates the data directories of this node's volumes.
     private final VolumeCopies copies;
+    /// Makes the volumes' backups with restic.
     private final VolumeBackups backups;
+    /// Verifies backups by test restores.
     private final VolumeRestores restores;
+    /// Wakes the volume reconciliation loop when a backup or a backup check has ended.
     private final Runnable onJobEnded;
+    /// The running and finished backups and backup checks, by run ID.
     private final Map<String, Run> runs = new ConcurrentHashMap<>();
-    /// The IDs of the runs that may not pause containers yet, because of a disruption budget.
+    /// The IDs of the backup runs that may not pause containers yet, because too many of the service's tasks would
+    /// be unavailable.
     private volatile Set<String> awaitingBudget = Set.of();
 
-    /// The background job of a backup run, with the orders of the run's volumes.
+    /// A running backup or backup verification: the background job, and the leader's instructions for the volumes
+    /// involved.
     ///
     /// @param results the result of each volume by name, which is filled before the job ends
     private record Run(VolumeJob job, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> results) {
+        /// Returns whether this backup run includes any of the given volumes.
         boolean sharesVolumeWith(List<VolumeOrder> others) {
             return orders.stream()
                     .anyMatch(order ->
                             others.stream().anyMatch(other -> other.volume().equals(order.volume())));
         }
 
+        /// Returns this backup run's result for one volume, or empty while the run has no result.
         Optional<VolumeReports.Report> report(VolumeOrder order) {
             return job.status()
                     .map(news -> new VolumeReports.Report(
@@ -53,8 +62,10 @@ final class BackupJobs {
         this.onJobEnded = onJobEnded;
     }
 
-    /// Starts each ordered run whose volumes are all ready on this node, once earlier runs of the same volumes
-    /// have ended. Cancels all other runs.
+    /// Starts the backups and backup checks that the leader requests, and cancels all others.
+    ///
+    /// A run starts once all of the run's volumes are ready on this node, and earlier runs on these volumes have
+    /// ended.
     ///
     /// @param isKept whether an order's volume is ready on this node
     /// @return the results so far
@@ -108,6 +119,8 @@ final class BackupJobs {
         return reports;
     }
 
+    /// Backs up a group of volumes, or verifies the group's backups. Puts each result into `saved` by volume name,
+    /// and returns any of the results.
     private VolumeReports.OrderStatus run(
             String id, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> saved)
             throws IOException, InterruptedException {
@@ -139,14 +152,17 @@ final class BackupJobs {
         return saved.values().iterator().next();
     }
 
+    /// Returns the leader's instructions for a volume, which this node must own.
     private static VolumeOrder.Own ownership(VolumeOrder order) {
         return (VolumeOrder.Own) order.role();
     }
 
+    /// Returns whether any backup or backup check is running.
     boolean isBusy() {
         return runs.values().stream().anyMatch(run -> run.job().isRunning());
     }
 
+    /// Interrupts all running backups and backup checks, without waiting.
     void cancel() {
         runs.values().forEach(run -> run.job().cancel());
     }

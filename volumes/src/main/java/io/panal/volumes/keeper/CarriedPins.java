@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Keeps the swarm's records of pinned volumes consistent when a volume is handed over from or to Docker. For the
+/// Keeps the swarm's record of this node's volumes consistent when a volume is moved from or to Docker. For the
 /// swarm, a move to Docker is a removal.
 ///
-/// @param orders the source of this node's volume orders; empty until a leader has sent any
+/// @param orders the source of the desired state of this node's volumes; empty until a leader has sent that state
 record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> orders, VolumeKeeper keeper)
         implements VolumeCarrier.Pins {
     @Override
@@ -38,6 +38,8 @@ record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> or
         }
     }
 
+    /// Returns whether the leader's instruction for a volume (`role`) shows a move, backup, restore or removal in
+    /// progress.
     private static boolean isBusy(VolumeOrder.Role role) {
         return switch (role) {
             case VolumeOrder.Own owner -> {

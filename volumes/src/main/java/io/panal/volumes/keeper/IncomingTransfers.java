@@ -32,15 +32,20 @@ final class IncomingTransfers {
     /// daemon.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
+    /// The delay between attempts to connect to a volume's source node.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    /// The number of attempts at a copy pass whose connection breaks.
     private static final int COPY_ATTEMPTS_MAX = 3;
 
+    /// Pulls images, and opens connections to other nodes.
     private final KeeperHost host;
+    /// Manages the volume and staging directories on this node's disk.
     private final VolumeCopies copies;
+    /// Restores a volume when the transfer's source is a backup.
     private final VolumeRestores restores;
 
-    /// Limits the concurrent first copy passes, because a drain may start hundreds of moves. Last passes are not
-    /// limited, because their services are stopped.
+    /// Limits how many volumes receive their initial copy at once, because a drain may start hundreds of volume
+    /// moves. The final pass of a move is not limited, because the volume's services are stopped during that pass.
     private final Semaphore firstPassPermits = new Semaphore(2, true);
 
     IncomingTransfers(KeeperHost host, VolumeCopies copies, VolumeRestores restores) {
@@ -49,8 +54,8 @@ final class IncomingTransfers {
         this.copies = copies;
     }
 
-    /// Executes the ordered phase of a volume transfer on the target node, and returns the completion status.
-    /// Idempotent, even after an interruption.
+    /// Copies a moved or restored volume onto this node, as far as the leader's requested transfer phase. Returns
+    /// the completion status. Idempotent, even after an interruption.
     VolumeReports.OrderStatus receive(
             VolumeOrder order, VolumeOrder.Receive receive, Consumer<VolumeReports.OrderStatus> statusListener)
             throws IOException, InterruptedException {
@@ -78,7 +83,8 @@ final class IncomingTransfers {
         return new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(0, 0, true));
     }
 
-    /// Pulls the images of the volume's services, and makes the first copy from the transfer's source.
+    /// Makes the initial copy of an incoming volume, from another node, a backup or a local copy. First pulls the
+    /// images of the volume's services.
     private void runFirstPhase(VolumeOrder order, VolumeOrder.Receive receive, Path incoming, Progress progress)
             throws IOException, InterruptedException {
         for (TaskImage image : receive.images()) {
@@ -114,6 +120,8 @@ final class IncomingTransfers {
         }
     }
 
+    /// Receives one copy pass of a volume from the source node into the staging directory. Retries a broken
+    /// connection.
     private void fetch(
             VolumeOrder order, OutgoingTransfers.Request request, VolumeOrder.FromNode source, Progress progress)
             throws IOException, InterruptedException {
@@ -142,6 +150,7 @@ final class IncomingTransfers {
         }
     }
 
+    /// Connects to a volume's source node with a serialized request, and retries for [#CONNECT_TIMEOUT].
     Socket connect(VolumeOrder.FromNode source, String request) throws IOException, InterruptedException {
         Deadline end = Deadline.after(CONNECT_TIMEOUT);
         while (true) {
@@ -161,6 +170,7 @@ final class IncomingTransfers {
         }
     }
 
+    /// Copies an unused volume of this node into the staging directory `incoming`, and syncs the copy to disk.
     private void copyLocalVolume(String name, Path incoming) throws IOException, InterruptedException {
         if (copies.content(name) != Volume.Content.FILLED) {
             throw new IOException(

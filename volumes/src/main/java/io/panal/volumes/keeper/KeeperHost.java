@@ -46,8 +46,8 @@ public interface KeeperHost {
     /// @throws CopyRefusedException with the other node's reason for rejecting the request
     Socket connect(VolumeOrder.FromNode source, String request) throws IOException;
 
-    /// Registers the keeper that responds to other nodes' requests for volumes, and decides which volumes users
-    /// may remove.
+    /// Registers this node's volume controller (the keeper) with the daemon. The keeper responds to other nodes'
+    /// requests for volumes, and decides which volumes users may remove.
     ///
     /// @param keeper the keeper; empty to unregister
     void registerKeeper(Optional<VolumeKeeper> keeper);

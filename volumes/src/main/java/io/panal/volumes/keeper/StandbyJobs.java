@@ -31,42 +31,51 @@ import java.util.stream.Stream;
 /// at most one such job at a time.
 final class StandbyJobs {
     private static final System.Logger LOG = System.getLogger(StandbyJobs.class.getName());
+    /// The minimum time between two attempts to promote or delete a volume's standby replica.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+    /// The minimum time before a failed pull of the images needed for a failover is retried.
     private static final Duration PULL_RETRY_DELAY = Duration.ofSeconds(30);
-    /// The interval at which the images for a standby's services are pulled again. A user may prune an image, but
-    /// registries count each request for a tag.
+    /// The interval at which the images needed for a volume's failover are pulled again, in case a user has pruned
+    /// an image. The interval is long, because registries count each request for a tag.
     private static final Duration PULL_INTERVAL = Duration.ofMinutes(30);
 
+    /// Pulls the images that the services need after a failover.
     private final KeeperHost host;
+    /// Manages the directories of the volume replicas on this node's disk.
     private final VolumeCopies copies;
+    /// Opens connections to the nodes from which volumes are replicated.
     private final IncomingTransfers incomingTransfers;
+    /// Wakes the volume reconciliation loop when a background job has ended.
     private final Runnable onJobEnded;
+    /// The latest replication, promotion or deletion job of each volume replica, by standby ID.
     private final Map<String, Run<Goal>> runs = new ConcurrentHashMap<>();
+    /// The latest job that pulls images ahead of a failover, by standby ID.
     private final Map<String, Run<Set<TaskImage>>> pulls = new ConcurrentHashMap<>();
 
-    /// The operation that the leader's orders currently require for a standby.
+    /// The action that the leader requires for a volume's standby replica: replicate, promote or delete.
     private sealed interface Goal {
-        /// Returns the volumes of the standby to which the operation applies.
+        /// Returns the volumes whose standby replicas are to be updated, promoted or deleted.
         List<Id<Volume>> volumes();
     }
 
-    /// Prepares a standby's copies to become the volumes in a failover, by completing and verifying the last
-    /// replication round.
+    /// Prepares this node's volume replicas to become the primary copies in a failover, by completing and
+    /// verifying the last replication pass.
     private record Promote(List<Id<Volume>> volumes) implements Goal {}
 
-    /// Deletes a standby's copies of the listed volumes.
+    /// Deletes this node's standby replicas of the listed volumes.
     private record Delete(List<Id<Volume>> volumes) implements Goal {}
 
-    /// Receives a replication round from the node that owns the volumes.
+    /// Updates this node's volume replicas with one replication pass from the node that owns the volumes.
     ///
-    /// @param isLast whether the round is the final round of a handover
+    /// @param isLast whether the pass is the final pass of a handover
     private record Replicate(List<Id<Volume>> volumes, long round, VolumeOrder.FromNode source, boolean isLast)
             implements Goal {}
 
-    /// A background job of a standby, with the job's goal and age.
+    /// A background job for a volume's standby replica, with the job's goal and age.
     ///
     /// @param earlier the failure of the previous attempt, which is reported until this attempt has ended
     private record Run<T>(T goal, VolumeJob job, Stopwatch age, Optional<VolumeReports.Failed> earlier) {
+        /// Returns this job's failure, if any, or the previous attempt's failure while this job has no result.
         Optional<VolumeReports.Failed> failure() {
             return job.status().isEmpty()
                     ? earlier
@@ -75,6 +84,7 @@ final class StandbyJobs {
                             .map(VolumeReports.Failed.class::cast);
         }
 
+        /// Returns whether the background job has finished, with or without a result.
         boolean isOver() {
             return job.status().isPresent() || !job.isRunning();
         }
@@ -87,8 +97,8 @@ final class StandbyJobs {
         this.onJobEnded = onJobEnded;
     }
 
-    /// Returns the reason why the standby that an order promotes to the volume is not ready yet. Returns empty if
-    /// the standby is ready, or the order promotes no standby.
+    /// Returns the reason why a volume's standby replica cannot become the primary copy yet. Returns empty if the
+    /// replica is ready, or the leader requests no failover.
     Optional<String> findPromotionDelay(VolumeOrder order) {
         if (!(order.role() instanceof VolumeOrder.Own ownership)) {
             return Optional.empty();
@@ -104,8 +114,8 @@ final class StandbyJobs {
                 .orElse("its standby finishes its last round"));
     }
 
-    /// Starts the standby jobs and image pulls that the orders require, cancels all others, and returns the
-    /// reports for the leader.
+    /// Starts the jobs and image pulls that the leader requests for this node's volume replicas, and cancels all
+    /// others. Returns the reports for the leader.
     List<VolumeReports.Report> reconcile(List<VolumeOrder> orders) {
         Map<String, List<VolumeOrder>> groups = new TreeMap<>();
         Stream.concat(runs.keySet().stream(), pulls.keySet().stream()).forEach(id -> groups.put(id, new ArrayList<>()));
@@ -145,6 +155,7 @@ final class StandbyJobs {
         return reports;
     }
 
+    /// Returns the ID of the standby replica that the leader's instruction updates, deletes or promotes, if any.
     private Optional<String> standbyIdOf(VolumeOrder order) {
         return switch (order.role()) {
             case VolumeOrder.KeepStandby keep -> Optional.of(keep.standby());
@@ -154,6 +165,7 @@ final class StandbyJobs {
         };
     }
 
+    /// Selects the leader's instructions to maintain a volume's replica on this node.
     private static Stream<VolumeOrder.KeepStandby> keepStandbyRoles(List<VolumeOrder> group) {
         return group.stream()
                 .map(VolumeOrder::role)
@@ -161,6 +173,8 @@ final class StandbyJobs {
                 .map(VolumeOrder.KeepStandby.class::cast);
     }
 
+    /// Returns the IDs of the volumes for which the leader has given this node a certain role, such as owning the
+    /// volume or deleting a standby replica.
     private static List<Id<Volume>> volumes(List<VolumeOrder> group, Class<? extends VolumeOrder.Role> role) {
         return group.stream()
                 .filter(order -> role.isInstance(order.role()))
@@ -168,6 +182,8 @@ final class StandbyJobs {
                 .toList();
     }
 
+    /// Chooses what this node does next with a set of standby volume replicas. In order of priority: promote the
+    /// replicas to primary, delete the replicas, or replicate new data. Returns empty if nothing is due.
     private Optional<Goal> chooseGoal(String id, List<VolumeOrder> group) {
         List<Id<Volume>> owned = volumes(group, VolumeOrder.Own.class);
         if (!owned.isEmpty()) {
@@ -187,8 +203,9 @@ final class StandbyJobs {
                                 volumes(group, VolumeOrder.KeepStandby.class), keep.round(), source, keep.isLast())));
     }
 
-    /// Ensures that a standby's job matches the goal: keeps a matching job, cancels a job with another goal, and
-    /// starts a new job when due.
+    /// Starts or cancels the background job of a volume's standby replica, so that only the desired operation
+    /// (`goal`) runs. Keeps a job with the same goal, cancels a job with another goal, and starts a new job when
+    /// due.
     ///
     /// @return the run for this goal; empty without a goal, or while the previous job is ending
     private <T> Optional<Run<T>> ensureJob(
@@ -211,6 +228,8 @@ final class StandbyJobs {
         return next;
     }
 
+    /// Returns whether a finished background job for a volume's standby replica should run again. A cancelled
+    /// replication is repeated at once, and other kinds of job after a delay.
     private static boolean isDueAgain(Run<?> run) {
         return run.isOver()
                 && switch (run.goal()) {
@@ -222,6 +241,8 @@ final class StandbyJobs {
                 };
     }
 
+    /// Builds this node's status reports to the leader about the standby replica of a volume. The reports give the
+    /// result of the last replication, and tell whether the replica is missing.
     private List<VolumeReports.OrderStatus> buildStatuses(
             VolumeOrder order,
             boolean hasCompleteCopy,
@@ -255,8 +276,8 @@ final class StandbyJobs {
         return statuses;
     }
 
-    /// Returns the IDs of the volumes of which a standby has a complete copy; empty if the standby's state is
-    /// unreadable.
+    /// Returns the IDs of the volumes that have a complete replica under the given standby ID; empty if the state
+    /// file is unreadable.
     private Set<String> readCompleteVolumes(String id) {
         try {
             return copies.standby(id).completeVolumes();
@@ -266,8 +287,8 @@ final class StandbyJobs {
         }
     }
 
-    /// Replicates, promotes or deletes a standby. Only the result of a replication round reaches the leader; the
-    /// outcome of the other goals is read from the disk.
+    /// Updates, promotes or deletes the standby replicas of volumes. Only a replication result reaches the leader;
+    /// the outcome of the other goals is read from the disk.
     private VolumeReports.OrderStatus executeGoal(String id, Goal goal) throws IOException, InterruptedException {
         return switch (goal) {
             case Replicate renew -> receiveRound(id, renew);
@@ -295,6 +316,8 @@ final class StandbyJobs {
         };
     }
 
+    /// Receives one replication pass from the volumes' node into the local replicas, unless already received.
+    /// Returns the result for the leader.
     private VolumeReports.OrderStatus receiveRound(String id, Replicate goal) throws IOException, InterruptedException {
         StandbyCopy standby = copies.standby(id);
         Optional<String> diskFailure = copies.findWriteFailure();
@@ -325,6 +348,7 @@ final class StandbyJobs {
                 id, last.number(), last.capturedAfter(), last.pause(), "", standby.isEmpty());
     }
 
+    /// Pulls the images that the services need after a failover, and returns `Failed` if any pull fails.
     private VolumeReports.OrderStatus pull(String id, Set<TaskImage> images) throws InterruptedException {
         VolumeReports.OrderStatus news = new VolumeReports.Released();
         for (TaskImage image : images) {
@@ -348,10 +372,12 @@ final class StandbyJobs {
                                         copies.incoming(volume, run.getKey()).equals(place)));
     }
 
+    /// Returns whether any volume replica is being updated, promoted or deleted.
     boolean isBusy() {
         return runs.values().stream().anyMatch(run -> !run.isOver());
     }
 
+    /// Interrupts all jobs and image pulls for volume replicas, without waiting.
     void cancel() {
         runs.values().forEach(run -> run.job().cancel());
         pulls.values().forEach(run -> run.job().cancel());

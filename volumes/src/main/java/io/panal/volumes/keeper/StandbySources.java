@@ -35,47 +35,62 @@ import java.util.stream.Stream;
 
 /// Sends replication rounds of this node's volumes to the nodes that keep the standby replicas. Thread-safe.
 final class StandbySources {
+    /// Matches another node's request for a volume replication pass: the standby ID, the pass number and an
+    /// optional `FINAL`.
     private static final Pattern REQUEST = Pattern.compile("(\\w+) (\\d{1,18}) (FINAL )?ROUND");
 
-    /// The suffix of the map key under which a rescue round, the final round from a faulty node, has a lock
-    /// separate from the regular rounds.
+    /// Lets the final replication from a faulty node bypass a regular replication that hangs on the disk while
+    /// holding the lock. Appending this suffix to the replica's map key selects a separate lock.
     private static final String RESCUE_KEY_SUFFIX = " rescue";
+    /// The time between checks while waiting for the leader's permission, or for a replication pass to end.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    /// The longest wait at shutdown until the containers paused for replication are resumed.
     private static final Duration THAW_TIMEOUT = Duration.ofSeconds(5);
-    /// The time for which a standby's request waits until this node has received the matching orders.
+    /// The longest wait for the leader's authorization to reach this node, after another node has requested the
+    /// replication of a volume.
     private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(20);
-    /// Limits the pauses of the tasks for a single round, so that a standby's node cannot keep the tasks paused by
-    /// restarting the round.
+    /// Limits how often the tasks are paused for one volume replication pass. Otherwise the replica's node could
+    /// keep the tasks paused by restarting the pass.
     private static final int PAUSES_MAX = 6;
 
+    /// Manages the volume and scratch directories on this node's disk.
     private final VolumeCopies copies;
+    /// Flushes and pauses a volume's containers for a consistent copy.
     private final VolumeBackups backups;
+    /// The sender's state for each remote replica of this node's volumes, by standby ID.
     private final Map<String, ReplicationState> standbys = new ConcurrentHashMap<>();
+    /// The local volumes that the leader currently allows to be replicated to other nodes.
     private volatile List<ServedVolume> served = List.of();
 
-    /// A local volume whose order allows replication to a standby.
+    /// A local volume, with the leader's permission to replicate the volume to another node.
     private record ServedVolume(VolumeOrder order, VolumeOrder.ServeStandby serve) {}
 
-    /// The source's state for a standby that lasts between rounds. A new connection cancels the previous
-    /// connection, which the other node has abandoned.
+    /// The sender's state for a remote volume replica, kept between replication passes. A new connection cancels
+    /// the previous connection, which the other node has abandoned.
     private static final class ReplicationState {
+        /// Estimates and reserves the heap memory for the next replication pass.
         private final RoundMemory memory = new RoundMemory();
+        /// Allows only one replication pass to this replica at a time.
         private final ReentrantLock roundLock = new ReentrantLock();
+        /// The newest replication pass in progress, which a new connection cancels.
         private final AtomicReference<Optional<OutgoingRound>> latest = new AtomicReference<>(Optional.empty());
-        /// The volume epoch of the cached checksums in each scratch directory that this daemon has filled.
+        /// Detects cached file checksums that predate a change of the volume's ownership. Maps each scratch
+        /// directory with checksums to the ownership epoch for which the checksums are valid.
         private final Map<Path, Long> scratchEpochs = new HashMap<>();
 
+        /// The number of the replication pass for which containers were last paused.
         private long pausedRound;
+        /// Counts how often containers were paused for the same replication pass.
         private int pauses;
     }
 
-    /// A request from a standby's node for a replication round.
+    /// A request for one volume replication pass, from the node that keeps the standby replica.
     ///
     /// @param standby the standby's ID
-    /// @param isLast whether the round ends a handover
+    /// @param isLast whether the pass ends a handover
     record Request(String standby, long round, boolean isLast) {
-        /// Parses `STANDBY NUMBER ROUND` or `STANDBY NUMBER FINAL ROUND`, and returns empty for another kind
-        /// of request.
+        /// Parses a volume replication request, `STANDBY NUMBER ROUND` or `STANDBY NUMBER FINAL ROUND`.
+        /// Returns empty for another kind of request.
         static Optional<Request> parse(String text) {
             Matcher parts = REQUEST.matcher(text);
             return parts.matches()
@@ -83,6 +98,7 @@ final class StandbySources {
                     : Optional.empty();
         }
 
+        /// Formats this volume replication request as `STANDBY NUMBER ROUND` or `STANDBY NUMBER FINAL ROUND`.
         String serialize() {
             return standby + " " + round + (isLast ? " FINAL ROUND" : " ROUND");
         }
@@ -93,9 +109,10 @@ final class StandbySources {
         this.backups = backups;
     }
 
-    /// Adopts new orders, and cancels the replication rounds that the orders do not allow, without waiting.
+    /// Updates which volumes may be replicated to other nodes, and cancels the passes that are no longer allowed,
+    /// without waiting.
     ///
-    /// @param readyOrders the orders of the volumes that are ready on this node
+    /// @param readyOrders the leader's instructions for the volumes that are ready on this node
     void updateOrders(List<VolumeOrder> readyOrders) {
         served = readyOrders.stream()
                 .flatMap(order -> order.role() instanceof VolumeOrder.Own ownership
@@ -112,8 +129,8 @@ final class StandbySources {
         });
     }
 
-    /// Cancels all rounds, and waits up to 5 s for paused tasks to be resumed, because the next daemon may not
-    /// start soon.
+    /// Cancels all volume replication, and waits up to 5 s for paused tasks to be resumed, because the next daemon
+    /// may not start soon.
     void close() {
         updateOrders(List.of());
         Deadline end = Deadline.after(THAW_TIMEOUT);
@@ -124,18 +141,20 @@ final class StandbySources {
         });
     }
 
+    /// Returns whether the replication of a local volume needs the scratch directory.
     boolean uses(Path scratch) {
         return served.stream().anyMatch(volume -> scratch(volume).equals(scratch));
     }
 
+    /// Returns the directory for the checksums and temporary files of a volume's replication.
     private Path scratch(ServedVolume volume) {
         return copies.outgoing(volume.order().volume(), volume.serve().standby());
     }
 
-    /// Waits for an order that allows a standby's request, and returns the action that streams the replication
-    /// round.
+    /// Waits until the leader allows another node's replication request, and returns the action that streams the
+    /// volumes' changes.
     ///
-    /// @throws IOException if no order allows the request in time
+    /// @throws IOException if no permission arrives in time
     VolumeKeeper.VolumeStream respond(Id<Node> target, Request request) throws IOException, InterruptedException {
         Predicate<ServedVolume> isRequested = volume -> volume.serve().standby().equals(request.standby())
                 && volume.serve().to().equals(target)
@@ -158,12 +177,14 @@ final class StandbySources {
         return response.chargedTo(first.order().name());
     }
 
-    /// Returns whether a request is for the final round from a faulty node, which must not write to the local
-    /// disk.
+    /// Returns whether a request is for the final replication pass from a faulty node. Such a pass must not write
+    /// to the local disk.
     private static boolean isRescue(ServedVolume volume, Request request) {
         return request.isLast() && volume.serve().handover().equals(Optional.of(VolumeOrder.HandoverRound.RESCUE));
     }
 
+    /// Waits for the leader's instruction to replicate a volume that matches the predicate `test`, and returns
+    /// that volume. Throws after [#ORDER_TIMEOUT].
     private ServedVolume awaitOrder(Predicate<ServedVolume> test) throws IOException, InterruptedException {
         for (Deadline end = Deadline.after(ORDER_TIMEOUT); !end.isOver(); Thread.sleep(POLL_INTERVAL)) {
             Optional<ServedVolume> found = served.stream().filter(test).findFirst();
@@ -175,16 +196,25 @@ final class StandbySources {
                 "the volume's node lacks the volume, or the order to send it: check its connection to the managers");
     }
 
-    /// Supplies a [RoundSender] with volumes, memory and pauses for a single replication round, as far as the
-    /// current orders allow.
+    /// One outgoing replication pass of this node's volumes. Gives the [RoundSender] volume paths, memory and
+    /// container pauses, as far as the leader allows.
     private final class OutgoingRound implements RoundSender.Source {
+        /// The volumes that this replication pass has opened so far.
         private final List<VolumeOrder> volumes = new CopyOnWriteArrayList<>();
+        /// The state that is kept between replication passes to the same replica.
         private final ReplicationState standby;
+        /// Selects the local volumes that the requesting node may replicate in this pass.
         private final Predicate<ServedVolume> isRequested;
+        /// The sequence number of this replication pass.
         private final long round;
+        /// The other node's request that has started this replication pass.
         private final Request request;
+        /// The temporary directories to delete after this replication pass. They were created on another disk,
+        /// because the volume's disk is faulty.
         private final List<Path> offDiskScratches = new CopyOnWriteArrayList<>();
+        /// The connection to the node that keeps the volumes' replicas.
         private final Socket socket;
+        /// The heap memory reserved for this replication pass.
         private final MemoryAccount.Claim memory = MemoryAccount.claim("a standby round");
 
         OutgoingRound(ReplicationState standby, Predicate<ServedVolume> isRequested, Request request, Socket socket) {
@@ -195,6 +225,8 @@ final class StandbySources {
             this.socket = socket;
         }
 
+        /// Streams one replication pass to the replica's node, and then releases the memory and temporary
+        /// directories.
         void run() throws IOException, InterruptedException {
             boolean hasSucceeded = false;
             try (memory) {
@@ -223,12 +255,13 @@ final class StandbySources {
             return request.isLast();
         }
 
+        /// Returns whether the leader still permits this replication pass for all volumes.
         boolean isAllowed() {
             return served.stream().anyMatch(isRequested) && areAllVolumesServed(_ -> true);
         }
 
-        /// Returns whether each volume of this round still has an order with the same epoch that passes the
-        /// test.
+        /// Returns whether the leader still permits replicating each volume of this pass, with an unchanged
+        /// ownership epoch. Each permission must also satisfy `test`.
         private boolean areAllVolumesServed(Predicate<ServedVolume> test) {
             return volumes.stream()
                     .allMatch(order -> served.stream()
@@ -237,7 +270,8 @@ final class StandbySources {
                                     && candidate.order().epoch() == order.epoch()));
         }
 
-        /// Cancels the round by closing the socket on another thread, because closing may block on a writer.
+        /// Aborts this replication pass by closing the socket on another thread, because closing may block on
+        /// a writer.
         void cancel() {
             Thread _ = Thread.ofVirtual().name("standby-cancel").start(() -> Acceptor.closeQuietly(socket));
         }

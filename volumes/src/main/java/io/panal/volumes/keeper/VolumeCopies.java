@@ -41,29 +41,40 @@ import java.util.function.Predicate;
 /// have removed.
 public final class VolumeCopies {
     private static final System.Logger LOG = System.getLogger(VolumeCopies.class.getName());
+    /// The time for which a moved volume's old copy, and a transfer's unused complete copy, are kept.
     private static final Duration RETENTION = Duration.ofDays(1);
+    /// Formats the UTC time in the name of a retired volume copy, such as `NAME.moved-TIME`.
     static final DateTimeFormatter NAME_TIMESTAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+    /// The name of the file with the time at which a moved volume's old copy is deleted.
     private static final String EXPIRY_FILE = "expiry";
+    /// The name of the file that marks a staged volume copy as verified and synced to disk.
     private static final String COMPLETE_MARKER = "whole";
-    /// The directory with a state file for each standby, which records the last replication round. The standby's
-    /// copies are in `.incoming`.
+    /// The directory whose state files record the last replication pass of each standby (replica of another node's
+    /// volumes). The replicas' data is in `.incoming`.
     private static final String STANDBYS_DIRECTORY = ".standbys";
 
-    /// The marker file that holds the inode number of a volume's data directory, from when the directory was seen
-    /// with files.
+    /// The name of the file that records that a volume once had files, for detecting vanished data. Holds the
+    /// inode number of the data directory.
     private static final String FILLED_MARKER = "filled";
 
+    /// This host's store of local volumes.
     private final Volumes volumes;
+    /// Creates and removes volumes, and lists the daemon's containers.
     private final KeeperHost host;
+    /// The ID of this node.
     private final Id<Node> node;
 
-    /// The content of the file that ties a local volume to a pinned volume of the swarm and an ownership epoch. A
-    /// claim is valid only under this volume name and on this node; a host that joins again is another node.
+    /// The on-disk record that identifies a local volume as this node's copy of a swarm volume.
+    ///
+    /// The record is valid only under this volume name and on this node. A host that rejoins the swarm counts as
+    /// another node.
+    ///
+    /// @param epoch the number of the ownership period to which the copy belongs
     record Claim(Id<Node> node, Id<Volume> volume, String name, long epoch) {}
 
-    /// The time at which the old copy of a moved volume is deleted. The record is valid only for a volume with
-    /// this name, because the record is written before the volume is renamed.
+    /// The scheduled deletion of the old copy that a moved volume leaves behind. The record is written before the
+    /// copy is renamed to `name`, and so takes effect only after the rename.
     private record Expiry(String name, Instant at) {}
 
     /// Creates the accessor for the copies in the host's volume store.
@@ -75,14 +86,15 @@ public final class VolumeCopies {
         this.node = node;
     }
 
-    /// Removes the frozen marker of every volume, so that containers can use all volumes after this node has left
-    /// the swarm.
+    /// Lets containers use all volumes again after this node has left the swarm. Removes the marker files that
+    /// block the use of a volume during a move or replacement.
     public static void thawAll(Volumes volumes) throws IOException {
         for (String name : names(volumes.root())) {
             new DurableFile(Volumes.frozenMark(volumes.root().resolve(name).resolve("_data"))).remove();
         }
     }
 
+    /// Returns the sorted names of a directory's entries, without dot files; empty if the directory is missing.
     static List<String> names(Path directory) throws IOException {
         return Directories.listIfPresent(directory).stream()
                 .map(path -> String.valueOf(path.getFileName()))
@@ -96,23 +108,28 @@ public final class VolumeCopies {
         return data(volumes, name);
     }
 
+    /// Returns the directory `_data`, which holds the named volume's files.
     static Path data(Volumes volumes, String name) {
         return volumes.root().resolve(name).resolve("_data");
     }
 
+    /// Returns a metadata file beside a volume's `_data` directory.
     private DurableFile file(String volume, String name) {
         return new DurableFile(volumes.root().resolve(volume).resolve(name));
     }
 
+    /// Returns the file that marks a volume as removed on purpose, so that the absence is not reported as data
+    /// loss.
     DurableFile removalMarker(Id<Volume> volume, long epoch) {
         return new DurableFile(volumes.root().resolve(".removed").resolve(volume + "-" + epoch));
     }
 
-    /// Returns the staging directory in which a transfer or a standby builds a volume's copy as `_data`.
+    /// Returns the staging directory in which a move or a replication builds a volume's copy as `_data`.
     Path incoming(Id<Volume> volume, String transfer) {
         return volumes.root().resolve(".incoming").resolve(volume + "-" + transfer);
     }
 
+    /// Returns the accessor for this node's volume replicas with the given standby ID.
     StandbyCopy standby(String id) {
         return new StandbyCopy(
                 volumes.root().resolve(STANDBYS_DIRECTORY).resolve(id), volume -> incoming(new Id<>(volume), id));
@@ -126,13 +143,13 @@ public final class VolumeCopies {
         return Math.max(0, disk.getUsableSpace() - DiskSpacePolicy.OF_STANDBY.reserveBytes(disk));
     }
 
-    /// Returns the scratch directory for sending a volume in a transfer or to a standby.
+    /// Returns the scratch directory for sending a volume to another node, in a move or for replication.
     Path outgoing(Id<Volume> volume, String transfer) {
         return volumes.root().resolve(".outgoing").resolve(volume + "-" + transfer);
     }
 
-    /// Returns the directory in the exec-root that replaces a scratch directory from [#outgoing] while the disk
-    /// rejects writes.
+    /// Returns a fallback scratch directory for use while the volume's disk rejects writes. The fallback is in the
+    /// daemon's exec-root, and replaces a directory from [#outgoing].
     Path offDisk(Path outgoing) {
         return host.execRoot().resolve("outgoing").resolve(outgoing.getFileName());
     }
@@ -159,6 +176,8 @@ public final class VolumeCopies {
         return SingleUseThread.run(() -> StandbyCopy.isUnchanged(volumes.root().resolve(name)));
     }
 
+    /// Reads the marker file that identifies a local volume as a copy of a swarm volume. The marker holds the
+    /// swarm volume's ID and ownership epoch. Returns empty without a valid marker for this node and name.
     Optional<Claim> readClaim(String name) throws IOException {
         return new DurableFile(Volumes.claimMark(data(name)))
                 .load()
@@ -167,7 +186,8 @@ public final class VolumeCopies {
                         claim.node().equals(node) && claim.name().equals(name) && Files.isDirectory(data(name)));
     }
 
-    /// Reads the on-disk state of an order's volume, from which [VolumeCustody] chooses the next step.
+    /// Reads a volume's state on this node's disk, which [VolumeCustody] compares with the desired state to choose
+    /// the next step.
     VolumeCustody.LocalState inspectLocalCopy(VolumeOrder order) throws IOException {
         String arrival = order.role() instanceof VolumeOrder.Own ownership ? ownership.arrival() : "";
         Volume.Content content = content(order.name());
@@ -224,8 +244,8 @@ public final class VolumeCopies {
         };
     }
 
-    /// Checks whether a container has emptied its pinned volumes, while the container still exists as evidence.
-    /// Such a volume is later not reported as missing.
+    /// Records that a container has itself deleted all files of a volume, so that the empty volume is not reported
+    /// as lost. Must run while the container still exists as evidence.
     void recordEmptiedVolumes(Container container) {
         for (String name : Volumes.sources(container)
                 .map(source -> Volumes.nameOf(Path.of(source)))
@@ -238,10 +258,12 @@ public final class VolumeCopies {
         }
     }
 
+    /// Returns whether the named local volume is missing, is empty, has files, or uses separate storage.
     Volume.Content content(String name) throws IOException {
         return content(volumes, name);
     }
 
+    /// Returns whether the named local volume is missing, is empty, has files, or uses separate storage.
     static Volume.Content content(Volumes volumes, String name) throws IOException {
         Optional<Volumes.Volume> volume = volumes.find(name);
         if (volume.isEmpty()) {
@@ -261,7 +283,8 @@ public final class VolumeCopies {
                 .toList();
     }
 
-    /// Creates the local volume if missing, and records the volume as this node's copy for the order's epoch.
+    /// Records on disk that this node owns a volume, and creates the local volume if missing. The record includes
+    /// the ownership version (epoch) that the leader has assigned.
     void claim(VolumeOrder order) throws IOException {
         host.create(order.name(), order.labels());
         file(order.name(), EXPIRY_FILE).remove();
@@ -269,6 +292,8 @@ public final class VolumeCopies {
         new DurableFile(Volumes.claimMark(data(order.name()))).save(serializeClaim(order));
     }
 
+    /// Returns the JSON content of the file that marks this node as a volume's owner. Includes the epoch, the
+    /// ownership generation number that the leader has assigned.
     private byte[] serializeClaim(VolumeOrder order) {
         return Codec.JSON.write(new Claim(node, order.volume(), order.name(), order.epoch()));
     }
@@ -278,6 +303,7 @@ public final class VolumeCopies {
         new DurableFile(incoming.resolve(COMPLETE_MARKER)).write(new byte[0]);
     }
 
+    /// Removes the marker that declares a staged volume copy verified.
     void unmarkComplete(Path incoming) throws IOException {
         new DurableFile(incoming.resolve(COMPLETE_MARKER)).remove();
     }
@@ -292,11 +318,13 @@ public final class VolumeCopies {
         Subvolumes.delete(directory);
     }
 
+    /// Returns whether the volume copy in a staging directory is marked as verified and synced to disk.
     boolean isComplete(Path incoming) {
         return Files.exists(incoming.resolve(COMPLETE_MARKER));
     }
 
-    /// Makes the staged copy of a transfer the local volume, with a claim for the order's epoch.
+    /// Moves a transfer's staged copy into place as the local volume, and records this node's ownership in the
+    /// assigned epoch.
     void install(VolumeOrder order, String transfer) throws IOException {
         Path incoming = incoming(order.volume(), transfer);
         new DurableFile(Volumes.claimMark(incoming.resolve("_data"))).save(serializeClaim(order));
@@ -304,7 +332,7 @@ public final class VolumeCopies {
         LOG.log(INFO, () -> "volume arrived name=%s epoch=%d".formatted(order.name(), order.epoch()));
     }
 
-    /// Writes the marker that keeps containers from starting with a volume.
+    /// Prevents containers from starting with a volume, by writing a marker file.
     void freeze(String name) throws IOException {
         new DurableFile(Volumes.frozenMark(data(name))).write(new byte[0]);
     }
@@ -321,6 +349,8 @@ public final class VolumeCopies {
         requireNoRunningContainer(host, name, filter);
     }
 
+    /// Throws if a container that matches the filter runs with the named volume. Waits for containers that are
+    /// starting.
     static void requireNoRunningContainer(KeeperHost host, String name, Predicate<Container> filter)
             throws IOException {
         for (Container container : containersMounting(host, name)) {
@@ -331,6 +361,8 @@ public final class VolumeCopies {
         }
     }
 
+    /// Returns whether a container runs, after waiting for a start in progress. Returns false for a removed
+    /// container.
     private static boolean isRunning(KeeperHost host, Container container) throws IOException {
         try {
             return host.awaitPendingStart(container.id()).state().isRunning();
@@ -342,10 +374,12 @@ public final class VolumeCopies {
         }
     }
 
+    /// Returns all containers, running or not, that mount the named volume.
     private List<Container> containersMounting(String name) {
         return containersMounting(host, name);
     }
 
+    /// Returns all containers, running or not, that mount the named volume.
     private static List<Container> containersMounting(KeeperHost host, String name) {
         String data = data(host.volumes(), name).toString();
         return host.containers().list().stream()
@@ -353,8 +387,8 @@ public final class VolumeCopies {
                 .toList();
     }
 
-    /// Returns whether a name has the form `NAME.replaced-TIME`, which marks a copy that was set aside with data
-    /// that the current volume may lack.
+    /// Returns whether a volume's name has the form `NAME.replaced-TIME`. Such an old copy may hold data that the
+    /// current volume lacks.
     public static boolean isReplaced(String name) {
         return name.matches(".+\\.replaced-\\d{8}-\\d{6}x*");
     }
@@ -419,10 +453,10 @@ public final class VolumeCopies {
         }
     }
 
-    /// Deletes the staging directories, scratch directories and markers that transfers and removals have left.
+    /// Deletes the temporary directories and marker files left by volume transfers and removals.
     ///
-    /// A complete copy stays for a day, because the orders may come from a leader that has not yet learnt that the
-    /// copy has become the volume.
+    /// A completely transferred copy is kept for a day: the copy may already be the volume's current data, which a
+    /// stale leader would not report.
     ///
     /// @param isNeeded whether a directory from [#incoming] or [#outgoing] is still in use
     void deleteLeftovers(Predicate<Path> isNeeded) throws IOException {
@@ -446,6 +480,7 @@ public final class VolumeCopies {
         }
     }
 
+    /// Returns whether a file was modified within the last day, the [#RETENTION] period.
     private static boolean isRecent(Path path) throws IOException {
         return Files.getLastModifiedTime(path).toInstant().plus(RETENTION).isAfter(Instant.now());
     }

@@ -19,8 +19,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// Each file system has one test at a time, on a platform thread, because a test blocks on a frozen disk.
 final class VolumeDisks {
+    /// The minimum time between two test writes on a file system.
     private static final Duration TEST_INTERVAL = Duration.ofSeconds(1);
+    /// Limits the wait for a test write that checks a volume's disk. A slower write continues in the background.
     private static final Duration RESULT_TIMEOUT = Duration.ofMillis(200);
+    /// The duration of a test write after which the disk counts as hung.
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
     /// The latest write test of each file system, keyed by device number, or by path if even the device number is
@@ -53,6 +56,7 @@ final class VolumeDisks {
         return probes.values().stream().anyMatch(probe -> probe.thread().isAlive());
     }
 
+    /// Returns a map key for a directory's file system: the device number, or a path if the number is unreadable.
     private static Object fileSystemKey(Path directory) {
         try {
             return Files.getAttribute(directory, "unix:dev");
@@ -63,6 +67,8 @@ final class VolumeDisks {
         }
     }
 
+    /// Starts a test write in the directory on a new thread, and waits briefly. The result is stored in
+    /// `hasFailed`.
     private static Probe start(Path directory, AtomicBoolean hasFailed) {
         Thread thread = Thread.ofPlatform()
                 .name("volume-probe")

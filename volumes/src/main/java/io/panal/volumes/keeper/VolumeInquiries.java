@@ -23,10 +23,11 @@ import java.util.regex.Matcher;
 /// Responds to a manager's queries for data that only this node has: a volume's local copies, the snapshots in a
 /// local repository directory, and Docker's volumes.
 public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier carrier) {
-    /// The name that identifies these queries on a connection between nodes.
+    /// The message type of a manager's volume queries on a connection between nodes.
     public static final String KIND = "volumes";
 
-    /// Limits a response to the newest backups that fit into a single message.
+    /// The maximum number of backups listed in a response, so that the response fits into a single message. The
+    /// newest backups are listed.
     private static final int BACKUPS_MAX = 2000;
 
     /// A manager's query to a node about volumes, serialized under the simple name of the case.
@@ -52,13 +53,13 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
     /// empty. See [VolumeCarrier#respond].
     public record OfDocker(Optional<VolumeCarrier.Carry> carry) implements Question {}
 
-    /// A non-empty local copy of a volume.
+    /// Describes a non-empty copy of a volume on this node: the current copy, or an old copy kept after a move or
+    /// replacement.
     ///
-    /// @param kind the word `moved` or `replaced` for a copy that was set aside; empty for the copy with the
-    ///     volume's own name
+    /// @param kind the word `moved` or `replaced` for an old copy; empty for the copy with the volume's own name
     /// @param writtenAt the time of the latest change to a file
-    /// @param retiredAt the time at which the copy was set aside; 1970-01-01 for the copy with the volume's own
-    ///     name
+    /// @param retiredAt the time at which an old copy went out of use; 1970-01-01 for the copy with the volume's
+    ///     own name
     public record Copy(String name, String kind, long sizeBytes, Instant writtenAt, Instant retiredAt) {
         public Copy {
             name = Printable.line(name);
@@ -106,6 +107,7 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
         }
     }
 
+    /// Lists this node's non-empty copies of a volume, including old copies left by a move or a replacement.
     private List<Copy> copies(String volume) throws IOException {
         List<Copy> copies = new ArrayList<>();
         for (String name : VolumeCopies.names(volumes.root())) {

@@ -12,12 +12,15 @@ import java.util.function.Consumer;
 final class VolumeJob {
     private static final System.Logger LOG = System.getLogger(VolumeJob.class.getName());
 
+    /// The virtual thread that runs the transfer, backup or other volume operation.
     private final Thread thread;
+    /// The job's latest progress or final result for the leader; initially empty.
     private volatile Optional<VolumeReports.OrderStatus> status = Optional.empty();
 
-    /// The long-running operation that a volume job executes.
+    /// The background work on a volume, such as a transfer or a backup.
     interface Operation {
-        /// Executes the operation, and returns the final status for the leader.
+        /// Executes a long volume job, such as a transfer or a backup, and returns the final status for the
+        /// leader.
         ///
         /// @param progress the callback for intermediate statuses
         /// @throws IOException with a message for the user
@@ -44,6 +47,7 @@ final class VolumeJob {
         });
     }
 
+    /// Returns the job's latest progress or final result for the leader; initially empty.
     Optional<VolumeReports.OrderStatus> status() {
         return status;
     }

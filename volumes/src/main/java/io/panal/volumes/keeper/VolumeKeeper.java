@@ -42,30 +42,35 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reconciles this node's pinned volumes with the leader's orders, and reports the progress.
+/// Reconciles the volumes bound to this node with the desired state from the leader, and reports the progress.
 ///
-/// A single thread processes all orders in each cycle. Transfers and backups run as background jobs, and are
-/// cancelled when their orders end.
+/// A single thread processes all volumes in each pass. Transfers and backups run as background jobs, and are
+/// cancelled when no longer desired.
 public final class VolumeKeeper implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(VolumeKeeper.class.getName());
+    /// The time between volume reconciliation passes while a job runs or a volume is not ready.
     private static final Duration BUSY_POLL_INTERVAL = Duration.ofSeconds(1);
+    /// The time between volume reconciliation passes while nothing is in progress.
     private static final Duration IDLE_POLL_INTERVAL = Duration.ofSeconds(10);
 
-    /// The delay after each cycle for each order beyond [#UNPACED_ORDERS]. On a node with many volumes, constant
-    /// wake-ups would otherwise keep a CPU busy.
+    /// Throttles reconciliation on a node with many volumes, where constant wake-ups would keep a CPU busy. After
+    /// each pass, the thread sleeps this long for every volume beyond [#UNPACED_ORDERS].
     private static final Duration PAUSE_PER_ORDER = Duration.ofMillis(2);
 
-    /// The number of orders up to which cycles follow each other without a delay.
+    /// The threshold for throttling: a node with more volumes than this pauses between reconciliation passes.
     private static final int UNPACED_ORDERS = 100;
-    /// Limits the number of orders that lengthen the delay after a cycle.
+    /// Caps the pause between volume reconciliation passes. The pause grows with the number of volumes, counting
+    /// at most this many.
     private static final int PACED_ORDERS_MAX = 1000;
     /// The time for which a task waits for a volume, for example until the previous task has stopped.
     private static final Duration TASK_TIMEOUT = Duration.ofMinutes(2);
 
-    /// The time for which a target node's request waits until this node has received the matching orders.
+    /// The longest wait for the leader's authorization to arrive, after another node has requested a volume's data
+    /// from this node.
     private static final Duration TARGET_TIMEOUT = Duration.ofSeconds(20);
 
-    /// Limits the [VolumeCustody] steps for an order in a single cycle, with a value above what any order needs.
+    /// Limits the disk operations on one volume in a reconciliation pass, to prevent an endless loop. No regular
+    /// change needs this many.
     private static final int STEPS_MAX = 4;
 
     /// Limits the volumes that a move copies concurrently. Each copy has threads and buffers, and a group may have
@@ -75,28 +80,47 @@ public final class VolumeKeeper implements AutoCloseable {
     /// The smallest change of the free disk space that is reported to the leader.
     private static final long FREE_STEP_BYTES = 16 << 20;
 
+    /// Gives access to the daemon's volumes, containers and connections to other nodes.
     private final KeeperHost host;
+    /// Moves volumes between Docker and Panal, and finds the volumes whose files are still in Docker.
     private final VolumeCarrier carrier;
+    /// Manages the volume directories and ownership markers on this node's disk.
     private final VolumeCopies copies;
+    /// Copies volumes to this node, from other nodes or from backups.
     private final IncomingTransfers incomingTransfers;
+    /// Sends the volumes that are moving to other nodes.
     private final OutgoingTransfers outgoingTransfers;
+    /// Measures volume sizes and deletes expired copies in the background.
     private final VolumeUpkeep upkeep;
+    /// Runs the backups and backup checks that the leader requests.
     private final BackupJobs backups;
+    /// Maintains this node's failover replicas of other nodes' volumes.
     private final StandbyJobs standbys;
+    /// Replicates this node's volumes to the failover replicas on other nodes.
     private final StandbySources sources;
+    /// Detects failed or hung volume disks by test writes.
     private final VolumeDisks disks = new VolumeDisks();
+    /// Wakes the reconciliation thread before the poll interval ends.
     private final Semaphore wakeUps = new Semaphore(0);
+    /// The background jobs for incoming volume transfers and failback checks.
     private final Map<JobKey, VolumeJob> jobs = new ConcurrentHashMap<>();
+    /// Counts the started reconciliation passes, so that a caller can wait for a fresh pass.
     private final AtomicLong startedCycles = new AtomicLong();
+    /// Forces the next status report to the leader even without a change, as after a reconnect.
     private final AtomicBoolean needsFullReport = new AtomicBoolean();
+    /// The desired state of this node's volumes; empty until a leader has sent that state.
     private volatile Optional<List<VolumeOrder>> orders = Optional.empty();
+    /// The reconciliation thread; empty before [#start].
     private volatile Optional<Thread> thread = Optional.empty();
+    /// The free disk space last reported to the leader; empty if unknown.
     private Optional<Long> freeBytes = Optional.empty();
+    /// The result of the most recent reconciliation pass.
     private CycleResult latest = new CycleResult(0, List.of(), Map.of());
 
-    /// Streams a volume's data to the node that has requested a move's copy pass or a standby's replication round.
+    /// Streams a volume's data to another node, for a move of the volume or to update a standby replica.
     public interface VolumeStream {
-        /// Sends the data over the requesting node's connection, and blocks until the pass or round has ended.
+        /// Sends the volume's data over the requesting node's connection, and blocks until the copy or
+        /// replication pass has ended.
         void send(Socket to) throws IOException, InterruptedException;
 
         /// Returns a wrapper that charges the memory of the transfer to the account of a volume's owner.
@@ -118,7 +142,8 @@ public final class VolumeKeeper implements AutoCloseable {
     /// @param owned the status of each volume that this node owns, by name
     private record CycleResult(long number, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> owned) {}
 
-    /// Creates the keeper and starts the background upkeep. Orders are applied only after [#start].
+    /// Creates this node's volume reconciler, and starts the background size measurement and cleanup. The leader's
+    /// desired state is applied only after [#start].
     ///
     /// @param node the ID of this node
     public VolumeKeeper(
@@ -145,14 +170,14 @@ public final class VolumeKeeper implements AutoCloseable {
         thread = Optional.of(LastingThreads.platform("volumes").start(() -> run(leader)));
     }
 
-    /// Makes the next cycle send all reports again, which the leader of a new session needs.
+    /// Makes the next reconciliation pass resend all volume statuses, after a new connection to the leader.
     public void onSessionOpened() {
         needsFullReport.set(true);
         wakeUp();
     }
 
-    /// Adopts the leader's latest volume orders, without blocking. Call this method before the agent gets the same
-    /// orders.
+    /// Stores the leader's desired state for this node's volumes, without blocking. Call this method before the
+    /// agent gets the same update.
     public void onOrders(List<VolumeOrder> next) {
         if (!orders.equals(Optional.of(next))) {
             orders = Optional.of(next);
@@ -208,16 +233,18 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// Waits up to 20 s until a report of the current state has been sent to the leader. This takes two cycles,
-    /// because a cycle's report has certainly left only when the next cycle ends.
+    /// Waits up to 20 s until the volumes' current status has been sent to the leader.
+    ///
+    /// Waits for two reconciliation passes, because a pass's report is only certain to be sent when the next pass
+    /// ends.
     void awaitReport() throws InterruptedException {
         Deadline end = Deadline.after(TARGET_TIMEOUT);
         CycleResult _ = awaitCycle(_ -> true, end);
         CycleResult _ = awaitCycle(_ -> true, end);
     }
 
-    /// Returns the result of the first cycle that begins after this call and satisfies the condition, or the
-    /// latest result at the deadline.
+    /// Triggers reconciliation, and waits for a new pass whose result satisfies the condition. Returns that
+    /// result, or the latest result at the deadline.
     private synchronized CycleResult awaitCycle(Predicate<CycleResult> condition, Deadline end)
             throws InterruptedException {
         long seen = startedCycles.get();
@@ -228,6 +255,7 @@ public final class VolumeKeeper implements AutoCloseable {
         return latest;
     }
 
+    /// Stores the result of a reconciliation pass, and wakes the waiting threads.
     private synchronized void publishCycle(CycleResult round) {
         latest = round;
         notifyAll();
@@ -268,10 +296,12 @@ public final class VolumeKeeper implements AutoCloseable {
                 .chargedTo(name);
     }
 
+    /// Returns the leader's instruction to move this volume to another node, if any.
     private static Optional<VolumeOrder.Send> sendOrderOf(VolumeOrder order) {
         return order.role() instanceof VolumeOrder.Own ownership ? ownership.send() : Optional.empty();
     }
 
+    /// Reconciles the volumes in a loop until interrupted, and sends changed status reports to `leader`.
     private void run(Consumer<VolumeReports> leader) {
         Optional<VolumeReports> lastReports = Optional.empty();
         List<List<Object>> lastUpkeepKeys = List.of();
@@ -314,8 +344,10 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// Waits for a wake-up, the end of the pause, or a change in the volumes that are still in Docker. Docker
-    /// sends no notification, so a server with Docker is polled every second.
+    /// Blocks until the next reconciliation pass is due: after a wake-up, after `pause`, or when the list of
+    /// volumes still in Docker changes.
+    ///
+    /// Docker sends no notification, so a server with Docker is polled every second.
     private void awaitNextCycle(Duration pause, List<String> inDocker) throws InterruptedException {
         Deadline end = Deadline.after(pause);
         Duration step = carrier.hasDocker() ? BUSY_POLL_INTERVAL : pause;
@@ -328,14 +360,17 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
+    /// Returns the names of the volumes that have files in this server's Docker and none in Panal, up to the
+    /// report's limit.
     private List<String> volumesStillInDocker() {
         return carrier.listUncarried().stream()
                 .limit(VolumeReports.UNCLAIMED_MAX)
                 .toList();
     }
 
-    /// Returns the parts of an order whose change triggers measuring all volumes. Omits a standby's round, whose
-    /// start and end are no reason to measure.
+    /// Returns the parts of a volume's desired state whose change triggers a new measurement of all volume sizes.
+    ///
+    /// The current replication pass is omitted, because a pass's start or end is no reason to measure.
     private static List<Object> upkeepKey(VolumeOrder order) {
         Object role = switch (order.role()) {
             case VolumeOrder.KeepStandby keep -> keep.standby();
@@ -353,7 +388,8 @@ public final class VolumeKeeper implements AutoCloseable {
         return List.of(order.volume(), order.epoch(), order.labels(), role);
     }
 
-    /// Applies all orders once, starts and cancels the background jobs, and returns the reports for the leader.
+    /// Runs one reconciliation pass: applies each volume's desired state, starts and cancels background jobs, and
+    /// returns the reports for the leader.
     private VolumeReports runCycle(long number, List<VolumeOrder> currentOrders) {
         Map<JobKey, VolumeJob.Operation> desiredJobs = new LinkedHashMap<>();
         Map<String, VolumeReports.OrderStatus> owned = new TreeMap<>();
@@ -403,6 +439,8 @@ public final class VolumeKeeper implements AutoCloseable {
         return freeBytes;
     }
 
+    /// Returns whether writes fail or hang on a volume's disk; empty if the disk is healthy or this node does not
+    /// hold the volume.
     private Optional<Volume.DiskFault> findDiskFault(VolumeOrder order) {
         boolean hasCopy = order.role() instanceof VolumeOrder.Own || order.role() instanceof VolumeOrder.Hold;
         return hasCopy
@@ -411,7 +449,7 @@ public final class VolumeKeeper implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /// Executes the steps that [VolumeCustody] chooses for an order, until the local copy matches. A failure
+    /// Brings one local volume to the leader's desired state, by the steps that [VolumeCustody] chooses. A failure
     /// becomes the status `Waiting`.
     ///
     /// @return the volume's status; empty if there is nothing to report
@@ -457,15 +495,15 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// Returns whether to skip writing or removing a volume's frozen marker. A failed disk accepts neither the
-    /// marker nor a container's writes.
+    /// Returns whether locking or unlocking a volume for containers is skipped because the disk has failed. A
+    /// failed disk accepts neither the lock's marker file nor a container's writes.
     private static boolean skipsMark(VolumeCustody.Step step, Optional<Volume.DiskFault> diskFault) {
         return diskFault.equals(Optional.of(Volume.DiskFault.FAILED))
                 && (step == VolumeCustody.Step.FREEZE || step == VolumeCustody.Step.THAW);
     }
 
-    /// Adds the background job that an order requires, a transfer or a failback check, to `desiredJobs`, and
-    /// returns the job's key.
+    /// Plans a volume's background job, if any: receiving the volume from another node, or checking before a
+    /// failback that the volume was not written to. Adds the job to `desiredJobs`, and returns the job's key.
     private Optional<JobKey> planJob(VolumeOrder order, Map<JobKey, VolumeJob.Operation> desiredJobs) {
         if (order.role() instanceof VolumeOrder.Receive receive && receive.phase() != Volume.Phase.STOPPING) {
             var key = new JobKey(order.volume(), receive.transfer(), receive.phase());
@@ -510,9 +548,10 @@ public final class VolumeKeeper implements AutoCloseable {
         });
     }
 
-    /// Returns the content state of each local named volume that no order covers, by name.
+    /// Finds the local named volumes that the leader's desired state omits, and returns by name whether each has
+    /// files.
     ///
-    /// @param unordered the callback that gets a report for each such volume that is a copy of a pinned volume
+    /// @param unordered the callback that gets a report for each such volume with a swarm ownership record
     private Map<String, Volume.Content> findUnclaimed(
             List<VolumeOrder> present, Consumer<VolumeReports.Report> unordered) {
         // A restored swarm may take this node for the standby of a volume that it has taken over since.
@@ -535,6 +574,10 @@ public final class VolumeKeeper implements AutoCloseable {
         return found;
     }
 
+    /// Checks whether a local volume that the leader has not assigned to this node contains files. Returns empty
+    /// for the assigned volumes, `ordered`. An unreadable volume counts as having files.
+    ///
+    /// @param unordered the callback that gets a report if the volume has a swarm ownership record
     private Optional<Volume.Content> inspectIfUnclaimed(
             String name, Set<Id<Volume>> ordered, Consumer<VolumeReports.Report> unordered) {
         try {
@@ -552,8 +595,8 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// Returns whether an order or a job still uses a staging or scratch directory. Returns true until the first
-    /// orders arrive.
+    /// Returns whether a volume transfer or replica still needs a staging or scratch directory. Returns true until
+    /// the leader has sent the desired state.
     private boolean isNeeded(Path directory) {
         if (orders.isEmpty()) {
             return true;

@@ -21,17 +21,25 @@ import java.util.function.Predicate;
 /// and so run on a separate thread.
 final class VolumeUpkeep {
     private static final System.Logger LOG = System.getLogger(VolumeUpkeep.class.getName());
+    /// The initial interval between measurements of the volumes' sizes.
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
+    /// The maximum interval between two measurements of the volumes' sizes. The interval doubles until reaching
+    /// this value.
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-    /// The minimum ratio of the pause to the duration of measuring, so that measuring takes at most 1% of the
-    /// time.
+    /// The minimum ratio of idle time to the time spent measuring volume sizes, so that measuring takes at most 1%
+    /// of the time.
     private static final int PAUSE_FACTOR = 100;
 
+    /// Locates and deletes volume directories on this node's disk.
     private final VolumeCopies copies;
+    /// The last measured size in bytes, by volume name.
     private final Map<String, Long> sizes = new ConcurrentHashMap<>();
+    /// Wakes the background thread for an early measurement of volume sizes.
     private final Semaphore wakeUps = new Semaphore(0);
+    /// The background thread that measures volumes and deletes leftovers.
     private final Thread thread;
+    /// The names of the volumes that this node owns, whose sizes are measured.
     private volatile List<String> pinned = List.of();
 
     /// Starts the upkeep thread.
@@ -48,12 +56,14 @@ final class VolumeUpkeep {
         return sizes.getOrDefault(name, -1L);
     }
 
-    /// Sets the volumes to measure after the orders have changed, and makes the next measurements follow quickly.
+    /// Sets the names of the volumes whose sizes are measured, and schedules an early measurement.
     void updateVolumes(List<String> names) {
         pinned = names;
         wakeUps.release();
     }
 
+    /// Periodically measures volume sizes and deletes obsolete volume copies, until the thread is interrupted. The
+    /// interval grows while no run is requested.
     private void run(Predicate<Path> isNeeded, Runnable onSizeChanged) {
         Duration pause = SHORTEST_PAUSE;
         try {
@@ -74,9 +84,10 @@ final class VolumeUpkeep {
         }
     }
 
-    /// Measures all pinned volumes, and deletes leftovers and expired copies.
+    /// Measures the disk usage of the volumes bound to this node, and deletes leftover files and expired volume
+    /// copies.
     ///
-    /// @return the duration of the measuring alone
+    /// @return the time spent on measuring alone
     private Duration measureAndCleanUp(Predicate<Path> isNeeded, Runnable onSizeChanged) {
         Stopwatch begin = Stopwatch.start();
         List<String> names = pinned;
@@ -98,12 +109,14 @@ final class VolumeUpkeep {
         return took;
     }
 
-    /// A file operation of the upkeep, whose failure is only logged.
+    /// A background size measurement or cleanup of volume files, whose failure is only logged.
     private interface Chore {
-        /// Executes the file operation, which the next upkeep cycle retries after a failure.
+        /// Measures or deletes volume files. The next periodic pass retries after a failure.
         void run() throws IOException;
     }
 
+    /// Runs a volume size measurement or cleanup on a separate thread, and waits for the end. An I/O failure is
+    /// only logged, because the work is retried later.
     private static void runLoggingFailure(Chore chore) {
         try {
             SingleUseThread.run(() -> {
@@ -115,6 +128,7 @@ final class VolumeUpkeep {
         }
     }
 
+    /// Stops the background measurement and cleanup, without waiting.
     void close() {
         thread.interrupt();
     }

@@ -27,11 +27,13 @@ record Attributes(
         Device device,
         String link,
         Map<String, byte[]> extended) {
+    /// The maximum length of a symlink target that is accepted from another node.
     private static final int LINK_BYTES_MAX = 4096;
 
     /// The major and minor number of a device file.
     record Device(int major, int minor) {}
 
+    /// Reads the metadata of a file that a volume copy preserves.
     static Attributes of(FileHandle file) throws IOException {
         FileHandle.Facts facts = file.facts();
         return new Attributes(
@@ -65,10 +67,12 @@ record Attributes(
                 .sum();
     }
 
+    /// Returns a checksum of this file metadata, without the path or content.
     Checksum checksum() throws IOException {
         return checksum(new byte[0]);
     }
 
+    /// Returns a checksum of the file's path together with this metadata.
     Checksum checksum(byte[] path) throws IOException {
         var bytes = new ByteArrayOutputStream(128);
         var out = new DataOutputStream(bytes);
@@ -93,6 +97,7 @@ record Attributes(
         file.setModified(modifiedNanos);
     }
 
+    /// Serializes this file metadata for the other node of a volume copy.
     void write(DataOutputStream out) throws IOException {
         out.writeInt(mode);
         out.writeLong(user);
@@ -105,6 +110,7 @@ record Attributes(
         writeExtended(out, extended);
     }
 
+    /// Deserializes file metadata that [#write] has written.
     static Attributes read(DataInputStream in) throws IOException {
         return new Attributes(
                 in.readInt(),
@@ -117,6 +123,7 @@ record Attributes(
                 readExtended(in));
     }
 
+    /// Serializes a file's extended attributes as a count followed by names and values.
     static void writeExtended(DataOutputStream out, Map<String, byte[]> extended) throws IOException {
         out.writeInt(extended.size());
         for (var attribute : extended.entrySet()) {
@@ -125,6 +132,7 @@ record Attributes(
         }
     }
 
+    /// Deserializes untrusted extended attributes, and drops the attributes that a copy must not set.
     static Map<String, byte[]> readExtended(DataInputStream in) throws IOException {
         Map<String, byte[]> extended = new TreeMap<>();
         for (int left = TransferConnection.readLength(in, 256); left > 0; left--) {

@@ -19,19 +19,20 @@ final class BlockReader implements AutoCloseable {
     /// The unit in which files are read, chosen to fit into the CPU cache. A file of at most one chunk counts as
     /// small, and is sent whole.
     static final int CHUNK_BYTES = 32 * BLOCK_BYTES;
-    /// The length of the file range for which the target sends block checksums at a time.
+    /// The number of file bytes covered by each batch of block checksums that the target node sends.
     static final int WINDOW_BYTES = 128 * CHUNK_BYTES;
 
-    /// The native memory of the buffers. The arena is shared, because a standby receives and applies a round on
-    /// different threads.
+    /// The native memory of the buffers. The arena is shared, because replicated changes are received and applied
+    /// on different threads.
     private final Arena arena = Arena.ofShared();
 
+    /// A block of zero bytes, for detecting blocks that need no hashing.
     private final MemorySegment zeros = arena.allocate(BLOCK_BYTES);
 
     /// The buffer with the file data that was read last.
     final MemorySegment chunk = arena.allocate(CHUNK_BYTES, BLOCK_BYTES);
-    /// The heap buffer that carries a chunk to or from a stream. All volumes of a replication round share the
-    /// buffer, because a round may have hundreds.
+    /// The heap buffer for sending or receiving a chunk of a file. Volumes that are replicated together share the
+    /// buffer, because there may be hundreds of such volumes.
     final byte[] streamBuffer = new byte[CHUNK_BYTES];
     /// The checksum of each block in [#chunk].
     final MemorySegment checksums = arena.allocate(checksumBytes(CHUNK_BYTES), XxHash.BYTES);

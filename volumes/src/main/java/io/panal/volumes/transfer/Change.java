@@ -4,7 +4,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/// An operation that a replication round applies to a path on the standby, both on the wire and in a [Journal].
+/// A file operation that replication applies to a volume's standby replica, as encoded on the wire and in a
+/// [Journal].
 enum Change {
     /// Ends the current sequence of changes for a volume.
     END('.'),
@@ -18,22 +19,25 @@ enum Change {
     /// Gives the file the [Attributes] that follow, and verifies the content against the checksum after the
     /// attributes.
     FINISH('f'),
+    /// Deletes the path from the volume's replica.
     DELETE('d'),
-    /// Asks the standby for the file's block checksums, up to the size that follows.
+    /// Requests a file's block checksums from the replica's node, up to the size that follows.
     SUMS('s');
 
+    /// The byte that identifies this file operation on the wire and in the journal.
     private final char code;
 
     Change(char code) {
         this.code = code;
     }
 
+    /// Writes this file operation's code, followed by the affected path.
     void write(DataOutputStream out, String path) throws IOException {
         out.writeByte(code);
         FileEntry.writePath(out, path);
     }
 
-    /// Reads the code of an operation. The caller must read the path next.
+    /// Reads the code of the next replicated file operation. The caller must read the path next.
     static Change read(DataInputStream in) throws IOException {
         int code = in.readUnsignedByte();
         for (Change change : values()) {

@@ -20,22 +20,27 @@ final class ChecksumCache {
     /// The estimated memory of a cache entry, including the serialized copy while the cache is saved.
     private static final long ENTRY_BYTES = 150;
 
+    /// The memory that the entries have reserved from the daemon's shared allowance for caches.
     private final MemoryAccount.Claim cache = MemoryAccount.OF_DAEMON.open(MemoryOwner.CACHES, "checksums");
-    /// The memory claim for entries of large files when the budget for caches is exhausted, because reading large
-    /// files again costs most.
+    /// The extra memory reserved for the checksums of large files once the daemon's cache allowance is exhausted.
+    /// Large files take longest to read again.
     private final MemoryAccount.Claim overflow = MemoryAccount.claim("checksums");
 
+    /// The cached content checksums, by inode number.
     private final Map<Long, CachedChecksum> byInode = new HashMap<>();
+    /// The number of cache entries for which memory has been reserved.
     private int reservedEntries;
 
     /// A file's content checksum, with the size, mtime and ctime for which the checksum is valid.
     private record CachedChecksum(long sizeBytes, long modifiedNanos, long changedNanos, Checksum checksum) {
+        /// Pairs a content checksum with the file's size, mtime and ctime.
         static CachedChecksum of(FileHandle file, Checksum checksum) {
             FileHandle.Inode inode = file.inode();
             return new CachedChecksum(file.facts().sizeBytes(), inode.modifiedNanos(), inode.changedNanos(), checksum);
         }
     }
 
+    /// Returns a file's cached content checksum, if the size, mtime and ctime are unchanged.
     Optional<Checksum> find(FileHandle file) {
         CachedChecksum known = byInode.get(file.inode().number());
         return known != null && known.equals(CachedChecksum.of(file, known.checksum()))
@@ -43,10 +48,12 @@ final class ChecksumCache {
                 : Optional.empty();
     }
 
+    /// Caches a file's content checksum, if memory allows.
     void remember(FileHandle file, Checksum checksum) {
         put(file.inode().number(), CachedChecksum.of(file, checksum));
     }
 
+    /// Stores an inode's checksum, unless no memory can be reserved for a new entry.
     private void put(long inode, CachedChecksum known) {
         if (byInode.size() == reservedEntries && !byInode.containsKey(inode)) {
             boolean isLarge = known.sizeBytes() > BlockReader.CHUNK_BYTES;
@@ -59,10 +66,12 @@ final class ChecksumCache {
         byInode.put(inode, known);
     }
 
+    /// Removes a file's checksum from the cache.
     void forget(FileHandle file) {
         byInode.remove(file.inode().number());
     }
 
+    /// Removes the cached checksums of all files except the given inodes.
     void retain(Set<Long> inodes) {
         byInode.keySet().retainAll(inodes);
     }
@@ -71,6 +80,7 @@ final class ChecksumCache {
         return byInode.isEmpty();
     }
 
+    /// Removes all cached checksums, and releases the reserved memory.
     void clear() {
         byInode.clear();
         reservedEntries = 0;
@@ -78,6 +88,7 @@ final class ChecksumCache {
         overflow.close();
     }
 
+    /// Serializes all cached checksums, each with the file's inode, size and timestamps.
     void write(DataOutputStream out) throws IOException {
         out.writeInt(byInode.size());
         for (var entry : byInode.entrySet()) {
@@ -89,6 +100,7 @@ final class ChecksumCache {
         }
     }
 
+    /// Loads the entries that [#write] has serialized into this cache.
     void read(DataInputStream in) throws IOException {
         for (int left = in.readInt(); left > 0; left--) {
             put(in.readLong(), new CachedChecksum(in.readLong(), in.readLong(), in.readLong(), Checksum.read(in)));

@@ -27,9 +27,13 @@ import java.util.Set;
 final class ChecksumStore implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ChecksumStore.class.getName());
 
+    /// The in-memory checksums of whole files.
     private final ChecksumCache cache = new ChecksumCache();
+    /// Holds the index, and a file of block checksums for each large file.
     private final Path directory;
+    /// The file that persists the checksums of whole files between copy passes.
     private final DurableFile index;
+    /// Reads files, and computes block checksums.
     private final BlockReader blocks;
 
     private ChecksumStore(Path directory, BlockReader blocks) {
@@ -38,8 +42,8 @@ final class ChecksumStore implements AutoCloseable {
         this.blocks = blocks;
     }
 
-    /// Loads and deletes the directory's index, which [#save] writes again. Without an index, discards all stored
-    /// checksums.
+    /// Opens the cache of file checksums in a directory. The cache's index file is loaded and then deleted until
+    /// the next [#save]. If the index file is missing, all stored checksums are discarded.
     static ChecksumStore open(Path directory, BlockReader blocks) throws IOException {
         var store = new ChecksumStore(directory, blocks);
         if (Files.exists(store.index.path())) {
@@ -69,8 +73,8 @@ final class ChecksumStore implements AutoCloseable {
         index.write(bytes.toByteArray());
     }
 
-    /// Writes the index as [#save] does, even after an interrupt, and only logs a failure. Without the index, the
-    /// next round just reads more.
+    /// Persists the checksum index as [#save] does, even after an interrupt, and only logs a failure. Without the
+    /// index, the next replication pass just reads more files.
     void saveIfPossible() {
         try {
             boolean _ = SingleUseThread.run(() -> {
@@ -105,8 +109,8 @@ final class ChecksumStore implements AutoCloseable {
         return checksum;
     }
 
-    /// Opens or creates the companion file with a file's block checksums, in which positions beyond the end mean
-    /// zero. For a large file, the checksums are valid after a call of [#checksumOf].
+    /// Opens or creates the cache file that holds the block checksums of a volume's file. Checksums beyond the
+    /// cache file's end count as zero. For a large file, the checksums are valid after a call of [#checksumOf].
     OpenFile openChecksumFile(FileHandle file) throws IOException {
         String name = Long.toUnsignedString(file.inode().number());
         if (!Files.exists(directory.resolve(name))) {
@@ -123,14 +127,15 @@ final class ChecksumStore implements AutoCloseable {
         store(checksumFile, position, bytes);
     }
 
-    /// Stores the block checksums of the chunk that was read last, for the given range of the file.
+    /// Writes the block checksums of the data just read to `checksumFile`. `position` and `bytes` locate that data
+    /// in the volume's file.
     void store(OpenFile checksumFile, long position, int bytes) throws IOException {
         checksumFile.write(
                 blocks.checksums.asSlice(0, BlockReader.checksumBytes(bytes)), BlockReader.checksumBytes(position));
     }
 
-    /// Returns the stored block checksums for the window at `position` of a file with the given size, or an empty
-    /// array if the file has only zeros there.
+    /// Returns the stored block checksums for the 32 MiB range at `position` of a file with the given size.
+    /// Returns an empty array if the range has only zeros.
     Checksum[] readWindow(OpenFile checksumFile, long position, long size) throws IOException {
         long bytes = Math.min(BlockReader.WINDOW_BYTES, size - position);
         if (checksumFile.nextData(BlockReader.checksumBytes(position)) >= BlockReader.checksumBytes(position + bytes)) {
@@ -144,6 +149,7 @@ final class ChecksumStore implements AutoCloseable {
         return checksums;
     }
 
+    /// Stores the block checksums of the file range that starts at the byte offset `position`.
     void storeWindow(OpenFile checksumFile, long position, Checksum[] window) throws IOException {
         for (int index = 0; index < window.length; index++) {
             window[index].put(blocks.chunk, index);
@@ -153,7 +159,7 @@ final class ChecksumStore implements AutoCloseable {
                 BlockReader.checksumBytes(position));
     }
 
-    /// Sends the block checksums of a window, as [#readWindow] returns them, to the other node.
+    /// Sends the block checksums of a file's 32 MiB range, as [#readWindow] returns, to the other node.
     void sendWindow(OpenFile checksumFile, long position, long size, DataOutputStream out) throws IOException {
         Checksum[] window = readWindow(checksumFile, position, size);
         out.writeBoolean(window.length > 0);
@@ -163,8 +169,8 @@ final class ChecksumStore implements AutoCloseable {
         out.flush();
     }
 
-    /// Reads a window of block checksums that [#sendWindow] has written. An empty array stands for a window of
-    /// zeros.
+    /// Reads the block checksums of a file's 32 MiB range, which [#sendWindow] has written. An empty array stands
+    /// for a range of zeros.
     static Checksum[] receiveWindow(long position, long size, DataInputStream in) throws IOException {
         long count = in.readBoolean() ? BlockReader.blockCount(Math.min(BlockReader.WINDOW_BYTES, size - position)) : 0;
         Checksum[] checksums = new Checksum[(int) count];
@@ -210,18 +216,22 @@ final class ChecksumStore implements AutoCloseable {
         }
     }
 
+    /// Returns a file's cached content checksum, if the file is unchanged.
     Optional<Checksum> find(FileHandle file) {
         return cache.find(file);
     }
 
+    /// Caches a file's content checksum, if memory allows.
     void remember(FileHandle file, Checksum checksum) {
         cache.remember(file, checksum);
     }
 
+    /// Invalidates a file's cached content checksum.
     void forget(FileHandle file) {
         cache.forget(file);
     }
 
+    /// Discards all checksums in memory, so that files are read again.
     void clear() {
         cache.clear();
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 public final class CopyRefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
+    /// Records whether the cause is a lack of disk space on this node.
     private final boolean isFull;
 
     /// Creates the exception for a cause other than a full local disk, with a message that names the remedy.

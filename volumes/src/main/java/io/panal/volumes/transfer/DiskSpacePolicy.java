@@ -15,14 +15,18 @@ public enum DiskSpacePolicy {
     OF_TARGET("the target's disk", "free some space there (docker system prune), or choose another node"),
     /// The policy for a local copy on the volume's own disk.
     OF_SOURCE("the volume's disk", "free some space there (docker system prune)"),
-    /// The policy for a standby's disk, on which replication rounds run unattended.
+    /// The free-space rule for the disk with a volume's standby replica, which is updated unattended.
     OF_STANDBY("the standby's disk", "free some space there (docker system prune)"),
-    /// The policy for the changes that a replication round buffers on the volume's own disk during a pause.
+    /// The free-space rule for replicated changes that are buffered on the volume's own disk while the containers
+    /// are paused.
     OF_PAUSE("the volume's disk", "free some space there (docker system prune)");
 
+    /// The disk space that a volume move must leave free on the target node.
     private static final long TARGETS_RESERVE_BYTES = 16 << 20;
 
+    /// The description of the disk in error messages, such as "the target's disk".
     private final String disk;
+    /// The advice for the user in the error message about a full disk.
     private final String remedy;
 
     DiskSpacePolicy(String disk, String remedy) {
@@ -45,11 +49,14 @@ public enum DiskSpacePolicy {
         };
     }
 
+    /// Returns whether `bytes` more fit on the file system of `staging`, without using this policy's reserve.
     boolean hasRoom(Path staging, long bytes) throws IOException {
         FileStore store = Files.getFileStore(staging);
         return bytes <= store.getUsableSpace() - reserveBytes(store);
     }
 
+    /// Throws [CopyRefusedException] unless `bytes` more fit on the file system of `staging`, without using this
+    /// policy's reserve.
     void requireRoom(Path staging, long bytes) throws IOException {
         if (bytes > 0 && !hasRoom(staging, bytes)) {
             FileStore store = Files.getFileStore(staging);

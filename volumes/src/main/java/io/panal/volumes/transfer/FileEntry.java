@@ -24,11 +24,16 @@ record FileEntry(
         Metadata metadata,
         Optional<Checksum> content,
         boolean isInPlace) {
+    /// The maximum length of a path within a copied volume.
     static final int PATH_BYTES_MAX = 4000;
 
+    /// The mask for the file type bits of a mode (`S_IFMT`).
     static final int FILE_TYPE_MASK = 0170000;
+    /// The mode bits of a regular file (`S_IFREG`).
     static final int REGULAR = 0100000;
+    /// The mode bits of a directory (`S_IFDIR`).
     static final int DIRECTORY = 0040000;
+    /// The mode bits of a symlink (`S_IFLNK`).
     static final int SYMLINK = 0120000;
 
     /// The metadata of a listed file, in the form that the target compares.
@@ -36,6 +41,8 @@ record FileEntry(
     /// @param checksum the checksum of the file's path and [Attributes]
     /// @param privileged the extended attributes that rsync cannot set with its limited capabilities
     record Metadata(Checksum checksum, Map<String, byte[]> privileged) {
+        /// Computes the checksum of a file's path and attributes, and collects the extended attributes that
+        /// rsync cannot set.
         static Metadata of(byte[] path, FileHandle file) throws IOException {
             Attributes attributes = Attributes.of(file);
             Map<String, byte[]> privileged = new TreeMap<>(attributes.extended());
@@ -43,6 +50,8 @@ record FileEntry(
             return new Metadata(attributes.checksum(path), privileged);
         }
 
+        /// Returns whether rsync copies the named extended attribute: user attributes, ACLs and file
+        /// capabilities.
         static boolean isCopiedByRsync(String name) {
             return name.startsWith("user.")
                     || name.startsWith("system.posix_acl_")
@@ -56,6 +65,7 @@ record FileEntry(
                     || (name.startsWith("security.") && !name.matches("security\\.(capability|selinux|evm)"));
         }
 
+        /// Deserializes a file's metadata checksum and privileged extended attributes.
         private static Metadata read(DataInputStream in) throws IOException {
             Checksum checksum = Checksum.read(in);
             Map<String, byte[]> privileged = Attributes.readExtended(in);
@@ -64,6 +74,7 @@ record FileEntry(
         }
     }
 
+    /// Returns the file type bits of a file's mode.
     static int kindOf(FileHandle file) {
         return file.facts().mode() & FILE_TYPE_MASK;
     }
@@ -76,6 +87,7 @@ record FileEntry(
         return kind == DIRECTORY;
     }
 
+    /// Serializes this entry of a volume's file listing for the other node.
     void write(DataOutputStream out) throws IOException {
         writePath(out, path);
         out.writeInt(kind);
@@ -90,6 +102,7 @@ record FileEntry(
         out.writeBoolean(isInPlace);
     }
 
+    /// Deserializes an entry of the other node's file listing, and validates the path.
     static FileEntry read(DataInputStream in) throws IOException {
         return new FileEntry(
                 readPath(in),
@@ -101,6 +114,7 @@ record FileEntry(
                 in.readBoolean());
     }
 
+    /// Writes a length-prefixed path, with one byte for each character.
     static void writePath(DataOutputStream out, String path) throws IOException {
         TransferConnection.writeBytes(out, path.getBytes(ISO_8859_1));
     }
@@ -122,6 +136,7 @@ record FileEntry(
         return path;
     }
 
+    /// Returns a volume-relative path as printable text for messages, or `.` for the root.
     static String formatPath(String path) {
         return path.isEmpty() ? "." : TransferConnection.printable(path.getBytes(ISO_8859_1));
     }

@@ -21,18 +21,31 @@ final class FileSyncSource implements AutoCloseable {
     /// tick of the file system's clock.
     static final Duration SETTLING_TIME = Duration.ofSeconds(1);
 
+    /// The number of consecutive rsync failures that are tolerated while the service still writes to the volume.
     private static final int FIRST_PASS_RSYNC_FAILURES_MAX = 4;
 
+    /// Reads files, and computes block checksums.
     private final BlockReader blocks = new BlockReader();
+    /// Sends the changed blocks of a file to the target node.
     private final PatchSender patches = new PatchSender(blocks);
+    /// The file checksums computed in the final copy pass, valid only while nothing writes to the volume.
     private final ChecksumCache lastPassChecksums = new ChecksumCache();
+    /// Limits the memory for the list of paths that the target node requests.
     private final ListBudget budget = new ListBudget();
+    /// The connection to the target node of the volume copy.
     private final TransferConnection wire;
+    /// Indicates which phase of the volume copy is running: the first pass, while the service runs, or the last
+    /// pass, while nothing writes.
     private final Pass pass;
+    /// The source volume's files, without the directories that are skipped as unchanged.
     private VolumeTree tree;
+    /// The file checksums that stay valid while the service runs, shared between copy passes.
     private final ChecksumCache stableChecksums;
+    /// The type of the volume's file system, which determines whether timestamps reveal all changes.
     private final OpenFile.FileSystem fileSystem;
+    /// The number of files and directories in the last listing sent to the target.
     private long entries;
+    /// The number of consecutive rsync failures.
     private int failures;
 
     /// Creates the source side of a single pass.
@@ -90,8 +103,8 @@ final class FileSyncSource implements AutoCloseable {
         return isMissing;
     }
 
-    /// Makes both sides record the checksums of the directories that are not changing, which the last pass may
-    /// skip. Does nothing for a volume with few files.
+    /// Finds the unchanging directories, which the final pass of a volume copy may skip. The source and the target
+    /// node each record the checksums of these directories. Does nothing for a volume with few files.
     StableDirectories recordStableDirectories() throws IOException {
         if (entries < StableDirectories.ENTRIES_MIN || fileSystem == OpenFile.FileSystem.OTHER) {
             return StableDirectories.NONE;
@@ -110,8 +123,8 @@ final class FileSyncSource implements AutoCloseable {
         return found;
     }
 
-    /// Agrees with the target on the directories that later iterations skip: the recorded directories that are
-    /// still unchanged and equal on both sides.
+    /// Agrees with the target node on which directories the rest of the copy skips. A directory is skipped if
+    /// unchanged since `earlier`, and equal on both nodes.
     void negotiateSkippedDirectories(StableDirectories earlier) throws IOException {
         Request.SKIP.write(wire);
         wire.out.writeBoolean(!earlier.byPath().isEmpty());
@@ -126,6 +139,8 @@ final class FileSyncSource implements AutoCloseable {
         return tree.checksum(this::checksumOf);
     }
 
+    /// Returns whether a file changed so recently that another write might leave the ctime the same, and so go
+    /// unnoticed.
     private static boolean isRecentlyChanged(FileHandle file) {
         return Instant.EPOCH
                 .plusNanos(file.inode().changedNanos())
@@ -138,6 +153,9 @@ final class FileSyncSource implements AutoCloseable {
         return failures > 0;
     }
 
+    /// Sends the target node the volume's file list, with metadata, known checksums and the total size.
+    ///
+    /// @param isRepair whether the target must read all files again
     private void sendListing(boolean isRepair) throws IOException {
         Request.OFFER.write(wire);
         wire.out.writeBoolean(isRepair);
@@ -165,6 +183,7 @@ final class FileSyncSource implements AutoCloseable {
         wire.out.flush();
     }
 
+    /// Returns a file's content checksum, if cached and still valid.
     private Optional<Checksum> findCachedChecksum(FileHandle file) {
         return stableChecksums.find(file).or(() -> lastPassChecksums.find(file));
     }
@@ -183,8 +202,8 @@ final class FileSyncSource implements AutoCloseable {
         }
     }
 
-    /// Returns the cache that may hold the checksum of a file that is read next, or empty if the file could change
-    /// without new timestamps.
+    /// Chooses the cache for a file's checksum, just before the file is read. Returns empty if the file could
+    /// change without new timestamps.
     private Optional<ChecksumCache> cacheFor(FileHandle file) throws IOException {
         if (pass == Pass.LAST) {
             return Optional.of(lastPassChecksums);
@@ -192,7 +211,7 @@ final class FileSyncSource implements AutoCloseable {
         return armChangeDetection(file, fileSystem) ? Optional.of(stableChecksums) : Optional.empty();
     }
 
-    /// Writes a file's dirty pages back, so that the next write updates the ctime.
+    /// Ensures that later changes to a file can be detected by the ctime, by flushing the file's dirty pages.
     ///
     /// A write through `mmap` changes the timestamps only if the page was clean. File systems without a disk never
     /// clean a page.
@@ -231,8 +250,8 @@ final class FileSyncSource implements AutoCloseable {
         return isSent[0];
     }
 
-    /// Reads the target's block checksums for the window at `position`, and requests the next window. The target
-    /// sends the first window without a request.
+    /// Receives the block checksums of the target node's copy of a file, for the byte range (window) that starts
+    /// at `position`. Also requests the next range in advance. The target sends the first range without a request.
     private Checksum[] receiveTargetChecksums(long position, long size) throws IOException {
         if (position + BlockReader.WINDOW_BYTES < size) {
             // Prefetch: the next window's checksums travel while this window is read.

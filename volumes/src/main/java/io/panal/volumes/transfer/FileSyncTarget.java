@@ -20,14 +20,22 @@ import java.util.Set;
 
 /// Compares, patches and rsyncs files on the target side of a copy pass. [FileSyncSource] is the source side.
 final class FileSyncTarget {
+    /// The files with extended attributes that the daemon must set, because rsync lacks the capability.
     private final List<FileEntry> entriesWithPrivilegedAttributes = new ArrayList<>();
+    /// The paths of the large files, whose cached checksums are preserved across the rsync run.
     private final List<String> largePaths = new ArrayList<>();
+    /// The connection to the source node of the volume copy.
     private final TransferConnection wire;
+    /// The directory tree into which the volume is copied.
     private final VolumeTree tree;
+    /// Writes the changed blocks from the source node into local files.
     private final PatchReceiver patches;
+    /// The stored checksums of the files copied so far.
     private final ChecksumStore checksums;
+    /// Counts the copied bytes for progress reports.
     private final ProgressTracker progress;
-    /// The memory budget for all lists of a comparison. A small file that is missing or equal is in no list.
+    /// Limits the memory for the path lists that are built while comparing the copy with the source. Small files
+    /// that are missing or equal are not listed, and so use no budget.
     private final ListBudget budget;
 
     FileSyncTarget(
@@ -75,19 +83,25 @@ final class FileSyncTarget {
     /// Matches each entry of the source's listing against the copy, deletes unusable files, and collects the files
     /// to patch.
     private final class Comparison {
+        /// Controls whether the volume's copy is being repaired. A repair reads all files again, and deletes
+        /// the files whose metadata differs from the source.
         private final boolean isRepair;
+        /// Records whether the copy is on btrfs, where the no-copy-on-write attribute must be preserved.
         private final boolean isBtrfs;
+        /// The paths of the files for which the source must send changed blocks.
         private final List<String> requested = new ArrayList<>();
 
-        /// Maps each local file with several hard links to the source's inode for the first of the file's
-        /// paths.
+        /// Maps the inode of each hard-linked local file to the source's inode, to detect paths that are no
+        /// longer linked on the source.
         private final Map<Long, Long> sourceInodeByLocalInode = new HashMap<>();
 
-        /// The source inodes of the large files that already have a path in the copy. rsync creates the other
-        /// hard links.
+        /// Ensures that a large file with several hard links is created only once in the volume's copy. Holds
+        /// the source inodes of such files that already have a path. rsync creates the other hard links.
         private final Set<Long> largeInodes = new HashSet<>();
 
+        /// The disk space taken by the files that the copy already has.
         private long presentBytes;
+        /// Records whether any file of the source volume was missing on this target node.
         private boolean isMissing;
 
         Comparison(boolean isRepair, boolean isBtrfs) {
@@ -95,6 +109,8 @@ final class FileSyncTarget {
             this.isBtrfs = isBtrfs;
         }
 
+        /// Compares one entry of the source's listing with the local file, and keeps, deletes or creates that
+        /// file.
         void add(FileEntry entry) throws IOException {
             if (!entry.metadata().privileged().isEmpty()) {
                 budget.spend(entry.path());
@@ -128,6 +144,7 @@ final class FileSyncTarget {
             }
         }
 
+        /// Creates an empty directory or file for a source entry, and requests a file's content.
         private void create(FileEntry entry) throws IOException {
             tree.create(entry.path(), entry.isDirectory());
             if (isBtrfs) {
@@ -141,6 +158,7 @@ final class FileSyncTarget {
             }
         }
 
+        /// Adds a file to the list of files for which the source must send changed blocks.
         private void requestPatch(FileEntry entry) throws IOException {
             if (!isLarge(entry)) {
                 budget.spend(entry.path());
@@ -148,11 +166,13 @@ final class FileSyncTarget {
             requested.add(entry.path());
         }
 
+        /// Returns whether the entry is a regular file above 256 KiB, which is copied block by block.
         private static boolean isLarge(FileEntry entry) {
             return entry.isRegular() && entry.sizeBytes() > BlockReader.CHUNK_BYTES;
         }
 
-        /// Returns whether an existing local file can stay as the copy of a source entry.
+        /// Returns whether an existing file on the target node can be reused for a file of the source volume,
+        /// rather than replaced.
         private boolean isUsable(FileEntry entry, FileHandle file) throws IOException {
             if (FileEntry.kindOf(file) != entry.kind()) {
                 return false;
@@ -200,11 +220,13 @@ final class FileSyncTarget {
             }
         }
 
+        /// Reads a local file's metadata, for comparison with the source's entry.
         private static FileEntry.Metadata metadata(FileEntry entry, FileHandle file) throws IOException {
             return FileEntry.Metadata.of(entry.path().getBytes(ISO_8859_1), file);
         }
     }
 
+    /// Receives a path and the file's changed blocks from the source, and writes the blocks in place.
     void patch() throws IOException {
         try (FileHandle file = tree.require(FileEntry.readPath(wire.in))) {
             patches.patch(file, wire.in, Optional.of(wire.out));
@@ -233,6 +255,7 @@ final class FileSyncTarget {
     /// The content checksum and the inode of a large file, saved before rsync runs.
     private record SavedChecksum(String path, long inode, Checksum checksum) {}
 
+    /// Returns the cached checksums of the large files, before rsync invalidates the cache by changing ctimes.
     private List<SavedChecksum> collectLargeFileChecksums() throws IOException {
         List<SavedChecksum> savedChecksums = new ArrayList<>();
         for (String path : largePaths) {

@@ -29,28 +29,39 @@ import java.util.Set;
 final class Journal {
     private static final System.Logger LOG = System.getLogger(Journal.class.getName());
 
-    /// The name of the directory for a round's staged files. The directory is inside the copy, because a hard link
-    /// cannot leave a btrfs subvolume.
+    /// The name of the directory for the files that a replication pass stages before the commit. The directory is
+    /// inside the volume's replica, because a hard link cannot leave a btrfs subvolume.
     static final String STAGING_DIRECTORY = ".panal-round";
 
-    /// The size of the write buffer of a journal file. Each volume of a round keeps such a file open.
+    /// The size of a journal file's write buffer. Each volume of a replication pass keeps such a file open.
     static final int BUFFER_BYTES = 8 << 10;
 
+    /// The estimated disk space for a new hard link, used in the free-space check.
     private static final int DISK_BYTES_PER_LINK = 512;
+    /// The estimated disk space for a new file without content, used in the free-space check.
     private static final int DISK_BYTES_PER_FILE = 4096;
 
+    /// The files of the volume's replica on this node.
     private final VolumeTree tree;
+    /// The journal file, which holds the replicated changes until the commit.
     private final Path file;
+    /// The stored checksums of the replica's files.
     private final ChecksumStore checksums;
+    /// Aborts the replication pass before the disk is full.
     private final SpaceMeter meter;
+    /// Writes received blocks into the replica's files, or into the journal.
     private final PatchReceiver patches;
+    /// Records whether the replica is on btrfs, where the no-copy-on-write attribute must be preserved.
     private final boolean isBtrfs;
+    /// The stream to the journal file; present only while changes are being received.
     private Optional<DataOutputStream> deferredChanges = Optional.empty();
+    /// The estimated additional disk space that replaying the journal needs.
     private long growthBytes;
 
-    /// Opens a standby's copy for a round or a recovery, and loads the stored checksums.
+    /// Opens a volume's standby replica for a replication pass or a crash recovery, and loads the stored
+    /// checksums.
     ///
-    /// @param place the directory that contains the copy as `_data`
+    /// @param place the directory that contains the replica as `_data`
     Journal(Path place, BlockReader blocks) throws IOException {
         tree = new VolumeTree(place.resolve("_data"));
         file = place.resolve("journal");
@@ -61,8 +72,8 @@ final class Journal {
         patches = new PatchReceiver(blocks, checksums, bytes -> meter.add(deferredChanges.isPresent() ? bytes : 0));
     }
 
-    /// Sends the source a listing of the copy's actual files, so that the round also repairs outside changes. Then
-    /// creates the journal file and the staging directory.
+    /// Starts a replication pass: sends the source node a listing of the replica's actual files, and creates the
+    /// journal file and the staging directory. The listing lets the pass repair outside changes too.
     void begin(DataOutputStream source) throws IOException {
         try (var budget = new ListBudget()) {
             sendEntries(source, budget);
@@ -71,6 +82,8 @@ final class Journal {
         tree.create(STAGING_DIRECTORY, true);
     }
 
+    /// Sends the source node the list of the replica's files with checksums, and drops the stored checksums of
+    /// deleted files.
     private void sendEntries(DataOutputStream source, ListBudget budget) throws IOException {
         Set<Long> inodes = new HashSet<>();
         tree.walk((path, found) -> {
@@ -92,7 +105,8 @@ final class Journal {
         checksums.retain(inodes);
     }
 
-    /// Receives changes up to the next end marker, and stages or journals each change. The copy stays unchanged.
+    /// Receives file changes from the source node up to the next end marker, and stages or journals each change.
+    /// The volume's replica stays unchanged.
     ///
     /// @param afterStep the callback to run after each change
     void receive(TransferConnection wire, Runnable afterStep) throws IOException {
@@ -113,8 +127,8 @@ final class Journal {
         }
     }
 
-    /// Returns whether a change of a path would affect the copy: the path is outside the staging directory, or has
-    /// another hard link.
+    /// Returns whether changing a path would modify the volume's committed replica: the path is outside the
+    /// staging directory, or has another hard link.
     private boolean touchesCopy(String path) throws IOException {
         if (!VolumeTree.parent(path).equals(STAGING_DIRECTORY)) {
             return true;
@@ -128,6 +142,7 @@ final class Journal {
         }
     }
 
+    /// Sends a file's block checksums to the source node, up to the size that the source requests.
     private void sendChecksums(String path, TransferConnection wire) throws IOException {
         long size = wire.in.readLong();
         try (FileHandle found = tree.require(path);
@@ -139,6 +154,7 @@ final class Journal {
         }
     }
 
+    /// Validates a received file change, and writes the change to the journal for replay after the commit.
     private void appendToJournal(Change change, String path, DataInputStream in, DataOutputStream out)
             throws IOException {
         if (path.equals(STAGING_DIRECTORY) || (path.isEmpty() && change != Change.FINISH)) {
@@ -170,8 +186,8 @@ final class Journal {
         }
     }
 
-    /// Applies attributes to a temporary file, so that attributes that this file system cannot store fail before
-    /// the commit.
+    /// Checks that the replica's file system can store a file's attributes, by applying the attributes to a
+    /// temporary file. Unsupported attributes thus fail the replication pass before the commit.
     private void testAttributes(Attributes attributes) throws IOException {
         String path = STAGING_DIRECTORY + "/trial";
         tree.create(path, attributes);
@@ -195,7 +211,7 @@ final class Journal {
         return growthBytes;
     }
 
-    /// Applies all journalled changes to the copy, from the beginning. Idempotent.
+    /// Updates the standby replica by applying all changes in the journal, from the beginning. Idempotent.
     void replay(Runnable afterStep) throws IOException {
         try (var in =
                 new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BlockReader.CHUNK_BYTES))) {
@@ -206,6 +222,7 @@ final class Journal {
         }
     }
 
+    /// Executes a replicated file operation on a path, reading the operands from `in`.
     private void apply(Change change, String path, DataInputStream in) throws IOException {
         switch (change) {
             case CREATE -> create(path, Attributes.read(in), in.readBoolean());
@@ -227,6 +244,9 @@ final class Journal {
         }
     }
 
+    /// Replaces a path in the replica with an empty file of the given type.
+    ///
+    /// @param isInPlace whether to disable copy-on-write on btrfs
     private void create(String path, Attributes attributes, boolean isInPlace) throws IOException {
         delete(path);
         tree.create(path, attributes);
@@ -240,6 +260,8 @@ final class Journal {
         }
     }
 
+    /// Checks a replicated file's content against the source's checksum, and then sets the owner, mode and other
+    /// metadata.
     private void verifyAndSetAttributes(String path, Attributes attributes, Checksum content) throws IOException {
         try (FileHandle found = tree.require(path)) {
             if (found.facts().isRegular() && !checksums.checksumOf(found).equals(content)) {
@@ -250,6 +272,7 @@ final class Journal {
         }
     }
 
+    /// Deletes a path from the replica, if present, and keeps the cached checksum valid for other hard links.
     private void delete(String path) throws IOException {
         Optional<FileHandle> found = tree.find(path);
         if (found.isPresent()) {
@@ -283,11 +306,12 @@ final class Journal {
         }
     }
 
+    /// Returns the stored checksums of the replica's files.
     ChecksumStore checksums() {
         return checksums;
     }
 
-    /// Deletes the journal file of an uncommitted round, to free the disk space at once.
+    /// Deletes the journal file of an uncommitted replication pass, to free the disk space at once.
     void abandon() throws IOException {
         try {
             close();
@@ -299,6 +323,7 @@ final class Journal {
         Files.deleteIfExists(file);
     }
 
+    /// Flushes and closes the journal file, if open.
     private void close() throws IOException {
         Optional<DataOutputStream> open = deferredChanges;
         deferredChanges = Optional.empty();

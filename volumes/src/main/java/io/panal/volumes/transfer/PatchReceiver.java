@@ -26,8 +26,11 @@ final class PatchReceiver {
     /// The type code with which the source requests the next window of block checksums.
     static final int MORE_CHECKSUMS = 3;
 
+    /// Provides the buffers through which received blocks are written.
     private final BlockReader blocks;
+    /// The stored block checksums of the local files, updated with each patch.
     private final ChecksumStore checksums;
+    /// Counts the written bytes, for progress reports or disk space checks.
     private final Meter writeMeter;
 
     /// Counts the bytes that patches write, for progress reports or checks of the disk space.
@@ -81,6 +84,7 @@ final class PatchReceiver {
         }
     }
 
+    /// Sets a file's length before a patch, and adjusts the stored block checksums to match.
     private void resize(FileHandle file, OpenFile content, OpenFile checksumFile, long size) throws IOException {
         long before = file.facts().sizeBytes();
         if (before != size) {
@@ -99,9 +103,10 @@ final class PatchReceiver {
         }
     }
 
-    /// Writes the data and holes of a patch, up to the patch's end or a request for checksums.
+    /// Writes the changed byte ranges from the sending node into a file, as data or as sparse holes. Stops at the
+    /// patch's end, or when the sender requests block checksums.
     ///
-    /// @return true if the source requests more checksums, and the patch continues
+    /// @return true if the sender requests more checksums, and the patch continues
     private boolean applyParts(DataInputStream in, OpenFile content, Optional<OpenFile> checksumFile)
             throws IOException {
         int part = in.readUnsignedByte();
@@ -123,9 +128,10 @@ final class PatchReceiver {
         return part == MORE_CHECKSUMS;
     }
 
-    /// Validates a patch and copies the patch to a stream, without changing the file.
+    /// Validates a file's incoming block changes, and writes the changes to the journal stream instead of the
+    /// file.
     ///
-    /// @return the estimated additional disk space of the patched file, in bytes
+    /// @return the estimated additional disk space that applying the changes needs, in bytes
     long copyToJournal(FileHandle file, DataInputStream in, DataOutputStream out) throws IOException {
         long size = in.readLong();
         out.writeLong(size);

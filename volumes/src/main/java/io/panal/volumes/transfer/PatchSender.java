@@ -12,12 +12,13 @@ import java.lang.foreign.MemorySegment;
 /// checksums.
 final class PatchSender {
 
+    /// Reads the source file, and computes block checksums.
     private final BlockReader blocks;
 
     /// Supplies the target's block checksums of a large file, a window at a time.
     interface TargetChecksums {
-        /// Returns the checksums of the window that starts at a file offset, or an empty array if the target
-        /// has only zeros there.
+        /// Returns the target node's block checksums for the 32 MiB range at a file offset, or an empty array
+        /// if the target has only zeros there.
         Checksum[] windowAt(long position) throws IOException;
     }
 
@@ -67,6 +68,8 @@ final class PatchSender {
         return total;
     }
 
+    /// Sends the blocks of the chunk just read whose checksums differ from `targetWindow`. Returns whether any
+    /// block differed.
     private boolean sendChangedBlocks(long position, int bytes, Checksum[] targetWindow, DataOutputStream out)
             throws IOException {
         int first = (int) (position % BlockReader.WINDOW_BYTES / BlockReader.BLOCK_BYTES);
@@ -95,8 +98,8 @@ final class PatchSender {
         return isSent;
     }
 
-    /// Returns the patch part that a block of the current chunk needs: `DATA`, `HOLE`, or `END` for an unchanged
-    /// block.
+    /// Decides how to send a file block, by comparing the source's and the target's checksums. Returns `DATA` for
+    /// changed content, `HOLE` for a block that is now zeros, or `END` for an unchanged block.
     private int classifyBlock(int index, Checksum[] window, int first) {
         Checksum targetChecksum = window.length == 0 ? Checksum.ZERO : window[first + index];
         Checksum checksum = Checksum.at(blocks.checksums, index);

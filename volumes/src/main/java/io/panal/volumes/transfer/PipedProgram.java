@@ -26,10 +26,14 @@ import java.util.stream.Stream;
 /// @param harmless the exit statuses that count as success
 record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
     private static final System.Logger LOG = System.getLogger(PipedProgram.class.getName());
+    /// The fixed search path for executables, which is the program's only environment variable.
     private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    /// The length of the start of stderr that is kept for an error message.
     private static final int STDERR_BYTES_MAX = 600;
-    /// The command prefix that ties a program's life to the starting thread, and then prints an empty line as
-    /// confirmation. The program gets no input before that line, and so writes nothing.
+    /// The command prefix that makes the kernel kill a child program when the starting thread exits.
+    ///
+    /// The prefix prints an empty line once this protection is active. The program gets input only after that
+    /// line, and so cannot write anything while unprotected.
     private static final List<String> DIE_WITH_PARENT_PREFIX = List.of(
             "setpriv",
             "--pdeathsig",
@@ -42,6 +46,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
             "echo; exec \"$@\"",
             "sh");
 
+    /// Returns whether an executable of this name exists in the standard system directories.
     static boolean isInstalled(String name) {
         return Stream.of(PATH.split(":", -1)).anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
@@ -62,6 +67,10 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         return run(wire, onReceived, true);
     }
 
+    /// Runs the program with stdin and stdout relayed to the other node. Returns an error message, or an empty
+    /// string after success.
+    ///
+    /// @param mayFail whether a bad exit status is returned as a message, and not thrown
     private String run(TransferConnection wire, LongConsumer onReceived, boolean mayFail)
             throws IOException, InterruptedException {
         wire.out.flush();
@@ -123,6 +132,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         });
     }
 
+    /// Drains a program's stderr, and returns the beginning as one printable line.
     private static String readStderr(InputStream errors) throws IOException {
         try (errors) {
             byte[] first = errors.readNBytes(STDERR_BYTES_MAX);
@@ -131,6 +141,8 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         }
     }
 
+    /// Sends a program's stdout to the other node in length-prefixed chunks. Returns true at the end of the
+    /// stream.
     private static boolean forwardStdout(InputStream output, TransferConnection wire) throws IOException {
         byte[] piece = new byte[TransferConnection.FRAME_BYTES - 16];
         try (output) {
@@ -143,6 +155,8 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         return true;
     }
 
+    /// Writes the other node's chunks to a program's stdin up to the end marker, then closes stdin and returns
+    /// true.
     private static boolean forwardToStdin(TransferConnection wire, Process process, LongConsumer onReceived)
             throws IOException {
         byte[] piece = new byte[TransferConnection.FRAME_BYTES];

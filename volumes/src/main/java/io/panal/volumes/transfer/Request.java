@@ -3,7 +3,8 @@ package io.panal.volumes.transfer;
 import java.io.IOException;
 import java.util.stream.Stream;
 
-/// A command from the source to the target of a copy pass, after the version handshake.
+/// A command in the protocol that copies a volume between nodes. The source node sends these commands to the
+/// target node after the version handshake.
 enum Request {
     /// Makes the target compare each following [FileEntry] with the copy, and respond with the files that need a
     /// patch.
@@ -19,24 +20,29 @@ enum Request {
     FLUSH(7),
     /// Ends the copy pass.
     FINISH(8),
-    /// Makes the target record the checksums of the directories that are not changing.
+    /// Makes the target node record the checksums of unchanging directories, so that the final copy pass can skip
+    /// these directories.
     SETTLE(9),
-    /// Makes the target list the recorded directories that are still unchanged, and then skip the directories that
-    /// the source selects.
+    /// Negotiates with the target node which directories a volume copy skips. The target lists the recorded
+    /// directories that are still unchanged, and the source selects from the list.
     SKIP(10);
 
+    /// The version of the volume copy protocol, which must be equal on both nodes.
     static final int PROTOCOL_VERSION = 2;
 
+    /// The byte that identifies this volume copy command on the wire.
     private final int code;
 
     Request(int code) {
         this.code = code;
     }
 
+    /// Writes this volume copy command's code to the target node, without flushing.
     void write(TransferConnection wire) throws IOException {
         wire.out.writeByte(code);
     }
 
+    /// Reads the next volume copy command from the source node.
     static Request read(TransferConnection wire) throws IOException {
         int code = wire.in.readUnsignedByte();
         return Stream.of(values())

@@ -20,42 +20,55 @@ import java.util.function.Function;
 /// Runs the source side of a standby replication round, which sends a consistent state of a group of volumes.
 /// [StandbyCopy] is the other side. Closing the socket cancels the round.
 public final class RoundSender {
+    /// The version of the volume replication protocol, which must be equal on both nodes.
     static final int PROTOCOL_VERSION = 1;
 
     private static final System.Logger LOG = System.getLogger(RoundSender.class.getName());
+    /// The maximum number of volumes that another node may request in one replication pass.
     private static final int VOLUMES_MAX = 1000;
+    /// Limits the attempts to get a consistent scan of a changing volume. Applies separately to scans with running
+    /// containers and scans with paused containers.
     private static final int ATTEMPTS = 3;
-    /// The age of a scan above which the live volume is scanned again before pausing. Another scan is then cheaper
-    /// than a pause for all changes in the meantime.
+    /// The maximum age of a volume's scan for changed files, when replication is about to pause the containers. An
+    /// older scan is repeated first, so that fewer changes remain to copy during the pause.
     private static final Duration LONG_SCAN = Duration.ofSeconds(10);
 
+    /// The delay before pausing the containers again, after a start or stop has disturbed the pause.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+    /// Measures the time since this replication pass began.
     private final Stopwatch age = Stopwatch.start();
+    /// The volumes that are sent to the standby replica together, in one consistent state.
     private final List<RoundVolume> parts = new ArrayList<>();
+    /// The result of the latest scan of each replicated volume.
     private final List<StandbyRoundScanner.Scan> scans = new ArrayList<>();
+    /// The connection to the node that keeps the volumes' replicas.
     private final TransferConnection wire;
+    /// Provides the local volume paths, memory and container pauses for this replication pass.
     private final Source source;
-    /// The time from the round's start to the beginning of the latest scan or snapshot.
+    /// The point in time that the replicated data reflects: the beginning of the latest volume scan or snapshot.
+    /// Measured from the start of the replication pass.
     private Duration capturedAfter = Duration.ZERO;
+    /// The total time for which containers were paused in this replication pass.
     private Duration totalPause = Duration.ZERO;
 
     /// Gives a replication round access to the source node's volumes, memory and containers.
     public interface Source {
-        /// Waits for the memory that the round needs, and returns the claim. The implementation closes the
-        /// claim after the round.
+        /// Waits for the heap memory that a volume replication pass needs, and returns the reservation. The
+        /// implementation releases the memory after the pass.
         MemoryAccount.Claim reserveMemory() throws IOException, InterruptedException;
 
-        /// Returns the directories of a volume that the standby's node has requested.
+        /// Returns the local directories of a volume that another node has asked to replicate.
         ///
         /// @param volume the volume's ID
         /// @throws IOException if the other node may not have this volume
         VolumePaths find(String volume) throws IOException, InterruptedException;
 
-        /// Returns whether all tasks of the volumes have ended, so that one scan without a pause is enough.
+        /// Returns whether all tasks that mount the volumes have ended. A single scan of the files then gives
+        /// a consistent copy, without pausing containers.
         boolean isStopped();
 
-        /// Waits until the leader's orders allow pausing the tasks of the round's volumes.
+        /// Waits until the leader allows pausing the tasks whose volumes are being replicated.
         void awaitPausePermission() throws IOException, InterruptedException;
 
         /// Runs an action while the volumes' containers are paused, and returns the outcome of the pause.
@@ -68,6 +81,7 @@ public final class RoundSender {
     /// @param scratch a directory on the volume's file system that keeps checksums between rounds. The checksums
     ///     do not survive a power failure, so a new daemon deletes the directory
     public record VolumePaths(Path data, Path scratch) {
+        /// Returns the path for the volume's temporary btrfs snapshot.
         private Path snapshot() {
             return scratch.resolve("snapshot");
         }
@@ -81,8 +95,8 @@ public final class RoundSender {
         this.source = source;
     }
 
-    /// Sends a replication round to the [StandbyCopy] at the other end of a socket, and returns when the standby
-    /// has received all changes.
+    /// Sends the volumes' changes since the last replication pass to the [StandbyCopy] on another node. Returns
+    /// when that node has received all changes.
     ///
     /// @throws CopyRefusedException if a retry is pointless, as with a full disk
     public static void send(Socket to, Source source) throws IOException, InterruptedException {
@@ -103,6 +117,8 @@ public final class RoundSender {
                         .formatted(sender.wire.sentBytes(), sender.totalPause, sender.age.elapsed()));
     }
 
+    /// Sends one replication pass: scans the live volumes and, if files are changing, rescans a snapshot or the
+    /// paused volumes for consistency.
     private void run(BlockReader blocks) throws IOException, InterruptedException {
         boolean isWhole = begin(blocks);
         scanLiveVolumes();
@@ -134,10 +150,10 @@ public final class RoundSender {
         wire.in.readBoolean();
     }
 
-    /// Checks the protocol version, sends a first copy of each volume that the standby lacks, and reads the
-    /// standby's file listings.
+    /// Starts a replication pass: checks the protocol version, sends an initial copy of each volume that the other
+    /// node lacks, and reads that node's file listings.
     ///
-    /// @return whether the standby already had a complete copy of each volume
+    /// @return whether the other node already had a complete copy of each volume
     private boolean begin(BlockReader blocks) throws IOException, InterruptedException {
         if (wire.in.readInt() != PROTOCOL_VERSION) {
             throw new CopyRefusedException("the two nodes keep standbys in different ways: upgrade Panal on the older");
@@ -164,6 +180,10 @@ public final class RoundSender {
         return isWhole;
     }
 
+    /// Scans each replicated volume once, and writes the changed contents to `out`.
+    ///
+    /// @param top the selector of the live directory or the snapshot
+    /// @param responses the stream from the replica's node; empty if no checksums may be requested
     private void scan(Function<VolumePaths, Path> top, DataOutputStream out, Optional<DataInputStream> responses)
             throws IOException {
         scans.clear();
@@ -173,13 +193,14 @@ public final class RoundSender {
         }
     }
 
+    /// Scans the volumes without pausing the containers, and sends the changes to the replica's node.
     private void scanLiveVolumes() throws IOException {
         capturedAfter = age.elapsed();
         scan(VolumePaths::data, wire.out, Optional.of(wire.in));
     }
 
-    /// Scans the volumes again, and returns whether nothing has changed since the previous scan, so that the round
-    /// needs no pause.
+    /// Scans the volumes again, and returns whether nothing has changed since the previous scan. The replica is
+    /// then consistent without pausing the containers.
     private boolean isUnchangedOnRescan() throws IOException {
         List<Optional<Checksum>> before =
                 scans.stream().map(StandbyRoundScanner.Scan::version).toList();
@@ -191,6 +212,8 @@ public final class RoundSender {
                 scans.stream().map(StandbyRoundScanner.Scan::version).toList());
     }
 
+    /// Sends the remaining changes from temporary btrfs snapshots. Pauses the containers only to snapshot several
+    /// volumes at the same moment.
     private void scanSnapshots() throws IOException, InterruptedException {
         Pause.Action snapshots = () -> {
             deleteSnapshots();
@@ -211,6 +234,7 @@ public final class RoundSender {
         }
     }
 
+    /// Deletes the temporary btrfs snapshots of the replicated volumes.
     private void deleteSnapshots() throws IOException {
         for (RoundVolume part : parts) {
             Subvolumes.delete(part.place().snapshot());
@@ -240,8 +264,8 @@ public final class RoundSender {
         }
     }
 
-    /// Runs an action while the volumes' containers are paused, and retries if an update or a restart disturbs the
-    /// pause.
+    /// Runs an action while the containers that use the volumes are paused. Retries if a container starts or stops
+    /// during the pause, as in an update or restart.
     private void runPaused(Pause.Action work) throws IOException, InterruptedException {
         for (int left = ATTEMPTS; left > 0; left--) {
             source.awaitPausePermission();

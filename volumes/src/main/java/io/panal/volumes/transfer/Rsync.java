@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Builds the sandboxed commands for both ends of rsync, which creates and deletes names, and sets links and
-/// attributes.
+/// Builds the sandboxed rsync commands for both sides of a volume copy. rsync creates and deletes files, and sets
+/// links and attributes.
 ///
 /// rsync never writes into an existing file (`--inplace`), which would change the file's other hard links too.
-/// Existing files are patched beforehand, so rsync skips these files in the first pass, and only sets their
-/// attributes in the last pass.
+/// Panal updates the content of existing files beforehand. rsync therefore skips these files in the first copy
+/// pass, and only sets their attributes in the last pass.
 final class Rsync {
-    /// The shell script that starts the rsync client with a replacement for ssh, which connects the client to the
+    /// The shell script that starts the rsync client without ssh. A substitute remote shell connects rsync to the
     /// daemon's pipes on file descriptors 3 and 4.
     private static final String CLIENT_SCRIPT = """
             exec rsync -e 'sh -c "exec 5<&0; cat <&5 >&4 & exec cat <&3"' "$@" 3<&0 4>&1 1>&2 </dev/null
@@ -36,6 +36,9 @@ final class Rsync {
         }
     }
 
+    /// Returns the sandboxed rsync client that reads a volume on the source node.
+    ///
+    /// @param root the directory for the [Sandbox]
     static PipedProgram senderProgram(Pass pass, Path root, VolumeTree tree) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", "-c", CLIENT_SCRIPT, "sh", "-aHAXXSW"));
         command.addAll(List.of("--filter=+x user.*", "--filter=+x security.capability", "--filter=-x *"));
@@ -49,8 +52,9 @@ final class Rsync {
                 acceptedExitStatuses(pass));
     }
 
-    /// Returns the rsync server for the target. The target accepts no options from the source, and uses the
-    /// options that the client of rsync 3.2 would pass through ssh.
+    /// Returns the `rsync --server` command that receives a volume's files on the target node. The target accepts
+    /// no options from the source node, so the command hard-codes the options that an rsync 3.2 client would pass
+    /// through ssh.
     static PipedProgram receiverProgram(Pass pass, Path root, Path data) throws IOException {
         String letters = "-lWHogDtpAXXrSe.%sLsfxCIvu".formatted(pass == Pass.FIRST ? "i" : "");
         List<String> command = new ArrayList<>(List.of("rsync", "--server", letters));
@@ -60,10 +64,11 @@ final class Rsync {
                 "rsync on the target", Sandbox.forWriting(root, data).wrapCommand(command), acceptedExitStatuses(pass));
     }
 
-    /// Returns the options that both ends of rsync use in a pass.
+    /// Returns the rsync options that sender and receiver share for the first or last pass of a volume copy.
     ///
-    /// Only the last pass builds the whole file list first, so that rsync finds the file to which a new hard link
-    /// refers. In that mode, rsync 3.2.7 fails with a protocol error if hard links vanish meanwhile.
+    /// The last pass builds the whole file list up front, so that rsync finds the target of a new hard link. The
+    /// first pass avoids that mode, in which rsync 3.2.7 fails with a protocol error if hard links vanish during
+    /// the copy.
     private static List<String> options(Pass pass) {
         List<String> options = new ArrayList<>(List.of("--numeric-ids", "--force", "--modify-window=-1"));
         options.addAll(
@@ -74,6 +79,7 @@ final class Rsync {
         return options;
     }
 
+    /// Returns the rsync exit statuses that count as success. The first copy pass tolerates files that vanish.
     private static Set<Integer> acceptedExitStatuses(Pass pass) {
         return pass == Pass.FIRST ? FIRST_PASS_EXIT_STATUSES : Set.of(0);
     }

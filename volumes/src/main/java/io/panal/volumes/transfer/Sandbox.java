@@ -14,7 +14,9 @@ import java.util.List;
 /// @param mountOptions the mount options for `/data`
 /// @param capabilities the only capabilities that the program keeps, as setpriv(1) names them
 record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
+    /// The host directories with programs and libraries that the sandbox exposes read-only.
     private static final List<String> SYSTEM_DIRECTORIES = List.of("usr", "bin", "sbin", "lib", "lib64");
+    /// The shell script that sets up the bind mounts, enters the chroot, drops capabilities and runs the command.
     private static final String SCRIPT = """
             root=$1 data=$2 options=$3 capabilities=$4
             shift 4

@@ -21,19 +21,24 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The directories on one side of a volume copy in which nothing changed during the first pass. The last pass
-/// skips such a directory if both sides are still unchanged and have equal checksums.
+/// The directories that the final pass of a volume copy may skip, because nothing in the directories changed
+/// during the first pass. Source and target each keep such a set. A directory is skipped if still unchanged on
+/// both sides, with equal checksums.
 ///
-/// That check takes a single walk, which reads only each file's inode number and ctime. No program can set a
-/// ctime.
+/// Detecting changes takes a single walk, which reads only each file's inode number and ctime. The ctime is
+/// reliable because no program can set a ctime.
 record StableDirectories(Map<String, DirectoryChecksums> byPath) {
+    /// The empty set of unchanged directories, with which a volume copy skips nothing.
     static final StableDirectories NONE = new StableDirectories(Map.of());
 
-    /// The number of files from which skipping directories pays off. A smaller volume is compared just as quickly
-    /// in full.
+    /// The minimum number of files in a volume for which the final copy pass skips unchanged directories. A
+    /// smaller volume is compared just as quickly in full.
     static final int ENTRIES_MIN = 1000;
 
+    /// The minimum number of files in an unchanged directory tree for the final pass of a volume copy to skip the
+    /// tree. Smaller trees are not worth tracking.
     private static final int ENTRIES_OF_DIRECTORY_MIN = 16;
+    /// Limits how many unchanged directories are remembered, which the last pass of a volume copy can then skip.
     private static final int DIRECTORIES_MAX = 4000;
     /// Matches the paths that are safe to pass to rsync as filter patterns on the command line.
     private static final Pattern SAFE_PATH = Pattern.compile("[\\w./ @+=-]{0,200}");
@@ -52,12 +57,18 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         Optional<Checksum> checksumOf(byte[] path, FileHandle file) throws IOException;
     }
 
-    /// Accumulates the checksums of a directory that the walk has not left yet.
+    /// Accumulates a directory's checksums while the directory's entries are being scanned.
     private static final class OpenDirectory {
+        /// The directory's path relative to the volume; empty for the root.
         private final byte[] path;
+        /// The combined content checksum of the entries visited so far in this subtree.
         private Checksum content = Checksum.ZERO;
+        /// The combined hash of the inode numbers and ctimes in this subtree, for detecting later changes.
         private Checksum version;
+        /// The number of files and directories visited so far in this subtree.
         private long entries;
+        /// Indicates that any later change in this directory's subtree would be detected. Only such a subtree
+        /// may be skipped by the final pass of a volume copy.
         private boolean isSettled;
 
         OpenDirectory(byte[] path, Checksum version, boolean isSettled) {
@@ -66,6 +77,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
             this.isSettled = isSettled;
         }
 
+        /// Returns whether the volume-relative path `other` lies below this directory.
         boolean contains(byte[] other) {
             return path.length == 0
                     || (other.length > path.length
@@ -73,6 +85,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
                             && Arrays.equals(path, 0, path.length, other, 0, path.length));
         }
 
+        /// Adds a child's content checksum, ctime hash and entry count to this directory's totals.
         void add(Checksum moreContent, Checksum moreVersion, long moreEntries) {
             content = content.plus(moreContent);
             version = version.plus(moreVersion);
@@ -80,10 +93,15 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         }
     }
 
+    /// Walks a volume, and records the checksums of the directories whose files are not changing.
     static StableDirectories scan(VolumeTree tree, EntryHasher hasher) throws IOException {
         return scan(tree, hasher, false);
     }
 
+    /// Finds a volume's unchanging directories, which the last pass of a copy may skip, and records the
+    /// directories' checksums.
+    ///
+    /// @param isOnlyForVersions whether to read only each file's inode number and ctime
     private static StableDirectories scan(VolumeTree tree, EntryHasher hasher, boolean isOnlyForVersions)
             throws IOException {
         Map<String, DirectoryChecksums> found = new HashMap<>();
@@ -109,6 +127,8 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         return new StableDirectories(found);
     }
 
+    /// Includes a scanned file in the parent directory's checksums. An empty `content` marks the parent as still
+    /// changing. First finalizes the checksums of directories that are completely scanned.
     private static void add(
             byte[] path,
             FileHandle.Inode inode,
@@ -124,6 +144,9 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         }
     }
 
+    /// Completes a directory's checksums when the scan leaves the directory, and adds the totals to the parent. An
+    /// unchanging directory with enough entries is recorded in `found`, so that the final copy pass may skip the
+    /// directory.
     private static void finishDirectory(Deque<OpenDirectory> open, Map<String, DirectoryChecksums> found) {
         OpenDirectory left = open.pop();
         String path = new String(left.path, ISO_8859_1);
@@ -148,7 +171,8 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         return new Checksum(mixed.nextLong(), mixed.nextLong());
     }
 
-    /// Walks the tree again, and returns only the recorded directories in which nothing has changed since.
+    /// Returns the directories that the final pass of a volume copy may still skip. Rescans the volume, and drops
+    /// each directory that has changed since being recorded.
     StableDirectories filterUnchanged(VolumeTree tree) throws IOException {
         if (byPath.isEmpty()) {
             return this;
@@ -165,7 +189,8 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         return new StableDirectories(unchanged);
     }
 
-    /// Returns the paths of the outermost directories whose content checksum is the same on the other side.
+    /// Returns the directories that have equal checksums on the source and the target of a volume copy. Omits the
+    /// subdirectories of such a directory.
     Set<String> findEqualDirectories(StableDirectories other) {
         Set<String> equal = new TreeSet<>(byPath.keySet());
         equal.removeIf(path -> !contentOf(path).equals(other.contentOf(path)));
@@ -174,10 +199,12 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
                 .collect(Collectors.toSet());
     }
 
+    /// Returns the recorded content checksum of a directory's subtree, if any.
     private Optional<Checksum> contentOf(String path) {
         return Optional.ofNullable(byPath.get(path)).map(DirectoryChecksums::content);
     }
 
+    /// Returns all ancestors of a relative path, starting with the empty string for the root.
     private static Stream<String> parents(String path) {
         return IntStream.range(0, path.length())
                 .filter(at -> at == 0 || path.charAt(at) == '/')
@@ -191,6 +218,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         return new StableDirectories(kept);
     }
 
+    /// Serializes the unchanged directories' paths and checksums.
     void write(DataOutputStream out) throws IOException {
         out.writeInt(byPath.size());
         for (var entry : byPath.entrySet()) {
@@ -200,6 +228,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         }
     }
 
+    /// Deserializes the unchanged directories' checksums, and drops paths that are unsafe as rsync filters.
     static StableDirectories read(DataInputStream in) throws IOException {
         Map<String, DirectoryChecksums> found = new HashMap<>();
         for (int left = TransferConnection.readLength(in, DIRECTORIES_MAX); left > 0; left--) {

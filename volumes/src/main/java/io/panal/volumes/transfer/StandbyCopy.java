@@ -33,17 +33,22 @@ import java.util.function.Function;
 /// Only one thread at a time may change the copies, while any thread may query the state.
 public final class StandbyCopy {
     private static final System.Logger LOG = System.getLogger(StandbyCopy.class.getName());
+    /// The name of the file that marks a directory as the replica of another node's volume.
     private static final String MARKER_FILE = "standby";
 
+    /// The file with the replication state of the volumes that are replicated together. An atomic update of this
+    /// file commits a replication pass for all these volumes.
     private final DurableFile stateFile;
+    /// Maps a volume's ID to the directory that holds the replica as `_data`.
     private final Function<String, Path> directoryOfVolume;
+    /// Runs after each change on disk, as a hook for observing intermediate states.
     private final Runnable afterStep;
 
-    /// The last committed replication round of a standby.
+    /// The last committed replication pass of a group of volume replicas.
     ///
-    /// @param number the round's number; 0 if there is none
-    /// @param volumes the IDs of the round's volumes
-    /// @param capturedAfter the time from the round's start to the moment that the copy shows, at most
+    /// @param number the pass's number; 0 if there is none
+    /// @param volumes the IDs of the replicated volumes
+    /// @param capturedAfter the time from the pass's start to the moment that the copy shows, at most
     /// @param pause the time for which the source's containers were paused
     public record Round(long number, List<String> volumes, Duration capturedAfter, Duration pause) {}
 
@@ -52,12 +57,14 @@ public final class StandbyCopy {
     /// @param isFilled whether the directory contains any file
     record RootDirectory(long modifiedNanos, boolean isFilled) {}
 
-    /// The content of a standby's state file.
+    /// The persisted state of the standby replicas of volumes that are replicated together.
     ///
-    /// @param volumes the root directories by volume ID, including volumes that have left the group and whose
-    ///     copies stay unchanged
-    /// @param isApplied whether the journals of the round's volumes have been replayed
+    /// @param volumes the root directories by volume ID; includes volumes that are no longer replicated with the
+    ///     others, whose copies stay unchanged
+    /// @param isApplied whether the journals of the last replication pass have been replayed
     record State(Round round, Map<String, RootDirectory> volumes, boolean isApplied) {
+        /// Returns a copy which records that the received changes have been applied to the volume replicas.
+        /// Only the volumes with the given IDs remain in the state.
         State withJournalsApplied(Collection<String> completeVolumes) {
             Map<String, RootDirectory> kept = new TreeMap<>(volumes);
             kept.keySet().retainAll(completeVolumes);
@@ -65,7 +72,7 @@ public final class StandbyCopy {
         }
     }
 
-    /// Opens the standby with the given state file, without accessing the disk.
+    /// Opens a group of volume replicas with the given state file, without accessing the disk.
     ///
     /// @param directoryOfVolume the function from a volume's ID to the directory that holds the copy as `_data`;
     ///     all on the file system of `state`
@@ -73,7 +80,7 @@ public final class StandbyCopy {
         this(state, directoryOfVolume, () -> {});
     }
 
-    /// Opens a standby with a hook that observes each step.
+    /// Opens a group of volume replicas, with a hook that observes each step.
     ///
     /// @param afterStep the callback to run after each change on disk
     StandbyCopy(Path state, Function<String, Path> directoryOfVolume, Runnable afterStep) {
@@ -82,22 +89,24 @@ public final class StandbyCopy {
         this.afterStep = afterStep;
     }
 
-    /// Returns whether a directory is marked as a standby's copy, complete or not.
+    /// Returns whether a directory is marked as the replica of another node's volume, complete or not.
     public static boolean isStandbyDirectory(Path place) {
         return Files.exists(place.resolve(MARKER_FILE));
     }
 
-    /// Returns whether a copy's files are unchanged since the last replication round, even after the directory has
-    /// become a volume.
+    /// Returns whether a volume replica's files are unchanged since the last replication pass. Also works after a
+    /// failover has made the replica the volume.
     public static boolean isUnchanged(Path place) throws IOException {
         return new StandbyFingerprint(place).isUnchanged();
     }
 
-    /// Removes the marker that makes a directory a standby's copy, as before deleting the directory.
+    /// Removes the marker that identifies a directory as a volume's replica, for example before deleting the
+    /// directory.
     public static void unmark(Path place) throws IOException {
         new DurableFile(place.resolve(MARKER_FILE)).remove();
     }
 
+    /// Reads the replication state from disk, or returns the initial state if the file is missing.
     private State readState() throws IOException {
         return stateFile
                 .load()
@@ -105,6 +114,7 @@ public final class StandbyCopy {
                 .orElseGet(() -> new State(new Round(0, List.of(), Duration.ZERO, Duration.ZERO), Map.of(), true));
     }
 
+    /// Writes the replication state to disk, atomically and durably.
     private void save(State state) throws IOException {
         stateFile.save(Codec.JSON.write(state));
         afterStep.run();
@@ -123,8 +133,8 @@ public final class StandbyCopy {
                         && volume.getValue().isFilled());
     }
 
-    /// Returns the IDs of the volumes that have had a committed round, and whose copies were not deleted or
-    /// emptied since.
+    /// Returns the IDs of the volumes with a usable replica: replicated at least once, and not deleted or emptied
+    /// since.
     public Set<String> completeVolumes() throws IOException {
         State state = readState();
         Set<String> whole = new TreeSet<>();
@@ -173,8 +183,8 @@ public final class StandbyCopy {
         }
     }
 
-    /// Recovers from an earlier crash, receives a first copy of each incomplete volume, and opens a journal for
-    /// each volume.
+    /// Prepares the standby replicas for a replication pass. Recovers from any earlier crash, receives an initial
+    /// copy of each incomplete volume, and opens a journal for each volume's changes.
     private void begin(List<String> volumes, TransferConnection wire, BlockReader blocks, Map<String, Journal> journals)
             throws IOException, InterruptedException {
         Rsync.requireInstalled("standby's");
@@ -203,6 +213,8 @@ public final class StandbyCopy {
         }
     }
 
+    /// Receives the file changes of one replication pass into the volumes' journals. Checks that the disk has room
+    /// to apply the changes, and returns the replica state to commit.
     private State receiveChanges(long round, TransferConnection wire, Map<String, Journal> journals, Stopwatch age)
             throws IOException {
         while (wire.in.readBoolean()) {
@@ -227,11 +239,13 @@ public final class StandbyCopy {
         return new State(made, tops, false);
     }
 
+    /// Limits an untrusted duration from the source node to the range from zero to the locally measured time.
     private static Duration clampToElapsed(long millis, Stopwatch age) {
         return Duration.ofMillis(Math.clamp(millis, 0, age.elapsed().toMillis()));
     }
 
-    /// Replays the journals if the state file marks the round as committed, and deletes the journals in any case.
+    /// Replays the journals into the volume replicas if the replication pass was committed, and deletes the
+    /// journals in any case.
     private void finishJournals(Map<String, Journal> journals) throws IOException {
         if (journals.isEmpty()) {
             return;
@@ -256,6 +270,7 @@ public final class StandbyCopy {
         }
     }
 
+    /// Deletes a volume replica's journal and staged files, and restores the root directory's modification time.
     private void clear(String volume, Journal journal, State state) throws IOException {
         journal.clear(state.volumes()
                 .getOrDefault(volume, new RootDirectory(0, false))
@@ -263,7 +278,8 @@ public final class StandbyCopy {
         afterStep.run();
     }
 
-    /// Completes a committed round, or discards an uncommitted round, that a crash has left.
+    /// Repairs the volume replicas after a crash: completes a committed replication pass, or discards an
+    /// uncommitted pass.
     private void recover() throws IOException {
         runUninterruptibly(() -> {
             Map<String, Journal> journals = new LinkedHashMap<>();
@@ -280,10 +296,12 @@ public final class StandbyCopy {
         });
     }
 
-    /// Completes a committed round after a crash. If that fails for a reason other than a full disk, deletes the
-    /// state so that the volumes are copied again.
+    /// Recovers the standby replica after a crash, by applying the changes that were committed but not yet
+    /// applied. If recovery fails for a reason other than a full disk, discards the replica's state to force a new
+    /// copy.
     ///
-    /// A damaged journal would otherwise fail every round, and the source is available at this point.
+    /// A damaged journal would otherwise fail every replication. Discarding is safe, because the source node is
+    /// available at this point.
     private void recoverOrReset() throws IOException {
         try {
             if (!readState().isApplied()) {
@@ -298,10 +316,10 @@ public final class StandbyCopy {
         }
     }
 
-    /// Brings each complete copy to the state of the last committed round, verifies the copy, and syncs the disk
-    /// for a failover.
+    /// Makes each complete volume replica ready to become the primary copy: applies the last committed replication
+    /// pass, verifies the files, and syncs the disk.
     ///
-    /// @throws IOException if a copy was changed from outside, or a journal cannot be applied
+    /// @throws IOException if a replica was changed from outside, or a journal cannot be applied
     public void prepareForFailover() throws IOException {
         if (completeVolumes().isEmpty()) {
             return;
@@ -320,6 +338,7 @@ public final class StandbyCopy {
         }
     }
 
+    /// Flushes the file system that holds the volume replicas to disk.
     private void sync() throws IOException {
         try (OpenFile open = OpenFile.directory(stateFile.path().resolveSibling(""))) {
             open.syncFileSystem();
@@ -327,12 +346,13 @@ public final class StandbyCopy {
         afterStep.run();
     }
 
-    /// An operation on a standby's files that a thread interrupt must not abort.
+    /// A change to a volume replica's files that a thread interrupt must not abort.
     private interface DiskOperation {
-        /// Executes the file operation, on a thread that is never interrupted.
+        /// Changes a volume replica's files, on a thread that is never interrupted.
         void run() throws IOException;
     }
 
+    /// Runs a disk operation on a separate thread and waits, so that an interrupt cannot abort the operation.
     private static void runUninterruptibly(DiskOperation work) throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             work.run();

@@ -15,11 +15,12 @@ import java.util.Set;
 ///
 /// @param place the directory that contains the copy as `_data`
 record StandbyFingerprint(Path place) {
+    /// Stores a checksum of the volume replica's paths and modification times, to detect outside changes later.
     void save() throws IOException {
         file().write(computeChecksum());
     }
 
-    /// Checks the copy against the saved checksum, if any.
+    /// Checks a volume's replica against the checksum from the last replication pass, if any.
     ///
     /// @throws IOException if a file was added, deleted or written to since [#save]
     void verify() throws IOException {
@@ -31,16 +32,19 @@ record StandbyFingerprint(Path place) {
         }
     }
 
-    /// Returns whether a checksum was saved, and no file was added, deleted or written to since.
+    /// Returns whether the standby replica is untouched since the last replication: no file was added, deleted or
+    /// written to. False if no checksum was saved.
     boolean isUnchanged() throws IOException {
         Optional<byte[]> saved = file().read();
         return saved.isPresent() && Arrays.equals(saved.get(), computeChecksum());
     }
 
+    /// Returns the file with the saved checksum of the volume replica's paths and modification times.
     private DurableFile file() {
         return new DurableFile(place.resolve("inventory"));
     }
 
+    /// Hashes all paths and file modification times in the volume's replica, without reading contents.
     private byte[] computeChecksum() throws IOException {
         Checksum[] total = {Checksum.ZERO};
         new VolumeTree(place.resolve("_data"), Set.of(Journal.STAGING_DIRECTORY))

@@ -18,48 +18,69 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/// Scans a volume on the source node during a standby replication round, and streams the changes to the standby's
-/// [Journal].
+/// Finds a volume's changes during a replication pass, and streams the changes to the standby replica's [Journal].
+/// Runs on the source node.
 ///
-/// The scanner keeps a model of the standby's files, so a scan needs no response. Each scan writes the contents
-/// that have changed since the previous scan. Only the file names of the last scan count.
+/// The scanner tracks which files the replica has, so a scan needs no response from the replica. A pass may scan
+/// several times. Each scan sends the file contents that have changed since the previous scan, but only the last
+/// scan determines the file names.
 final class StandbyRoundScanner {
-    /// The estimated heap memory for a directory entry and the entry's file, without the characters of the path.
+    /// The estimated heap usage for tracking one scanned directory entry and its file, excluding the characters of
+    /// the path.
     static final long NAME_BYTES = 240;
     /// The estimated heap memory that a scan needs for each directory.
     static final long DIRECTORY_BYTES = 200;
-    /// The estimated heap memory that a scan needs for each new name of a file.
+    /// The estimated heap memory for each path that must be linked to a file on the volume's replica.
     private static final long LINK_BYTES = 80;
 
+    /// The files and directories that the volume's standby replica had at the start of this replication pass, by
+    /// path.
     private final Map<String, StandbyPath> names = new HashMap<>();
-    /// The standby's large files by the checksum of their attributes, to recognize a renamed file.
+    /// The remote replica's large files by metadata checksum, to recognize a renamed file.
     private final Map<Checksum, StandbyFile> largeFilesByAttributes = new HashMap<>();
 
+    /// Maps each scanned source file's inode number to the matching file on the remote replica.
     private final Map<Long, StandbyFile> byInode = new HashMap<>();
+    /// The type of the volume's file system, which determines whether timestamps reveal all changes.
     private final OpenFile.FileSystem fileSystem;
+    /// The source files' checksums, kept between replication passes.
     private final ChecksumStore checksums;
+    /// Reads files, and computes block checksums.
     private final BlockReader blocks;
+    /// Sends the changed blocks of a file to the replica's node.
     private final PatchSender patches;
+    /// The heap reservation for the file lists of this replication pass.
     private final MemoryAccount.Claim memory;
-    /// The memory that is charged for the latest scan's lists, which the next scan reuses.
+    /// The heap memory reserved for the file lists of the volume's latest scan. The next scan reuses this
+    /// reservation.
     private long scanBytes;
 
+    /// Numbers the files in the remote replica's staging directory, to give each a unique name.
     private int stagedCount;
+    /// The number of the current volume scan within this replication pass, from 1.
     private int scanNumber;
+    /// Records whether this replication pass has changed any file's content or metadata on the replica.
     private boolean isPatched;
 
-    /// The source's model of a file on the standby, as the file will be after the changes so far.
+    /// The sender's model of a file on the volume's remote replica, including the changes sent so far.
     private static final class StandbyFile {
+        /// The file type bits of the mode.
         private final int kind;
+        /// A path to this file on the remote replica; inside the staging directory once the file is staged.
         private String path;
+        /// The file's last known size on the remote replica.
         private long sizeBytes;
+        /// The checksum of the file's metadata on the remote replica.
         private Checksum attributes = Checksum.ZERO;
+        /// The checksum of the file's content on the remote replica.
         private Checksum content = Checksum.ZERO;
-        /// The number of the last scan that saw the matching source file; 0 while no source file is matched.
+        /// The number of the last volume scan that found this replicated file on the source node; 0 while no
+        /// source file is matched.
         private int lastSeenScan;
-        /// The source file's ctime if every later change will update the ctime; otherwise `Long.MIN_VALUE`.
+        /// The source file's ctime at the last scan, used to skip an unchanged file. `Long.MIN_VALUE` if the
+        /// file could change without a new ctime.
         private long trustedCtimeNanos = Long.MIN_VALUE;
-        /// The attributes that a patched file gets at the end of the round.
+        /// The metadata to set on a patched file at the end of the replication pass.
         private Optional<Attributes> pendingAttributes = Optional.empty();
 
         StandbyFile(int kind, String path) {
@@ -67,14 +88,18 @@ final class StandbyRoundScanner {
             this.path = path;
         }
 
+        /// Returns whether this is a regular file above 256 KiB, which is replicated block by block.
         boolean isLarge() {
             return kind == FileEntry.REGULAR && sizeBytes > BlockReader.CHUNK_BYTES;
         }
     }
 
-    /// A path that exists on the standby at the start of the round, with the file at that path.
+    /// A path that exists on the volume's remote replica at the start of a replication pass, with the file at that
+    /// path.
     private static final class StandbyPath {
+        /// The path relative to the volume's root.
         private final String path;
+        /// The file at this path on the volume's remote replica.
         private final StandbyFile copy;
         /// The number of the last scan that saw this path in the source volume.
         private int lastSeenScan;
@@ -100,7 +125,7 @@ final class StandbyRoundScanner {
         this.patches = new PatchSender(blocks);
     }
 
-    /// Reads the list of the standby's current files, as [Journal#begin] has written it.
+    /// Reads the list of the files on the volume's remote replica, which [Journal#begin] has written.
     void readStandbyListing(DataInputStream in) throws IOException {
         Map<Long, StandbyFile> filesByStandbyInode = new HashMap<>();
         while (in.readBoolean()) {
@@ -118,9 +143,11 @@ final class StandbyRoundScanner {
         }
     }
 
-    /// Walks the volume once, and writes the file contents that have changed since the previous scan.
+    /// Finds the files that have changed since the previous scan of the volume, and streams the contents to the
+    /// standby replica.
     ///
-    /// @param responses the stream from the standby, while the tasks run; empty for a paused volume or a snapshot
+    /// @param responses the stream from the replica's node, while the tasks run; empty for a paused volume or a
+    ///     snapshot
     Scan scan(VolumeTree tree, DataOutputStream out, Optional<DataInputStream> responses) throws IOException {
         scanNumber++;
         memory.recycle(scanBytes);
@@ -137,16 +164,28 @@ final class StandbyRoundScanner {
         return scan;
     }
 
-    /// A single walk through the source volume, which collects the directories and links that the standby needs.
+    /// A single walk through the source volume, which collects the directories and links that the remote replica
+    /// needs.
     final class Scan {
+        /// All directories that this scan has found in the source volume, by path.
         private final Map<String, Directory> directories = new LinkedHashMap<>();
+        /// The hard links to create on the remote replica, from the new path to the file.
         private final Map<String, StandbyFile> links = new LinkedHashMap<>();
+        /// The paths of the directories whose metadata must be set again on the remote replica.
         private final Set<String> changedDirectories = new HashSet<>();
+        /// The volume or snapshot being scanned.
         private final VolumeTree tree;
+        /// Receives the changes for the remote replica, over the network or through a buffer file.
         private final DataOutputStream out;
+        /// The stream of block checksums from the replica's node; empty while scanning a paused volume or a
+        /// snapshot.
         private final Optional<DataInputStream> responses;
+        /// The combined hash of all visited inode numbers and ctimes, for detecting changes between scans.
         private Checksum version = Checksum.ZERO;
+        /// Indicates that ctimes suffice to detect later changes to the scanned files. Becomes false if a file
+        /// changed so recently that another change might not update the ctime.
         private boolean areCtimesReliable = true;
+        /// The number of files and directories that this scan has visited.
         private long entries;
 
         private Scan(VolumeTree tree, DataOutputStream out, Optional<DataInputStream> responses) {
@@ -174,13 +213,13 @@ final class StandbyRoundScanner {
             }
         }
 
-        /// Returns whether the standby already equals the volume, so that the round has no changes.
+        /// Returns whether the remote replica already equals the volume, so that nothing needs replicating.
         boolean isUnchanged() {
             return !isPatched && links.isEmpty() && changedDirectories.isEmpty() && entries == names.size();
         }
 
-        /// Visits a file in a repeated scan, and opens the file only if the ctime has changed. An unchanged
-        /// file takes a single system call.
+        /// Checks a file for changes to replicate when the volume is scanned again. Opens the file only if the
+        /// ctime has changed, so an unchanged file costs a single system call.
         private void visitIfChanged(byte[] bytes, FileHandle.Inode inode) {
             try {
                 String path = internPath(bytes);
@@ -201,23 +240,24 @@ final class StandbyRoundScanner {
             }
         }
 
-        /// Decodes a path, and returns the existing string if the standby has that path, so that each path is
-        /// in memory once.
+        /// Decodes a path, and reuses the string from the remote replica's listing if present, to save memory.
         private String internPath(byte[] bytes) {
             String path = new String(bytes, ISO_8859_1);
             StandbyPath name = names.get(path);
             return name == null ? path : name.path;
         }
 
+        /// Counts the metadata that this volume scan keeps for a file against the daemon's memory limit. The
+        /// path's length counts only if the path is new.
         private void chargeMemory(String path, long entryBytes) throws IOException {
             long bytes = entryBytes + (names.containsKey(path) ? 0 : path.length());
             memory.take(bytes);
             scanBytes += bytes;
         }
 
-        /// Counts a source path in this scan and in the fingerprint.
+        /// Marks a source path as seen by this scan, and adds the inode to the volume's change fingerprint.
         ///
-        /// @return the standby's file at this path, if any
+        /// @return the remote replica's file at this path, if any
         /// @throws CopyRefusedException if the path is reserved for staging
         private Optional<StandbyFile> recordPath(String path, FileHandle.Inode inode) throws IOException {
             if (path.equals(Journal.STAGING_DIRECTORY)) {
@@ -234,6 +274,9 @@ final class StandbyRoundScanner {
             return Optional.of(name.copy);
         }
 
+        /// Compares a source entry with the remote replica, and sends a file's changes or records a directory.
+        ///
+        /// @param bytes the path relative to the volume
         private void visit(byte[] bytes, FileHandle file) throws IOException {
             String path = internPath(bytes);
             Optional<StandbyFile> present = recordPath(path, file.inode());
@@ -255,8 +298,8 @@ final class StandbyRoundScanner {
             }
         }
 
-        /// Records that a path must be linked to a file on the standby, unless the path already refers to that
-        /// file.
+        /// Records that a path must become a hard link to a file on the remote replica, unless the path
+        /// already refers to that file.
         private void planLink(String path, StandbyFile copy, Optional<StandbyFile> present) throws IOException {
             copy.lastSeenScan = scanNumber;
             if (!present.equals(Optional.of(copy))) {
@@ -265,8 +308,10 @@ final class StandbyRoundScanner {
             }
         }
 
-        /// Makes a file on the standby equal to a source file, by reusing, patching or creating the file. The
-        /// counterpart is a guess, but checksums decide, so a wrong guess only costs time.
+        /// Makes a file on the remote replica equal to a source file, by reusing, patching or creating the
+        /// file.
+        ///
+        /// The matching file is guessed and then verified by checksums, so a wrong guess only costs time.
         private StandbyFile syncFile(FileHandle file, Optional<StandbyFile> present) throws IOException {
             boolean isFileWatched = checksums.find(file).isPresent()
                     || (responses.isPresent() && FileSyncSource.armChangeDetection(file, fileSystem));
@@ -316,6 +361,8 @@ final class StandbyRoundScanner {
             }
         }
 
+        /// Sends the command to create an empty file in the remote replica's staging directory, and returns
+        /// the model of that file.
         private StandbyFile create(FileHandle file, Attributes attributes) throws IOException {
             memory.take(NAME_BYTES);
             var copy = new StandbyFile(attributes.kind(), nextStagingPath());
@@ -325,10 +372,11 @@ final class StandbyRoundScanner {
             return copy;
         }
 
-        /// Writes the changed blocks of a large file as a patch.
+        /// Sends only the changed blocks of a large file to the standby replica.
         ///
-        /// Reuses the block checksums from the file's last reading if their total matches the standby's copy.
-        /// Otherwise asks the standby for its checksums, or sends the whole file.
+        /// Finding the changes needs the block checksums of the replica's file. Uses the locally stored
+        /// checksums if the total matches the replica. Otherwise requests the checksums from the replica's
+        /// node, or sends the whole file.
         private StandbyFile patch(FileHandle file, Attributes attributes, Optional<StandbyFile> guess)
                 throws IOException {
             long size = attributes.sizeBytes();
@@ -358,6 +406,8 @@ final class StandbyRoundScanner {
             }
         }
 
+        /// Requests a file's block checksums from the replica's node, and stores the response in
+        /// `checksumFile`.
         private void fetchStandbyChecksums(StandbyFile copy, OpenFile checksumFile, long size) throws IOException {
             Change.SUMS.write(out, copy.path);
             out.writeLong(size);
@@ -368,8 +418,8 @@ final class StandbyRoundScanner {
             }
         }
 
-        /// Ends the round by sending the deletions, directories, links and attributes from this scan, which
-        /// must be the last. Reads nothing from the volume.
+        /// Completes a replication pass by sending the deletions, new directories, links and file attributes
+        /// that this scan found. Call this method only on the pass's last scan. Reads nothing from the volume.
         ///
         /// @return the state of the volume's root directory
         StandbyCopy.RootDirectory conclude(DataOutputStream to) throws IOException {
@@ -406,6 +456,8 @@ final class StandbyRoundScanner {
                     Objects.requireNonNull(directories.get("")).attributes().modifiedNanos(), entries > 1);
         }
 
+        /// Sends the creation, linking or deletion of a path, and marks the parent directory's metadata for an
+        /// update.
         private void changeName(Change change, String path, DataOutputStream to) throws IOException {
             change.write(to, path);
             Directory parent = directories.get(VolumeTree.parent(path));
@@ -415,16 +467,18 @@ final class StandbyRoundScanner {
         }
     }
 
+    /// Returns whether the file is on btrfs, with copy-on-write disabled.
     private boolean isNoCow(FileHandle file) throws IOException {
         return fileSystem == OpenFile.FileSystem.BTRFS && VolumeTree.isNoCow(file);
     }
 
+    /// Returns a new unique path in the remote replica's staging directory.
     private String nextStagingPath() {
         stagedCount++;
         return Journal.STAGING_DIRECTORY + "/" + stagedCount;
     }
 
-    /// Gives a standby's file a hard link in the staging directory, unless the file is there already.
+    /// Makes the remote replica hard-link a file into the staging directory, unless the file is there already.
     private void stage(StandbyFile copy, DataOutputStream out) throws IOException {
         if (!VolumeTree.parent(copy.path).equals(Journal.STAGING_DIRECTORY)) {
             String path = nextStagingPath();
@@ -434,6 +488,8 @@ final class StandbyRoundScanner {
         }
     }
 
+    /// Sends the command that makes the remote replica verify a file's content checksum and set the file's
+    /// metadata.
     private static void writeFinish(String path, Attributes attributes, Checksum content, DataOutputStream out)
             throws IOException {
         Change.FINISH.write(out, path);

@@ -38,44 +38,68 @@ import java.util.concurrent.locks.ReentrantLock;
 /// A frame consists of a type, a length and that many bytes. Heartbeats distinguish a peer that works silently
 /// from a dead peer.
 final class TransferConnection {
+    /// The default time for which the peer may send nothing, not even a heartbeat.
     static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /// The maximum payload of a frame.
     static final int FRAME_BYTES = 65536;
 
     private static final System.Logger LOG = System.getLogger(TransferConnection.class.getName());
+    /// The time to wait for the peer's final frame after this side has finished.
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    /// The type code of a frame with payload bytes.
     private static final int DATA_FRAME = 0;
+    /// The type code of an empty frame that shows that the sender is alive.
     private static final int HEARTBEAT_FRAME = 1;
+    /// The type code of the final frame after the sender has finished successfully.
     private static final int DONE_FRAME = 2;
+    /// The type code of the final frame with the message of a retryable failure.
     private static final int FAILED_FRAME = 3;
+    /// The type code of the final frame with the message of a failure that a retry cannot fix.
     private static final int REFUSED_FRAME = 4;
+    /// The length to which an error message for the peer is truncated.
     private static final int ERROR_MESSAGE_BYTES_MAX = 2000;
-    /// The memory that each side reserves at least: for the frames being read, written and queued, for
-    /// [BlockReader#streamBuffer], and for the names of a directory walk.
+    /// The minimum memory that each side of a volume copy reserves. Covers the frame buffers,
+    /// [BlockReader#streamBuffer] and the names of a directory walk.
     private static final int BUFFER_BYTES = 6 * FRAME_BYTES + BlockReader.CHUNK_BYTES;
 
+    /// The capacity of the receive queue when the daemon is short of memory.
     private static final int QUEUED_FRAMES_MIN = 2;
+    /// The capacity of the receive queue when memory allows reading ahead.
     private static final int QUEUED_FRAMES_MAX = 16;
 
+    /// The payload from the peer, without frame headers and heartbeats.
     final DataInputStream in = new DataInputStream(new FrameInputStream());
+    /// The buffered payload stream to the peer, which is sent as data frames.
     final DataOutputStream out =
             new DataOutputStream(new BufferedOutputStream(new FrameOutputStream(), FRAME_BYTES - 5));
 
+    /// The raw socket or pipe stream from which frames are read.
     private final DataInputStream source;
+    /// The raw socket or pipe stream to which frames are written.
     private final OutputStream sink;
+    /// Closes the underlying socket or pipes, to abort the transfer.
     private final Closeable connection;
+    /// The time for which the peer may send nothing. Heartbeats are sent at a tenth of this time.
     private final Duration timeout;
+    /// The memory account to which this transfer's buffers are charged.
     private final MemoryOwner owner = MemoryOwner.current();
+    /// Keeps data frames and heartbeats from interleaving.
     private final ReentrantLock writeLock = new ReentrantLock();
+    /// The total payload bytes sent to the peer.
     private final AtomicLong sentBytes = new AtomicLong();
+    /// Opens when this side's protocol handler has returned or thrown.
     private final CountDownLatch workEnded = new CountDownLatch(1);
+    /// Completes with the error when the connection breaks, or the peer reports a failure.
     private final CompletableFuture<IOException> connectionFailure = new CompletableFuture<>();
+    /// The payloads of received frames that are not read yet. An empty array marks the end of the stream.
     private BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(QUEUED_FRAMES_MIN);
+    /// Records that sending a heartbeat has failed, so that the connection counts as dead.
     private volatile boolean hasHeartbeatFailed;
 
     /// The logic of the source or the target that runs over a transfer connection.
     interface ProtocolHandler {
-        /// Exchanges this side's messages until the pass or round is complete. An exception is forwarded to
-        /// the peer.
+        /// Runs this side's half of a volume copy or replication pass to completion. An exception is forwarded
+        /// to the peer.
         void run() throws IOException, InterruptedException;
     }
 
@@ -100,6 +124,7 @@ final class TransferConnection {
         return new TransferConnection(socket.getInputStream(), socket.getOutputStream(), reset, timeout);
     }
 
+    /// Creates a transfer connection on in-process pipes, for copying a volume within this node.
     static TransferConnection over(Pipe.SourceChannel source, Pipe.SinkChannel sink) {
         Closeable both = () -> {
             source.close();
@@ -126,6 +151,8 @@ final class TransferConnection {
         }
     }
 
+    /// Runs the protocol handler alongside a frame reader thread and a heartbeat thread, and rethrows the
+    /// handler's failure.
     private void runOnThreads(ProtocolHandler work) throws IOException, InterruptedException {
         var failure = new CompletableFuture<Throwable>();
         Thread worker = Thread.ofPlatform()
@@ -156,6 +183,8 @@ final class TransferConnection {
         }
     }
 
+    /// Runs the protocol handler, and stores any exception in `failure`. A connection error takes precedence over
+    /// the resulting I/O error.
     private void runCapturingFailure(ProtocolHandler work, CompletableFuture<Throwable> failure) {
         try {
             work.run();
@@ -189,6 +218,8 @@ final class TransferConnection {
         }
     }
 
+    /// Queues the peer's data frames until the final frame. After a failure, closes the connection and interrupts
+    /// `worker`.
     private void readFrames(Thread worker) {
         try {
             for (int kind = DATA_FRAME; kind != DONE_FRAME; ) {
@@ -210,6 +241,8 @@ final class TransferConnection {
         }
     }
 
+    /// Queues a received payload for the protocol handler, and blocks while the queue is full. Drops the payload
+    /// once the handler has ended.
     private void deliver(byte[] bytes) throws IOException, InterruptedException {
         // After the handler has ended, further data is dropped, so that the peer is not blocked and reads this
         // side's result.
@@ -222,6 +255,8 @@ final class TransferConnection {
         }
     }
 
+    /// Converts a socket failure to an exception with a message for the user. Errors reported by the peer pass
+    /// unchanged.
     private IOException toConnectionError(Exception thrown) {
         return switch (thrown) {
             case CopyRefusedException refused -> refused;
@@ -242,6 +277,7 @@ final class TransferConnection {
         }
     }
 
+    /// Closes the underlying socket or pipes, and only logs a failure.
     private void disconnect() {
         try {
             connection.close();
@@ -250,6 +286,7 @@ final class TransferConnection {
         }
     }
 
+    /// Writes and flushes one frame with the type code `kind` and the given payload. Thread-safe.
     private void sendFrame(int kind, byte[] bytes, int start, int length) throws IOException {
         ByteBuffer frame = ByteBuffer.allocate(5 + length);
         frame.put((byte) kind).putInt(length).put(bytes, start, length);
@@ -260,6 +297,7 @@ final class TransferConnection {
         }
     }
 
+    /// Returns the total payload bytes sent to the peer.
     long sentBytes() {
         return sentBytes.get();
     }
@@ -273,6 +311,7 @@ final class TransferConnection {
         return bytes;
     }
 
+    /// Reads an untrusted 32-bit length, and throws if the length is negative or exceeds `limit`.
     static int readLength(DataInputStream in, int limit) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > limit) {
@@ -281,6 +320,7 @@ final class TransferConnection {
         return length;
     }
 
+    /// Writes a byte array with a 32-bit length prefix.
     static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
         out.writeInt(bytes.length);
         out.write(bytes);
@@ -312,6 +352,7 @@ final class TransferConnection {
 
     /// Reads the payload of the queued data frames as a continuous stream.
     private final class FrameInputStream extends InputStream {
+        /// The unread rest of the current data frame's payload.
         private ByteBuffer currentFrame = ByteBuffer.allocate(0);
 
         @Override
@@ -326,6 +367,8 @@ final class TransferConnection {
             return count;
         }
 
+        /// Returns a buffer with unread payload, blocking for the next frame if needed. Throws if the peer has
+        /// finished.
         private ByteBuffer awaitData() throws IOException {
             try {
                 currentFrame = currentFrame.hasRemaining() ? currentFrame : ByteBuffer.wrap(received.take());

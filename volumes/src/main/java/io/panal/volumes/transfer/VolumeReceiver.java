@@ -19,14 +19,22 @@ import java.util.function.Supplier;
 
 /// Runs the target side of a copy pass, by executing the requests of a [VolumeSender] inside a staging directory.
 public final class VolumeReceiver {
+    /// The directories into which a volume is being copied, to reject a second concurrent copy.
     private static final Set<Path> ACTIVE_STAGING_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
+    /// The copy pass: the first, while the service runs, or the last, while nothing writes.
     private final Pass pass;
+    /// The connection to the source of the volume copy.
     private final TransferConnection wire;
+    /// The directory that receives the volume's copy as `_data`.
     private final Path staging;
+    /// The temporary directory for checksums and rsync's sandbox, deleted after the last copy pass.
     private final Path workDirectory;
+    /// Defines how much disk space the copy must leave free.
     private final DiskSpacePolicy space;
+    /// Counts the copied bytes for progress reports.
     private final ProgressTracker progressTracker;
+    /// The copy's files, without the directories that are skipped as unchanged.
     private VolumeTree tree;
 
     private VolumeReceiver(Pass pass, TransferConnection wire, Path staging, Progress progress, DiskSpacePolicy space) {
@@ -53,18 +61,21 @@ public final class VolumeReceiver {
         receive(pass, TransferConnection.over(from, TransferConnection.TIMEOUT), staging, progress);
     }
 
+    /// Receives one copy pass of a moving volume into `_data` in `staging`.
     static void receive(Pass pass, TransferConnection wire, Path staging, Progress progress)
             throws IOException, InterruptedException {
         receive(pass, wire, staging, progress, DiskSpacePolicy.OF_TARGET);
     }
 
-    /// Receives a copy pass on the volume's own node, and leaves enough disk space for the containers that use the
-    /// volume.
+    /// Runs the receiving side of a volume copy whose source is on this same node. Leaves enough disk space for
+    /// the containers that use the volume.
     static void receiveLocally(Pass pass, TransferConnection wire, Path staging)
             throws IOException, InterruptedException {
         receive(pass, wire, staging, (_, _) -> {}, DiskSpacePolicy.OF_SOURCE);
     }
 
+    /// Receives one copy pass of a volume into `_data` in `staging`, and leaves the disk space free that `space`
+    /// requires.
     private static void receive(
             Pass pass, TransferConnection wire, Path staging, Progress progress, DiskSpacePolicy space)
             throws IOException, InterruptedException {
@@ -83,12 +94,15 @@ public final class VolumeReceiver {
         });
     }
 
-    /// Receives the initial copy for a standby as a first pass. Must be called inside [TransferConnection#run].
+    /// Receives the initial bulk copy for a volume's new standby replica, as a first pass. Must be called inside
+    /// [TransferConnection#run].
     static void seed(TransferConnection wire, Path staging, BlockReader blocks)
             throws IOException, InterruptedException {
         new VolumeReceiver(Pass.FIRST, wire, staging, (_, _) -> {}, DiskSpacePolicy.OF_STANDBY).serve(blocks);
     }
 
+    /// Performs the handshake, opens the stored checksums, and executes the source node's commands for one copy
+    /// pass.
     private void serve(BlockReader blocks) throws IOException, InterruptedException {
         handshake();
         try (ChecksumStore checksums = ChecksumStore.open(workDirectory.resolve("sums"), blocks);
@@ -97,6 +111,7 @@ public final class VolumeReceiver {
         }
     }
 
+    /// Executes the source node's copy commands until `FINISH`.
     private void serve(BlockReader blocks, ChecksumStore checksums, ListBudget budget)
             throws IOException, InterruptedException {
         Supplier<FileSyncTarget> fresh =
@@ -123,6 +138,7 @@ public final class VolumeReceiver {
         }
     }
 
+    /// Checks that both nodes agree on the protocol version and the copy pass, and that rsync is installed.
     private void handshake() throws IOException {
         if (wire.in.readInt() != Request.PROTOCOL_VERSION) {
             throw new CopyRefusedException("the two nodes copy volumes in different ways: upgrade Panal on the older");
@@ -137,6 +153,7 @@ public final class VolumeReceiver {
         wire.out.flush();
     }
 
+    /// Saves the checksums of the copy's directories, so that the final pass can skip unchanged directories.
     private void recordStableDirectories(ChecksumStore checksums) throws IOException {
         var bytes = new ByteArrayOutputStream();
         StableDirectories.scan(
@@ -147,6 +164,8 @@ public final class VolumeReceiver {
         wire.out.writeBoolean(true);
     }
 
+    /// Agrees with the source node on the directories that need no further copying, because they are unchanged and
+    /// equal on both nodes.
     private void negotiateSkippedDirectories() throws IOException {
         Optional<byte[]> noted = wire.in.readBoolean() ? stableDirectoriesFile().load() : Optional.empty();
         StableDirectories settled = noted.isEmpty()
@@ -158,16 +177,20 @@ public final class VolumeReceiver {
         tree = new VolumeTree(tree.top(), settled.findEqualDirectories(StableDirectories.read(wire.in)));
     }
 
+    /// Returns the file that keeps the directory checksums between the first and the last copy pass.
     private DurableFile stableDirectoriesFile() {
         return new DurableFile(workDirectory.resolve("settled"));
     }
 
+    /// Syncs the copy to disk, and sends an acknowledgement to the source node.
     private void flush() throws IOException {
         sync();
 
         wire.out.writeBoolean(true);
     }
 
+    /// Ends and acknowledges a copy pass. The first pass saves the checksums; the last pass deletes temporary
+    /// files and syncs the disk.
     private void finish(ChecksumStore checksums) throws IOException {
         switch (pass) {
             // Each round has ended with a flush.
@@ -181,6 +204,7 @@ public final class VolumeReceiver {
         wire.out.writeBoolean(true);
     }
 
+    /// Flushes the file system that holds the volume's copy to disk.
     private void sync() throws IOException {
         try (OpenFile open = OpenFile.directory(staging)) {
             open.syncFileSystem();

@@ -23,13 +23,20 @@ import java.util.concurrent.locks.ReentrantLock;
 /// have exited.
 public final class VolumeSender implements Closeable {
     private static final System.Logger LOG = System.getLogger(VolumeSender.class.getName());
+    /// The maximum number of catch-up iterations while the service still writes to the volume.
     private static final int FIRST_PASS_ITERATIONS_MAX = 6;
 
+    /// The file checksums that stay valid between copy passes, so that unchanged files are not read again.
     private final ChecksumCache stableChecksums = new ChecksumCache();
+    /// Allows only one copy pass at a time, and makes [#close] wait for the pass.
     private final ReentrantLock passLock = new ReentrantLock();
+    /// The files of the volume to copy.
     private final VolumeTree tree;
+    /// The temporary directory for rsync's sandbox, which [#close] deletes.
     private final Path scratch;
+    /// The optional action that makes the applications write buffered data near the end of the first copy pass.
     private final Optional<Flush> flush;
+    /// The directories that did not change during the first copy pass, which the last pass may skip.
     private StableDirectories stableDirectories = StableDirectories.NONE;
 
     /// Makes the applications on a volume write out the data that they would otherwise write at shutdown.
@@ -64,8 +71,8 @@ public final class VolumeSender implements Closeable {
         send(pass, TransferConnection.over(to, TransferConnection.TIMEOUT));
     }
 
-    /// Runs a copy pass into `_data` in a staging directory on this host, and leaves
-    /// [DiskSpacePolicy#reserveForServices] bytes of the disk free.
+    /// Copies the volume on this host, into the subdirectory `_data` of a staging directory. Each call runs one
+    /// pass of the copy, and leaves [DiskSpacePolicy#reserveForServices] bytes of the disk free.
     public void copyTo(Pass pass, Path staging) throws IOException, InterruptedException {
         Pipe toReceiver = Pipe.open();
         Pipe toSender = Pipe.open();
@@ -88,6 +95,8 @@ public final class VolumeSender implements Closeable {
         }
     }
 
+    /// Sends the volume's files over the connection, as one of the successive passes of a move or copy. Waits for
+    /// any running pass to end first.
     void send(Pass pass, TransferConnection wire) throws IOException, InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(passLock)) {
             Stopwatch watch = Stopwatch.start();
@@ -99,7 +108,8 @@ public final class VolumeSender implements Closeable {
         }
     }
 
-    /// Sends the initial copy for a standby as a first pass. Must be called inside [TransferConnection#run].
+    /// Sends the initial bulk copy for a volume's new standby replica, as a first pass. Must be called inside
+    /// [TransferConnection#run].
     static void seed(TransferConnection wire, Path data, Path scratch) throws IOException, InterruptedException {
         var sender = new VolumeSender(data, scratch);
         try {
@@ -176,6 +186,7 @@ public final class VolumeSender implements Closeable {
         }
     }
 
+    /// Returns whether the target node's copy has the same tree checksum as the volume.
     private static boolean verifyCopy(TransferConnection wire, FileSyncSource files) throws IOException {
         Request.VERIFY.write(wire);
         wire.out.writeBoolean(true);
@@ -183,13 +194,14 @@ public final class VolumeSender implements Closeable {
         return files.treeChecksum().equals(Checksum.read(wire.in));
     }
 
+    /// Sends a copy command to the target node, and blocks until the command has been executed.
     private static void sendAndAwaitAck(Request request, TransferConnection wire) throws IOException {
         request.write(wire);
         wire.out.flush();
         wire.in.readBoolean();
     }
 
-    /// Waits for a running pass, and deletes the scratch directory.
+    /// Waits until a running copy pass of the volume has ended, and deletes the transfer's temporary files.
     @Override
     public void close() throws IOException {
         try (var _ = HeldLock.lock(passLock)) {

@@ -25,6 +25,7 @@ record VolumeTree(Path top, Set<String> skipped) {
     /// The estimated heap memory for tracking a file with several hard links.
     static final int INODE_ENTRY_BYTES = 112;
 
+    /// The maximum directory nesting of a volume that can be copied.
     private static final int DEPTH_MAX = 128;
 
     VolumeTree(Path top) {
@@ -54,10 +55,10 @@ record VolumeTree(Path top, Set<String> skipped) {
         return walk(visitor, Optional.empty());
     }
 
-    /// Visits the tree, optionally with a cheaper callback for entries other than directories, and returns the
-    /// bytes on disk.
+    /// Visits all files of the volume, and returns the disk usage in bytes.
     ///
-    /// @param files the callback as in [FileTrees#walkUnordered], whose entries are neither validated nor counted
+    /// @param files an optional, cheaper callback for entries other than directories, as in
+    ///     [FileTrees#walkUnordered]; these entries are neither validated nor counted
     long walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files) throws IOException {
         long[] device = {0};
         long[] bytes = {0};
@@ -93,6 +94,7 @@ record VolumeTree(Path top, Set<String> skipped) {
         return bytes[0];
     }
 
+    /// Returns the number of slashes in a relative path.
     private static long depth(byte[] path) {
         return new String(path, ISO_8859_1)
                 .chars()
@@ -108,6 +110,9 @@ record VolumeTree(Path top, Set<String> skipped) {
         }
     }
 
+    /// Returns the checksum of all paths, metadata, contents and hard links in the tree.
+    ///
+    /// @param budget the memory limit for tracking hard links
     private Checksum checksum(ContentHasher contents, ListBudget budget) throws IOException {
         record HardLinks(int count, Checksum checksum) {}
         Map<Long, HardLinks> linked = new HashMap<>();
@@ -151,10 +156,12 @@ record VolumeTree(Path top, Set<String> skipped) {
         }
     }
 
+    /// Opens a volume-relative path without following symlinks, and throws if the path is missing.
     FileHandle require(String path) throws IOException {
         return find(path).orElseThrow(() -> new IOException("the copy has no " + FileEntry.formatPath(path)));
     }
 
+    /// Creates an empty file or directory at a volume-relative path, without following symlinks.
     void create(String path, boolean isDirectory) throws IOException {
         try (FileHandle parent = require(parent(path));
                 OpenFile open = OpenFile.openForReading(parent)) {
@@ -182,26 +189,31 @@ record VolumeTree(Path top, Set<String> skipped) {
         }
     }
 
+    /// Creates a hard link to `file` at a volume-relative path.
     void link(String path, FileHandle file) throws IOException {
         try (FileHandle parent = require(parent(path))) {
             parent.createHardLink(name(path).getBytes(ISO_8859_1), file);
         }
     }
 
+    /// Deletes a volume-relative path recursively, without following symlinks.
     void delete(String path) throws IOException {
         try (FileHandle parent = require(parent(path))) {
             FileTrees.delete((parent.path() + "/" + name(path)).getBytes(ISO_8859_1));
         }
     }
 
+    /// Returns the parent of a relative path, or an empty string for a top-level entry.
     static String parent(String path) {
         return path.substring(0, Math.max(0, path.lastIndexOf('/')));
     }
 
+    /// Returns the last segment of a path.
     private static String name(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
+    /// Returns the type of the volume's file system, such as ext4 or btrfs.
     OpenFile.FileSystem fileSystem() throws IOException {
         try (OpenFile open = OpenFile.directory(top)) {
             return open.fileSystem();

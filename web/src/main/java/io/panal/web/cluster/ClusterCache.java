@@ -16,14 +16,21 @@ import tools.jackson.databind.node.ObjectNode;
 /// Caches a manager's lists of nodes, services, tasks and networks, and converts the lists to the dashboard's
 /// [Picture]. Only changed services are converted again.
 final class ClusterCache {
-    /// Limits the crashes that are counted for a slot. A higher count is displayed as "at least".
+    /// Limits the crashes that the dashboard counts for one replica of a service. A higher count is displayed as
+    /// "at least".
     private static final int CRASHES_PER_SLOT_MAX = 100;
 
+    /// The Engine API's service objects, by ID.
     private final Map<String, JsonObject> services = new LinkedHashMap<>();
+    /// The known tasks, by service ID.
     private final Map<String, List<ListedTask>> tasks = new HashMap<>();
+    /// The cached dashboard JSON of each service, by service ID. A change removes the entry.
     private final Map<String, RenderedService> renderedServices = new HashMap<>();
+    /// The dashboard JSON of each node, by ID.
     private Map<String, ObjectNode> nodes = Map.of();
+    /// The dashboard JSON of each network, by ID.
     private Map<String, ObjectNode> networks = Map.of();
+    /// The nodes that are down, whose tasks are in an unknown state.
     private DownNodes down = DownNodes.NONE;
 
     /// The dashboard's cached JSON for a service.
@@ -62,6 +69,8 @@ final class ClusterCache {
         return Set.of();
     }
 
+    /// Merges a full or partial node list into the cache. Invalidates the rendered services if the set of down
+    /// nodes has changed.
     private void acceptNodes(ListQuery question, List<JsonObject> response) {
         Map<String, ObjectNode> next = new LinkedHashMap<>(question instanceof ListQuery.All ? Map.of() : nodes);
         next.putAll(PictureJson.nodes(response));
@@ -73,6 +82,7 @@ final class ClusterCache {
         }
     }
 
+    /// Replaces the cached tasks of the queried services with the response.
     private void acceptTasks(ListQuery question, List<JsonObject> response) {
         Map<String, List<ListedTask>> listed =
                 response.stream().map(ListedTask::of).collect(Collectors.groupingBy(ListedTask::service));
@@ -87,8 +97,9 @@ final class ClusterCache {
         }
     }
 
-    /// Returns a service's listed tasks, plus the cached crashed tasks that the manager has deleted since. Docker
-    /// does not count the crashes of a loop, and keeps only the last few tasks.
+    /// Adds the crashed tasks that the manager has already deleted back to a service's task list, from the cache.
+    /// The dashboard needs these tasks to count crashes, because Docker has no crash counter and keeps only the
+    /// last few tasks.
     private List<ListedTask> withForgottenCrashes(String service, List<ListedTask> listed) {
         Set<String> ids = listed.stream().map(ListedTask::id).collect(Collectors.toSet());
         Stream<ListedTask> forgotten = tasks.getOrDefault(service, List.of()).stream()
@@ -104,6 +115,7 @@ final class ClusterCache {
         return Stream.concat(listed.stream(), kept).toList();
     }
 
+    /// Merges a service list into the cache, drops removed services, and returns the IDs of the new services.
     private Set<String> acceptServices(ListQuery question, List<JsonObject> response) {
         Set<String> gone = servicesCoveredBy(question, services.keySet());
         Set<String> added = new HashSet<>();
@@ -121,7 +133,7 @@ final class ClusterCache {
         return added;
     }
 
-    /// Returns the IDs of the services for which the response to a query is complete.
+    /// Returns the service IDs in a query's filter, or `all` for an unfiltered query.
     private static Set<String> servicesCoveredBy(ListQuery question, Set<String> all) {
         return new HashSet<>(question instanceof ListQuery.OfServices some ? some.services() : all);
     }
@@ -148,6 +160,7 @@ final class ClusterCache {
         return new ClusterObservation(new Picture(parts, Optional.empty()), failures);
     }
 
+    /// Converts a service and the service's tasks to the dashboard's JSON.
     private RenderedService render(JsonObject service, List<ListedTask> serviceTasks, Instant now) {
         Map<String, ObjectNode> failures = new LinkedHashMap<>();
         serviceTasks.stream()

@@ -7,6 +7,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param failures the failed and rejected tasks, by id; most are already replaced and absent from `picture`
 record ClusterObservation(Picture picture, Map<String, ObjectNode> failures) {
+    /// The empty dashboard state before the cluster has been read.
     static final ClusterObservation NONE = new ClusterObservation(Picture.NONE, Map.of());
 
     /// Returns a copy that marks the cluster as unreachable.

@@ -21,23 +21,36 @@ import org.jspecify.annotations.Nullable;
 /// response arrives first. So a slow manager still updates the dashboard, and a frozen manager is abandoned within
 /// seconds.
 final class ClusterReader {
-    /// The wait after which a response counts as late, in addition to twice the latency of the last response.
+    /// The wait for a manager's response after which other managers are probed. Twice the last response time is
+    /// added to the wait.
     private static final Duration LATE_AFTER = Duration.ofSeconds(2);
 
+    /// The base timeout after which the dashboard shows a cluster that does not respond as unreachable. Twice the
+    /// last response time is added.
     private static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(8);
+    /// The minimum time between two overlapping searches for a responding manager.
     private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(3);
+    /// The delay before searching for a manager again after a quick failure.
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     /// The interval at which the event stream is reopened, because a stream that a firewall has dropped looks like
     /// a quiet cluster.
     private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(2);
 
+    /// Finds a manager that responds.
     private final ManagerSelector managers;
+    /// Passes the results of background requests back to this reader's thread.
     private final Consumer<Report> reports;
+    /// The connections and the cache for the current manager; null while disconnected.
     private @Nullable ManagerSession session;
+    /// The monotonic time at which the current search for a manager began, if any.
     private Optional<Duration> searchingSince = Optional.empty();
+    /// The monotonic time from which another search for a manager may start.
     private Duration nextSearch;
+    /// The reason why the cluster cannot be read; empty while a manager responds.
     private Optional<String> readError = Optional.empty();
+    /// The monotonic time up to which the cache contains all changes; empty before the first complete read.
     private Optional<Duration> upToDateAt = Optional.empty();
+    /// The most recently measured response time of the manager.
     private Duration latency = Duration.ZERO;
 
     /// A result that a background thread delivers to the [ClusterReader].
@@ -58,10 +71,15 @@ final class ClusterReader {
 
     /// The connections, the request schedule and the cache that last while the reader uses the same manager.
     private static final class ManagerSession {
+        /// The HTTP connections to the manager, for events and list queries.
         final ManagerConnection connection;
+        /// Decides when each list is fetched again from the manager.
         final RefreshSchedule plan = new RefreshSchedule();
+        /// The nodes, services, tasks and networks read from this manager.
         final ClusterCache cache = new ClusterCache();
+        /// The monotonic time at which the manager's event stream was last requested.
         Duration listenedAt;
+        /// Records whether the manager's event stream has opened.
         boolean isListening;
 
         ManagerSession(ManagerConnection connection, Duration now) {
@@ -113,6 +131,7 @@ final class ClusterReader {
         return current.plan.nextRequestTime(now, isWatched);
     }
 
+    /// Returns the monotonic start time of the oldest pending request or manager search, if any.
     private Optional<Duration> waitingSince() {
         ManagerSession current = session;
         if (current == null) {
@@ -121,13 +140,15 @@ final class ClusterReader {
         return current.isListening ? current.plan.waitingSince() : Optional.of(current.listenedAt);
     }
 
-    /// Returns whether the oldest pending request is older than `time` plus twice the last latency.
+    /// Returns whether the manager's response to the oldest pending request is overdue by more than `time`. A
+    /// response is expected within twice the last measured latency.
     private boolean hasWaited(Duration time, Duration now) {
         return waitingSince()
                 .filter(since -> since.plus(time).plus(latency.multipliedBy(2)).compareTo(now) < 0)
                 .isPresent();
     }
 
+    /// Searches for a responding manager on a background thread, which delivers the result as a [Report].
     private void startManagerSearch(Duration now) {
         boolean isInDoubt = session != null || readError.isPresent();
         searchingSince = Optional.of(searchingSince.orElse(now));
@@ -141,6 +162,7 @@ final class ClusterReader {
         });
     }
 
+    /// Handles a background result: a message from the current manager, or the outcome of a manager search.
     void accept(Report report, Duration now) {
         ManagerSession current = session;
         switch (report) {
@@ -170,11 +192,14 @@ final class ClusterReader {
         }
     }
 
-    /// Returns whether no response has arrived since a search for a manager began.
+    /// Returns whether the dashboard still needs to find another manager, because no response has arrived since
+    /// the search began.
     private boolean isSearchStillNeeded(Duration began) {
         return waitingSince().filter(since -> since.compareTo(began) <= 0).isPresent();
     }
 
+    /// Updates the cache and the refresh schedule for a manager's event or response, or disconnects after a
+    /// failure.
     private void accept(ManagerSession current, Notification notification, Duration now) {
         switch (notification) {
             case Notification.Listening(boolean isPanal) -> {
@@ -208,6 +233,7 @@ final class ClusterReader {
         }
     }
 
+    /// Merges a list response into the cache, and updates the freshness and latency figures.
     private void accept(ManagerSession current, ListQuery question, List<JsonObject> response, Duration now) {
         boolean isFirst = !current.plan.isComplete();
         current.plan.onResponse(question, now);
@@ -224,6 +250,7 @@ final class ClusterReader {
         }
     }
 
+    /// Marks the cluster as unreachable, with the failure's message as the reason.
     private void fail(IOException failure) {
         readError = Optional.of(Objects.requireNonNullElse(failure.getMessage(), ""));
     }

@@ -19,24 +19,34 @@ import tools.jackson.databind.node.ObjectNode;
 /// Without viewers, the watch polls less often, so that the next viewer still gets the recent history. After ten
 /// minutes without viewers, polling stops.
 public final class ClusterWatch implements AutoCloseable {
-    /// The longest interval between the messages that give viewers the age of the displayed state.
+    /// The longest time between two `fresh` messages, which show browsers how old the displayed cluster state is.
     private static final Duration TICK = Duration.ofSeconds(1);
 
+    /// Finds a responding manager of the watched cluster.
     private final ManagerSelector managers;
+    /// The subscriptions, read results and other messages that await the watch's thread.
     private final BlockingQueue<Message> mailbox = new LinkedBlockingQueue<>();
 
     // Only the watch's own thread uses these fields.
+    /// The callbacks that send updates to each connected browser, by subscription key.
     private final Map<Object, Consumer<ObjectNode>> viewers = new LinkedHashMap<>();
+    /// The recent changes and events, which each new viewer receives.
     private final History history = new History();
+    /// Keeps the cached cluster state up to date through the Engine API.
     private final ClusterReader reader;
+    /// The cluster state last published to viewers, as the base for the next diff.
     private ClusterObservation last = ClusterObservation.NONE;
+    /// The monotonic time at which a viewer last unsubscribed. Without viewers, polling stops ten minutes later.
     private Duration lastViewerLeftAt = now().minus(History.RETENTION);
+    /// Ends the loop of the watch's thread when set.
     private boolean isClosed;
+    /// The monotonic time of the next periodic message that tells the dashboard's browsers how old their data is.
     private Duration nextTick = now();
 
-    /// A message in the mailbox of the watch's thread.
+    /// An input for the thread that watches the cluster for the dashboard, such as a viewer's subscription or a
+    /// background thread's result.
     private sealed interface Message {
-        /// Subscribes a viewer.
+        /// Subscribes a dashboard's browser to cluster updates.
         ///
         /// @param key the identity of the subscription
         record Joined(Object key, Consumer<ObjectNode> viewer) implements Message {}
@@ -90,10 +100,12 @@ public final class ClusterWatch implements AutoCloseable {
         mailbox.add(new Message.Closed());
     }
 
+    /// Returns the monotonic clock's reading.
     private static Duration now() {
         return Duration.ofNanos(System.nanoTime());
     }
 
+    /// Polls the cluster and handles queued messages until closed. Disconnects after a long time without viewers.
     private void run() {
         try {
             while (!isClosed) {
@@ -112,14 +124,18 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
+    /// Returns whether any browser is subscribed to this cluster.
     private boolean isWatched() {
         return !viewers.isEmpty();
     }
 
+    /// Returns whether the cluster has a viewer, or had a viewer within the last ten minutes.
     private boolean shouldPoll() {
         return isWatched() || now().minus(lastViewerLeftAt).compareTo(History.RETENTION) < 0;
     }
 
+    /// Runs one loop iteration: sends due requests, waits for queued messages, and publishes changes to the
+    /// viewers.
     private void step() throws InterruptedException {
         Duration until = reader.step(now(), isWatched())
                 .filter(next -> next.compareTo(nextTick) < 0)
@@ -140,12 +156,15 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
+    /// Returns whether a message carries the result of a request to a manager, and so may change the displayed
+    /// state.
     private static boolean isResponse(Message message) {
         return message instanceof Message.Reported(ClusterReader.Report report)
                 && !(report instanceof ClusterReader.Report.FromConnection from
                         && from.notification() instanceof ManagerConnection.Notification.Changed);
     }
 
+    /// Handles a queued subscription change, read result, timeline event or close request.
     private void accept(Message message) {
         switch (message) {
             case Message.Joined(Object key, Consumer<ObjectNode> viewer) -> {
@@ -164,6 +183,8 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
+    /// Builds the browser message `fresh`, with the displayed state's age and the manager's latency in
+    /// milliseconds.
     private ObjectNode freshnessMessage() {
         Duration now = now();
         ObjectNode fresh = JsonNodeFactory.instance.objectNode().putNull("age");
@@ -171,6 +192,7 @@ public final class ClusterWatch implements AutoCloseable {
         return message("fresh", fresh.put("took", reader.latency().toMillis()).put("clock", now.toMillis()));
     }
 
+    /// Sends all viewers the differences from the previous cluster state, with the resulting timeline events.
     private void publish(ClusterObservation snapshot) {
         if (snapshot.equals(last)) {
             return;
@@ -193,21 +215,25 @@ public final class ClusterWatch implements AutoCloseable {
         PictureChanges.of(before, snapshot, at).forEach(this::publish);
     }
 
+    /// Adds a timeline event to the history, and sends the event to all viewers.
     private void publish(Event event) {
         history.add(event);
         broadcast(message("event", event.json()));
     }
 
+    /// Sends a JSON message to every subscribed browser.
     private void broadcast(ObjectNode message) {
         viewers.values().forEach(viewer -> viewer.accept(message));
     }
 
+    /// Sends a new viewer the full cluster state, the state's age, and the recent history.
     private void sendInitialState(Consumer<ObjectNode> viewer) {
         viewer.accept(freshnessMessage());
         viewer.accept(message("picture", last.picture().toJson(Instant.now())));
         viewer.accept(message("history", history.json()));
     }
 
+    /// Wraps a body in a browser message, as a JSON object whose only key is the message type.
     private static ObjectNode message(String key, ObjectNode value) {
         ObjectNode message = JsonNodeFactory.instance.objectNode();
         message.set(key, value);

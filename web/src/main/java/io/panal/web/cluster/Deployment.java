@@ -15,17 +15,23 @@ import java.util.Set;
 
 /// Deploys a stack for the dashboard. The deployment runs in the server, and so continues when the page is closed.
 public final class Deployment {
+    /// The maximum length of the `stack deploy` output that is kept for the dashboard.
     private static final int OUTPUT_BYTES_MAX = 16 << 10;
 
-    /// The time after which a deployment whose changes the manager has not accepted no longer blocks another
-    /// deployment.
+    /// The longest time for which a deployment blocks other deployments while still submitting changes to the
+    /// manager.
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
+    /// The background thread that deploys the stack and waits for the tasks.
     private final Thread thread;
+    /// The most recent output of `stack deploy`.
     private final Tail output = new Tail();
     private final Instant startedAt = Instant.now();
+    /// The deployment's phase: `changing`, `waiting`, `deployed` or `failed`.
     private String state = "changing";
+    /// The error message; empty unless the deployment has failed.
     private String failure = "";
+    /// The end time in ISO 8601; empty while the deployment runs.
     private String endedAt = "";
 
     /// The status of a stack's deployment, for the dashboard.
@@ -35,6 +41,7 @@ public final class Deployment {
     /// @param failure the error message; empty unless failed
     /// @param endedAt the end time in ISO 8601; empty while running
     public record Progress(String state, String output, String failure, String startedAt, String endedAt) {
+        /// The status of a stack without a deployment from the dashboard.
         public static final Progress NONE = new Progress("none", "", "", "", "");
     }
 
@@ -64,6 +71,7 @@ public final class Deployment {
         return state.equals("changing") && Instant.now().isBefore(startedAt.plus(CHANGE_TIMEOUT));
     }
 
+    /// Applies a validated stack through the manager, waits for the changed services, and records the outcome.
     private void run(DaemonAddress manager, StackEditing.AcceptedChange accepted) {
         String reason = "the server could not follow the deployment: see its log";
         try (var session = new ServerSession(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
@@ -81,10 +89,12 @@ public final class Deployment {
         }
     }
 
+    /// Records that all changes are submitted, and that the deployment now waits for the tasks.
     private synchronized void markWaiting() {
         state = "waiting";
     }
 
+    /// Records the deployment's end: a success if `reason` is empty, and otherwise a failure.
     private synchronized void markEnded(String reason) {
         state = reason.isEmpty() ? "deployed" : "failed";
         failure = reason;
@@ -93,6 +103,7 @@ public final class Deployment {
 
     /// Keeps only the end of the written output, at most [#OUTPUT_BYTES_MAX] bytes.
     private static final class Tail extends BlockOutput {
+        /// The most recent bytes of the deployment's output.
         private byte[] bytes = new byte[0];
 
         @Override
@@ -104,6 +115,7 @@ public final class Deployment {
                     : all;
         }
 
+        /// Returns the retained end of the deployment's output, as UTF-8 text.
         synchronized String text() {
             return new String(bytes, StandardCharsets.UTF_8);
         }

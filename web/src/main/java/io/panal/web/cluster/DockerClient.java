@@ -27,6 +27,7 @@ public record DockerClient(String path) {
         return line;
     }
 
+    /// Appends an option with the file's path to a command line, if the file exists.
     private static void addFile(List<String> line, String option, Path file) {
         if (Files.exists(file)) {
             line.add(option);
@@ -34,6 +35,9 @@ public record DockerClient(String path) {
         }
     }
 
+    /// Finds the `docker` executable on the search path.
+    ///
+    /// @throws HttpRefusal 409 if there is none
     private Path program() throws HttpRefusal {
         return Stream.of(path.split(":", -1))
                 .map(folder -> Path.of(folder, "docker"))

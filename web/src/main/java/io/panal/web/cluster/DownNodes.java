@@ -10,6 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param undrained the down nodes that are not drained, on which a global service should therefore run
 record DownNodes(Set<String> all, Set<String> undrained) {
+    /// The value for a cluster in which no node is down.
     static final DownNodes NONE = new DownNodes(Set.of(), Set.of());
 
     /// Selects the nodes whose state is `down`.
@@ -21,6 +22,7 @@ record DownNodes(Set<String> all, Set<String> undrained) {
                 ids(nodes, node -> !node.path("availability").asString().equals("drain")));
     }
 
+    /// Returns the IDs of the down nodes that match the filter.
     private static Set<String> ids(Collection<ObjectNode> nodes, Predicate<ObjectNode> filter) {
         return nodes.stream()
                 .filter(node -> node.path("state").asString().equals("down"))

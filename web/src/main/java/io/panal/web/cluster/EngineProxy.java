@@ -28,10 +28,13 @@ public final class EngineProxy {
     private static final Pattern READER_LOG_REQUEST = Pattern.compile("(/v[0-9.]+)?/(services|tasks)/\\w[\\w.-]*/logs"
             + "(\\?((stdout|stderr|since|until|tail|follow|timestamps)=[\\w.:%+-]*+&?+)*+)?");
 
+    /// The browser's request headers that are forwarded to the Engine API.
     private static final List<String> REQUEST_HEADERS =
             List.of("Accept", "Content-Type", "X-Registry-Auth", "X-Registry-Config");
+    /// The Engine API's response headers that are forwarded to the browser.
     private static final List<String> RESPONSE_HEADERS =
             List.of("Api-Version", "Docker-Experimental", "X-Docker-Container-Path-Stat");
+    /// The chunk size for streaming an Engine API response to the browser.
     private static final int BUFFER_BYTES = 65_536;
 
     private EngineProxy() {}
@@ -75,6 +78,7 @@ public final class EngineProxy {
         }
     }
 
+    /// Forwards a browser's request to the Engine API path `target`, with the body and the allowed headers.
     private static Response send(HttpConnection engine, Exchange exchange, String target) throws IOException {
         var headers = new StringBuilder("Connection: close\r\n");
         for (String name : REQUEST_HEADERS) {
@@ -88,6 +92,7 @@ public final class EngineProxy {
         return engine.send(exchange.method(), target, headers.toString(), exchange.body(), bytes);
     }
 
+    /// Streams an Engine API response's status, content type and body to the browser.
     private static void reply(Exchange exchange, Response response) throws IOException {
         Map<String, String> headers = response.headers();
         String type = headers.getOrDefault("content-type", "application/octet-stream");

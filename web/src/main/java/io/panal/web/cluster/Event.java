@@ -12,7 +12,7 @@ public record Event(Instant at, String kind, String subject, Text text) {
     /// A sentence in each language of the dashboard: English and Spanish.
     public record Text(String en, String es) {}
 
-    /// Returns the body of the message `event`, as described in docs/reference/play-api.md.
+    /// Serializes this timeline entry for the browser, as the message `event` in docs/reference/play-api.md.
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("at", at.toString()).put("kind", kind).put("subject", subject);

@@ -10,27 +10,34 @@ import tools.jackson.databind.node.ObjectNode;
 /// Keeps the last ten minutes of a cluster for new viewers: an initial [Picture], all changes since, and the
 /// timeline's events.
 final class History {
-    /// The time for which changes and events stay in the history.
+    /// The time for which the dashboard keeps cluster changes and timeline events for new viewers.
     static final Duration RETENTION = Duration.ofMinutes(10);
 
-    /// Limits the total JSON size of the kept changes, because each new viewer gets all changes before any newer
-    /// message.
+    /// Limits the total JSON size of the recent cluster changes that the dashboard replays to a newly connected
+    /// browser. The browser gets live updates only after this replay.
     private static final long CHANGE_CHARACTERS_MAX = 1_000_000;
 
+    /// The maximum number of timeline events that are kept for new dashboard viewers.
     private static final int EVENTS_MAX = 500;
 
+    /// The changes to the cluster since the history's initial snapshot, oldest first, kept for new dashboard
+    /// viewers.
     private final ArrayDeque<Delta> steps = new ArrayDeque<>();
+    /// The recent events of the dashboard's timeline, oldest first.
     private final ArrayDeque<Event> events = new ArrayDeque<>();
+    /// The oldest retained cluster state, to which the recorded diffs apply.
     private Picture baseline = Picture.NONE;
+    /// The time of the oldest retained cluster state.
     private Instant baselineAt = Instant.EPOCH;
+    /// The total JSON length of the retained diffs, for enforcing the size limit.
     private long characters;
 
-    /// The difference between two successive pictures of the cluster.
+    /// The difference between two successive cluster states in the dashboard.
     ///
     /// @param characters the length of the changes as JSON
     private record Delta(Instant at, ObjectNode changes, long characters) {}
 
-    /// Discards all recorded changes, and makes a picture the new baseline.
+    /// Discards all recorded diffs, and restarts the dashboard's history from the given cluster state.
     void reset(Picture picture, Instant at) {
         steps.clear();
         characters = 0;
@@ -38,10 +45,10 @@ final class History {
         baselineAt = at;
     }
 
-    /// Appends a difference between pictures, and folds the oldest changes into the baseline if a limit is
-    /// exceeded.
+    /// Appends a diff of the cluster state, and merges the oldest diffs into the baseline if the age or size limit
+    /// is exceeded.
     ///
-    /// @param changes the changes, from [Picture#changesSince]
+    /// @param changes the diff, from [Picture#changesSince]
     void add(ObjectNode changes, Instant at) {
         var step = new Delta(at, changes, changes.toString().length());
         steps.add(step);
@@ -49,11 +56,13 @@ final class History {
         evictOldEntries(at);
     }
 
+    /// Appends a timeline event, and evicts entries beyond the age or size limit.
     void add(Event event) {
         events.add(event);
         evictOldEntries(event.at());
     }
 
+    /// Enforces the history's age and size limits, by merging old diffs into the baseline and dropping old events.
     private void evictOldEntries(Instant now) {
         Instant oldest = now.minus(RETENTION);
         while (!steps.isEmpty()
@@ -69,7 +78,8 @@ final class History {
         }
     }
 
-    /// Returns the body of the message `history`, as described in docs/reference/play-api.md.
+    /// Serializes the cluster's recent states and events for a new dashboard viewer, as the message `history` in
+    /// docs/reference/play-api.md.
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ArrayNode pictures = json.putArray("pictures").add(baseline.toJson(baselineAt));

@@ -10,18 +10,23 @@ import java.util.Set;
 ///
 /// @param since the time at which the task entered the current state
 record ListedTask(JsonObject json, Instant createdAt, Instant since) {
+    /// Orders tasks by descending creation time, and then by descending ID.
     static final Comparator<ListedTask> NEWEST_FIRST = Comparator.comparing(ListedTask::createdAt)
             .thenComparing(ListedTask::id)
             .reversed();
 
+    /// The Engine API states of a task that has ended.
     private static final Set<String> TERMINAL_STATES =
             Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
+    /// The values of `DesiredState` for a task that should no longer run.
     private static final Set<String> UNDESIRED_STATES = Set.of("shutdown", "remove", "orphaned");
 
+    /// Wraps a task object from the Engine API, and parses the timestamps.
     static ListedTask of(JsonObject json) {
         return new ListedTask(json, time(json, "CreatedAt"), time(json, "Status.Timestamp"));
     }
 
+    /// Parses the timestamp at a dotted JSON path, or returns the epoch if missing.
     static Instant time(JsonObject object, String path) {
         return object.text(path).isEmpty() ? Instant.EPOCH : Instant.parse(object.text(path));
     }
@@ -30,26 +35,32 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
         return json.text("ID");
     }
 
+    /// Returns the ID of the task's service.
     String service() {
         return json.text("ServiceID");
     }
 
+    /// Returns the ID of the task's node; empty if unassigned.
     String node() {
         return json.text("NodeID");
     }
 
+    /// Returns the task's error message, or an empty string.
     String error() {
         return json.text("Status.Err");
     }
 
+    /// Returns whether the task's actual state is `state`, such as `running`.
     boolean hasState(String state) {
         return json.text("Status.State").equals(state);
     }
 
+    /// Returns whether the task is in a terminal state.
     boolean hasEnded() {
         return TERMINAL_STATES.contains(json.text("Status.State"));
     }
 
+    /// Returns whether the task's state is `failed` or `rejected`.
     boolean hasFailed() {
         return hasState("failed") || hasState("rejected");
     }
@@ -59,7 +70,7 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
         return hasFailed() || hasState("complete");
     }
 
-    /// Returns whether the task still holds its slot: the leader has neither replaced nor abandoned the task.
+    /// Returns whether the task is still meant to run: the leader has neither replaced nor abandoned the task.
     boolean isDesired() {
         return !UNDESIRED_STATES.contains(json.text("DesiredState"));
     }

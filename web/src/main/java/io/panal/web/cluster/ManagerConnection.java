@@ -36,11 +36,16 @@ final class ManagerConnection implements AutoCloseable {
     private static final RequestPath EVENTS = RequestPath.of(Operation.SYSTEM_EVENTS)
             .filters(Map.of("type", List.of("node", "service", "network", "task")));
 
+    /// The address of the manager's Engine API.
     private final DaemonAddress manager;
+    /// Receives the manager's events, list responses and connection failures, on background threads.
     private final BiConsumer<ManagerConnection, Notification> listener;
+    /// Runs the readers of the event stream and of each list.
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    /// The pending list queries, with a queue each for nodes, services, tasks and networks.
     private final Map<PicturePart, BlockingQueue<ListQuery>> queryQueues = Stream.of(PicturePart.values())
             .collect(Collectors.toUnmodifiableMap(part -> part, _ -> new LinkedBlockingQueue<>()));
+    /// The background job that reads the current `/events` stream, if opened.
     private Optional<Future<?>> eventStream = Optional.empty();
 
     /// An event, a response or a failure on the connections to a manager.
@@ -50,9 +55,9 @@ final class ManagerConnection implements AutoCloseable {
         /// @param isPanal whether the manager runs Panal and not Docker
         record Listening(boolean isPanal) implements Notification {}
 
-        /// Reports an engine event that makes a list stale.
+        /// Reports an engine event after which the dashboard must refetch a cached list of swarm objects.
         ///
-        /// @param service the ID of the service or of the task's service; otherwise empty
+        /// @param service the ID of the affected service, or of the affected task's service; otherwise empty
         record Changed(PicturePart part, String service) implements Notification {}
 
         /// Delivers the objects that the manager has returned for a list query.
@@ -86,14 +91,17 @@ final class ManagerConnection implements AutoCloseable {
         return manager;
     }
 
+    /// Sends a GET request to the Engine API, and throws on an error status.
     private static Response get(HttpConnection connection, RequestPath path) throws IOException {
         return EngineClient.requireSuccess(connection.send("GET", path.toString(), "", new byte[0]));
     }
 
+    /// Returns the address of the manager's Engine API.
     DaemonAddress manager() {
         return manager;
     }
 
+    /// Queues a list query without blocking. The listener receives the response.
     void submit(ListQuery question) {
         Optional.ofNullable(queryQueues.get(question.part())).orElseThrow().add(question);
     }
@@ -104,6 +112,8 @@ final class ManagerConnection implements AutoCloseable {
         eventStream = Optional.of(threads.submit(() -> readEvents(previous)));
     }
 
+    /// Opens the manager's `/events` stream, cancels the previous stream, and passes changes to the listener until
+    /// the stream ends.
     private void readEvents(Optional<Future<?>> previous) {
         try (var connection = new HttpConnection(manager)) {
             Response stream = get(connection, EVENTS);
@@ -122,6 +132,7 @@ final class ManagerConnection implements AutoCloseable {
         }
     }
 
+    /// Converts an Engine API event to a notice that a cached list is stale; empty for an irrelevant event.
     private static Optional<Notification> toNotification(JsonObject event) {
         boolean isAttachment = List.of("connect", "disconnect").contains(event.text("Action"));
         return switch (event.text("Type")) {
@@ -135,6 +146,7 @@ final class ManagerConnection implements AutoCloseable {
         };
     }
 
+    /// Executes queued list queries in order on one connection, until a failure or an interrupt.
     private void processQueries(BlockingQueue<ListQuery> waiting) {
         try (var connection = new HttpConnection(manager)) {
             while (true) {
@@ -147,6 +159,7 @@ final class ManagerConnection implements AutoCloseable {
         }
     }
 
+    /// Fetches a list from the Engine API. Returns `ServiceNotFound` if a service in the filter was removed.
     private static Notification executeQuery(HttpConnection connection, ListQuery question) throws IOException {
         try {
             return new Notification.ListReceived(
@@ -161,6 +174,7 @@ final class ManagerConnection implements AutoCloseable {
         }
     }
 
+    /// Notifies the listener of a lost connection, unless the connection was cancelled on purpose.
     private void reportFailure(IOException failure) {
         LOG.log(Level.DEBUG, () -> "connection to manager ended reason=%s".formatted(failure.getMessage()));
         if (!Thread.currentThread().isInterrupted()) {

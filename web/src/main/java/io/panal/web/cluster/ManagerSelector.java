@@ -19,8 +19,11 @@ public final class ManagerSelector implements AutoCloseable {
     /// The time after which a manager that has not responded to a probe counts as unreachable.
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    /// Supplies the current addresses of the daemons that may be managers.
     private final AddressSource addressSource;
+    /// Runs the parallel test requests that find a responding manager.
     private final ExecutorService probeExecutor = Executors.newVirtualThreadPerTaskExecutor();
+    /// A manager that is known to respond, and is selected without probing.
     private volatile Optional<DaemonAddress> preferred = Optional.empty();
 
     /// Supplies the addresses of a cluster's managers. The list may include other nodes, which reject the
@@ -79,6 +82,7 @@ public final class ManagerSelector implements AutoCloseable {
         }
     }
 
+    /// Returns the `IOException` behind a failed manager probe, and rethrows any other cause as a bug.
     private static IOException unwrapFailure(ExecutionException refused) {
         if (refused.getCause() instanceof IOException cause) {
             return cause;

@@ -16,9 +16,10 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param parts the objects of each part by ID
 /// @param readError the reason why the cluster cannot be read; the parts are then from the last successful read
 record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String> readError) {
-    /// The empty picture that is used before the first read of the cluster.
+    /// The empty dashboard state before the first read of the cluster.
     static final Picture NONE = new Picture(Map.of(), Optional.empty());
 
+    /// Returns the dashboard JSON of all nodes, services, tasks or networks, by ID.
     Map<String, ObjectNode> part(PicturePart part) {
         return parts.getOrDefault(part, Map.of());
     }
@@ -28,7 +29,7 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
         return new Picture(parts, Optional.of(reason));
     }
 
-    /// Returns the body of the message `picture` with all objects, as described in docs/reference/play-api.md.
+    /// Serializes the full cluster state for the browser, as the message `picture` in docs/reference/play-api.md.
     ObjectNode toJson(Instant at) {
         ObjectNode whole = newTimestampedObject(at);
         putReachability(whole);
@@ -38,8 +39,8 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
         return whole;
     }
 
-    /// Returns the differences from an earlier picture as the body of the message `changes` in
-    /// docs/reference/play-api.md, or empty if nothing differs.
+    /// Returns the diff from an earlier cluster state, or empty if nothing differs. The format is the browser
+    /// message `changes` in docs/reference/play-api.md.
     Optional<ObjectNode> changesSince(Picture before, Instant at) {
         ObjectNode changes = newTimestampedObject(at);
         ObjectNode gone = JsonNodeFactory.instance.objectNode();
@@ -89,10 +90,12 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
                                 : Optional.of(changes.path("message").asString()));
     }
 
+    /// Returns a JSON object with only the timestamp field `at`.
     private static ObjectNode newTimestampedObject(Instant at) {
         return JsonNodeFactory.instance.objectNode().put("at", at.toString());
     }
 
+    /// Adds the fields `reachable` and `message`, which show whether the cluster could be read and why not.
     private void putReachability(ObjectNode json) {
         json.put("reachable", readError.isEmpty()).put("message", readError.orElse(""));
     }

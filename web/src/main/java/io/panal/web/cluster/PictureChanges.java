@@ -10,11 +10,16 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Derives the timeline's events, as sentences for users, from the differences between two pictures of a cluster.
+/// Compares two successive cluster states, and describes the differences as sentences for the dashboard's
+/// timeline.
 final class PictureChanges {
+    /// The older of the two compared cluster states.
     private final ClusterObservation before;
+    /// The newer of the two compared cluster states.
     private final ClusterObservation after;
+    /// The timestamp for the generated timeline events.
     private final Instant at;
+    /// The dashboard timeline events generated so far.
     private final List<Event> events = new ArrayList<>();
 
     private PictureChanges(ClusterObservation before, ClusterObservation after, Instant at) {
@@ -36,6 +41,7 @@ final class PictureChanges {
         return comparison.events;
     }
 
+    /// Adds a timeline event if the managers have stopped or resumed responding.
     private void compareReachability() {
         Optional<String> previousError = before.picture().readError();
         Optional<String> currentError = after.picture().readError();
@@ -50,6 +56,7 @@ final class PictureChanges {
         }
     }
 
+    /// Adds timeline events for joined, changed and removed nodes.
     private void compareNodes() {
         compareExisting(PicturePart.NODES, this::compareNode);
         after.picture().part(PicturePart.NODES).forEach((id, node) -> {
@@ -60,6 +67,7 @@ final class PictureChanges {
         });
     }
 
+    /// Adds timeline events for changes of a node's state, availability or role.
     private void compareNode(ObjectNode old, ObjectNode node) {
         String name = text(node, "name");
         if (differ(old, node, "state")) {
@@ -87,6 +95,7 @@ final class PictureChanges {
         }
     }
 
+    /// Adds a timeline event if another manager has become the leader.
     private void compareLeader() {
         String old = leaderName(before);
         String now = leaderName(after);
@@ -95,6 +104,7 @@ final class PictureChanges {
         }
     }
 
+    /// Returns the name of the leader node in a cluster state, or an empty string without a leader.
     private static String leaderName(ClusterObservation sighting) {
         return sighting.picture().part(PicturePart.NODES).values().stream()
                 .filter(node -> node.path("leader").asBoolean())
@@ -103,6 +113,7 @@ final class PictureChanges {
                 .orElse("");
     }
 
+    /// Adds timeline events for created, changed and removed services.
     private void compareServices() {
         compareExisting(PicturePart.SERVICES, this::compareService);
         after.picture().part(PicturePart.SERVICES).forEach((id, service) -> {
@@ -113,6 +124,7 @@ final class PictureChanges {
         });
     }
 
+    /// Adds timeline events for changes of a service's replica count, image or update state.
     private void compareService(ObjectNode old, ObjectNode service) {
         String name = text(service, "name");
         if (differ(old, service, "wanted") && text(service, "mode").equals("replicated")) {
@@ -162,6 +174,9 @@ final class PictureChanges {
         alike.forEach((key, tasks) -> addFailureEvent(key, tasks));
     }
 
+    /// Adds one timeline event for a group of failed tasks.
+    ///
+    /// @param key the service ID, node ID and error that the tasks share
     private void addFailureEvent(List<String> key, List<ObjectNode> tasks) {
         String service = name(PicturePart.SERVICES, key.get(0));
         String node = name(PicturePart.NODES, key.get(1));
@@ -179,15 +194,15 @@ final class PictureChanges {
                 es + (isPlaced ? " en " + node : "") + reason);
     }
 
-    /// Returns an object's current name, the previous name if the object was removed, or else the ID.
+    /// Returns a node's or service's current name, the previous name after a removal, or else the ID.
     private String name(PicturePart part, String id) {
         ObjectNode known = after.picture().part(part).get(id);
         ObjectNode previous = before.picture().part(part).get(id);
         return known != null ? text(known, "name") : previous != null ? text(previous, "name") : id;
     }
 
-    /// Passes the old and the new version of each remaining object to a callback, and adds an event for each
-    /// removed object.
+    /// Finds changed and removed nodes or services, for the dashboard's timeline. Passes the old and the new
+    /// version of each object that still exists to `comparison`, and adds an event for each removed object.
     private void compareExisting(PicturePart part, BiConsumer<ObjectNode, ObjectNode> comparison) {
         before.picture().part(part).forEach((id, old) -> {
             ObjectNode now = after.picture().part(part).get(id);
@@ -201,14 +216,17 @@ final class PictureChanges {
         });
     }
 
+    /// Returns whether the JSON field `member` differs between two objects.
     private static boolean differ(ObjectNode old, ObjectNode now, String member) {
         return !old.path(member).equals(now.path(member));
     }
 
+    /// Returns the JSON field `member` as a string.
     private static String text(ObjectNode object, String member) {
         return object.path(member).asString();
     }
 
+    /// Adds a dashboard timeline event, with the text in English and Spanish.
     private void add(String kind, String subject, String en, String es) {
         events.add(new Event(at, kind, subject, new Text(en, es)));
     }

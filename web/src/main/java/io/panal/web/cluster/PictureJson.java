@@ -16,14 +16,17 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Converts objects of the Engine API to the JSON objects of the dashboard's [Picture].
 final class PictureJson {
+    /// Docker's label with the name of a service's stack.
     private static final String STACK_LABEL = "com.docker.stack.namespace";
 
     private PictureJson() {}
 
+    /// Converts the Engine API's node list to the dashboard's JSON, by node ID.
     static Map<String, ObjectNode> nodes(List<JsonObject> listed) {
         return byId(listed.stream().map(PictureJson::node).toList());
     }
 
+    /// Converts a node from the Engine API to the dashboard's JSON.
     private static ObjectNode node(JsonObject node) {
         ObjectNode json = object(node.text("ID"), node.text("Description.Hostname"));
         json.put("role", node.text("Spec.Role"));
@@ -83,10 +86,12 @@ final class PictureJson {
         return json;
     }
 
+    /// Returns whether a service's mount has the type `volume` or `cluster`.
     private static boolean isVolume(JsonObject mount) {
         return mount.text("Type").equals("volume") || mount.text("Type").equals("cluster");
     }
 
+    /// Collects the distinct, non-empty values of the field `member` into a JSON array.
     private static ArrayNode names(Stream<JsonObject> objects, String member) {
         ArrayNode names = JsonNodeFactory.instance.arrayNode();
         objects.map(object -> object.text(member))
@@ -96,6 +101,7 @@ final class PictureJson {
         return names;
     }
 
+    /// Converts a summary of a service's failed tasks to the dashboard's JSON.
     private static ObjectNode failures(ServiceHealth.Failures failures) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("count", failures.count());
@@ -119,6 +125,7 @@ final class PictureJson {
         };
     }
 
+    /// Resolves a network's name or ID to the ID. Returns an unknown `target` unchanged.
     private static String resolveNetworkId(String target, Map<String, ObjectNode> networks) {
         return networks.containsKey(target)
                 ? target
@@ -144,6 +151,7 @@ final class PictureJson {
         return byId(visibleTasks.stream().map(task -> task(task, down)).toList());
     }
 
+    /// Converts a task from the Engine API to the dashboard's JSON.
     static ObjectNode task(ListedTask listed, DownNodes down) {
         JsonObject task = listed.json();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -188,6 +196,7 @@ final class PictureJson {
         return digest > 0 ? reference.substring(0, digest) : reference;
     }
 
+    /// Converts the swarm-scoped networks of an Engine API list to the dashboard's JSON, by ID.
     static Map<String, ObjectNode> networks(List<JsonObject> listed) {
         return byId(listed.stream()
                 .filter(network -> network.text("Scope").equals("swarm"))
@@ -195,6 +204,7 @@ final class PictureJson {
                 .toList());
     }
 
+    /// Converts a network from the Engine API to the dashboard's JSON.
     private static ObjectNode network(JsonObject network) {
         ObjectNode json = object(network.text("Id"), network.text("Name"));
         json.put("driver", network.text("Driver"));
@@ -204,10 +214,12 @@ final class PictureJson {
         return json;
     }
 
+    /// Creates a JSON object with the fields `id` and `name`.
     private static ObjectNode object(String id, String name) {
         return JsonNodeFactory.instance.objectNode().put("id", id).put("name", name);
     }
 
+    /// Indexes JSON objects by the field `id`, in the given order.
     private static Map<String, ObjectNode> byId(List<ObjectNode> drawn) {
         Map<String, ObjectNode> objects = new LinkedHashMap<>();
         drawn.forEach(object -> objects.put(object.path("id").asString(), object));

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The swarm's pinned volumes, as JSON for the dashboard.
+/// The swarm's pinned volumes (volumes bound to one node), as JSON for the dashboard.
 ///
-/// A read-only user gets neither the repository, nor commands, nor the output of programs, all of which may
+/// A read-only user gets neither the backup repository, nor commands, nor the output of programs, all of which may
 /// contain credentials.
 ///
 /// @param pins whether the engine supports pinned volumes; false for Docker
@@ -98,7 +98,7 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
     /// @param text the error or a warning
     public record Outcome(String at, String result, String text) {}
 
-    /// Fetches the swarm's pinned volumes from a manager.
+    /// Fetches the swarm's pinned volumes (volumes bound to one node) from a manager.
     ///
     /// @param isReader whether to omit the fields that a read-only user may not see
     public static PinnedVolumes read(DaemonAddress manager, boolean isReader) throws IOException {
@@ -112,6 +112,9 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
         }
     }
 
+    /// Converts a swarm volume from the API to the dashboard's format.
+    ///
+    /// @param isReader whether to hide sensitive text from a read-only user
     static VolumeSummary summarize(JsonObject volume, boolean isReader) {
         Map<String, String> labels = volume.strings("Labels");
         String notice = volume.text("Notice");
@@ -135,6 +138,8 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
                 volume.has("Standby") ? standby(volume, isReader) : null);
     }
 
+    /// Extracts the state of a volume's failover replica for the dashboard. Hides the error text from a read-only
+    /// user.
     private static Standby standby(JsonObject volume, boolean isReader) {
         JsonObject standby = volume.tree("Standby");
         return new Standby(
@@ -149,6 +154,7 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
                 isReader ? "" : standby.text(standby.text("Error").isEmpty() ? "Obstacle" : "Error"));
     }
 
+    /// Converts the progress of a volume's move or restore to the dashboard's format.
     private static Transfer transfer(JsonObject transfer) {
         return new Transfer(
                 transfer.text("Kind"),
@@ -158,6 +164,8 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
                 transfer.number("TotalBytes"));
     }
 
+    /// Extracts a volume's backup settings and results for the dashboard. Hides the repository and messages from a
+    /// read-only user.
     private static Backups backups(JsonObject volume, boolean isReader) {
         Map<String, String> labels = volume.strings("Labels");
         String schedule = labels.getOrDefault(Label.BACKUP_SCHEDULE.key(), "");
@@ -175,6 +183,8 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
                 outcome(volume.tree("LastGoodCheck"), isReader));
     }
 
+    /// Converts the result of a volume's transfer, backup or check; null if none has run. Hides the message from a
+    /// read-only user.
     private static @Nullable Outcome outcome(JsonObject outcome, boolean isReader) {
         if (!outcome.has("At")) {
             return null;

@@ -49,6 +49,8 @@ public record ProblemsResponse(boolean lists, List<Entry> problems) {
         }
     }
 
+    /// Converts a health problem to the dashboard's format. Hides a sensitive cause and remedy from a read-only
+    /// user.
     private static Entry toEntry(JsonObject problem, ProblemList list, boolean isReader) {
         boolean isHidden = isReader && SENSITIVE_KINDS.contains(problem.text("Kind"));
         return new Entry(

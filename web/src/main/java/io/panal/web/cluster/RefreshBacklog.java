@@ -13,13 +13,23 @@ final class RefreshBacklog {
     /// list is fetched.
     private static final int FILTER_IDS_MAX = 50;
 
+    /// The tracked Engine API list: nodes, services, tasks or networks.
     private final PicturePart part;
+    /// The IDs of the services whose cached objects, such as tasks, are stale and must be fetched again.
     private final Set<String> services = new HashSet<>();
+    /// Records whether the next request must fetch the whole list, without a filter.
     private boolean needsFullList;
+    /// Indicates that the dashboard must fetch this list of API objects promptly, without waiting for the next
+    /// periodic refresh.
     private boolean isUrgent;
+    /// The monotonic time since which the dashboard's list has needed another fetch. Empty if the requests already
+    /// sent cover all known changes.
     private Optional<Duration> dueSince = Optional.empty();
+    /// The list request that awaits a response, if any.
     private Optional<InFlightRequest> inFlight = Optional.empty();
+    /// The monotonic time as of which the cached list is current: the start of the last completed request.
     private Optional<Duration> readAt = Optional.empty();
+    /// The time that the last completed list request took.
     private Duration lastLatency = Duration.ZERO;
 
     /// The timing of the request that awaits a response, on the monotonic clock.
@@ -32,38 +42,49 @@ final class RefreshBacklog {
         this.part = part;
     }
 
+    /// Requests a prompt refresh of the whole list.
+    ///
+    /// @param now the monotonic time
     void markAllStale(Duration now) {
         needsFullList = true;
         isUrgent = true;
         dueSince = Optional.of(dueSince.orElse(now));
     }
 
+    /// Requests a prompt refresh of one service's entries in the list.
+    ///
+    /// @param now the monotonic time
     void markUrgent(String service, Duration now) {
         isUrgent = true;
         markStale(service, now);
     }
 
-    /// Marks a service for the next request, without making that request urgent.
+    /// Marks a service's entries in the dashboard's cached list as outdated, so that the next regular refresh
+    /// fetches these entries again.
     void markStale(String service, Duration now) {
         services.add(service);
         dueSince = Optional.of(dueSince.orElse(now));
     }
 
+    /// Cancels the pending refresh for the service IDs that match `isGone`.
     void forget(Predicate<String> isGone) {
         services.removeIf(isGone);
         dueSince = needsFullList || !services.isEmpty() ? dueSince : Optional.empty();
     }
 
+    /// Returns whether a new request is needed to refresh stale entries of the cached list.
     boolean isDue() {
         return dueSince.isPresent();
     }
 
+    /// Returns whether the dashboard's cached copy of this Engine API list has stale entries that must be
+    /// refreshed promptly.
     boolean isUrgent() {
         return isDue() && isUrgent;
     }
 
-    /// Returns the query for all stale objects, and empties the backlog. A query for nodes covers at least the
-    /// managers. Changes from now on need another request.
+    /// Begins a refresh of the cached list: returns the Engine API query for all stale objects, and empties the
+    /// backlog. A query for nodes covers at least the managers. Later changes need another request.
     ListQuery startRequest(Duration now) {
         ListQuery question;
         if (needsFullList || services.size() > FILTER_IDS_MAX) {
@@ -80,6 +101,7 @@ final class RefreshBacklog {
         return question;
     }
 
+    /// Marks the list request in flight as completed, and records the latency.
     void onResponse(Duration now) {
         Duration began = inFlight.orElseThrow().at();
         readAt = Optional.of(began);
@@ -92,8 +114,8 @@ final class RefreshBacklog {
         return inFlight.map(InFlightRequest::at);
     }
 
-    /// Returns the monotonic time at which the last completed request was sent, or empty before the first
-    /// response.
+    /// Returns the monotonic time as of which the cached list is current: the start of the last completed request.
+    /// Empty before the first response.
     Optional<Duration> readAt() {
         return readAt;
     }
@@ -103,8 +125,8 @@ final class RefreshBacklog {
         return lastLatency;
     }
 
-    /// Returns the monotonic time at which the oldest change became known that no response contains yet, or empty
-    /// if the list is current.
+    /// Returns the monotonic time since which the cached list is known to be stale, or empty if the list is
+    /// current.
     Optional<Duration> behindSince() {
         return inFlight.map(InFlightRequest::dueSince).or(() -> dueSince);
     }

@@ -16,12 +16,16 @@ import java.util.function.Predicate;
 /// The managers are polled every two seconds; every other list is refreshed after an event. Docker has no events
 /// for tasks, so Docker's tasks are polled up to five times a second.
 final class RefreshSchedule {
+    /// The shortest interval for polling the tasks of an engine without task events, such as Docker.
     private static final Duration TASK_POLL_INTERVAL_MIN = Duration.ofMillis(200);
     /// The shortest time between two requests for a list that events have marked as stale.
     private static final Duration EVENT_REFRESH_INTERVAL_MIN = Duration.ofMillis(100);
+    /// The slowest refresh interval of the dashboard's lists, used without viewers and for non-urgent changes.
     private static final Duration REFRESH_INTERVAL_MAX = Duration.ofSeconds(2);
 
+    /// The stale entries and pending request of each list: nodes, services, tasks and networks.
     private final Map<PicturePart, RefreshBacklog> backlogs = new EnumMap<>(PicturePart.class);
+    /// Records whether the engine sends task events, so that tasks need no polling.
     private boolean hasTaskEvents;
 
     /// Marks all lists as stale when the event stream opens, because earlier changes were missed.
@@ -32,11 +36,13 @@ final class RefreshSchedule {
         }
     }
 
+    /// Returns the tracker of the objects that the dashboard must refetch for one Engine API list, such as the
+    /// tasks. Creates the tracker on first use.
     private RefreshBacklog backlog(PicturePart part) {
         return backlogs.computeIfAbsent(part, RefreshBacklog::new);
     }
 
-    /// Marks a list as stale after an event from the daemon.
+    /// Schedules a refresh of one of the dashboard's cached object lists, after the daemon has reported a change.
     ///
     /// @param service the id of the service that changed or whose task changed; empty for the whole list
     void onEvent(PicturePart part, String service, Duration now) {
@@ -62,22 +68,24 @@ final class RefreshSchedule {
         }
     }
 
-    /// Returns whether every list has been read at least once.
+    /// Returns whether the nodes, services, tasks and networks have each been fetched at least once.
     boolean isComplete() {
         return List.of(PicturePart.values()).stream()
                 .allMatch(part -> backlog(part).readAt().isPresent());
     }
 
-    /// Returns whether every list has been read by a request that was sent at or after `time`.
+    /// Returns whether all of the dashboard's cached lists of cluster objects are at least as fresh as `time`. A
+    /// list's freshness is the time at which the request was sent.
     boolean hasReadSince(Duration time) {
         return isComplete()
                 && backlogs.values().stream()
                         .allMatch(backlog -> backlog.readAt().orElseThrow().compareTo(time) >= 0);
     }
 
-    /// Returns the list requests that are due, and marks each request as in flight.
+    /// Returns the API list requests that the dashboard must send now to refresh the cluster state. Marks each
+    /// request as in flight.
     ///
-    /// @param isWatched whether a viewer is present; otherwise the longest interval applies
+    /// @param isWatched whether a user is viewing the dashboard; otherwise the longest refresh interval applies
     /// @param isKnown whether a service with this id is known; the daemon refuses to list the tasks of a removed
     ///     service
     List<ListQuery> takeDueRequests(Duration now, boolean isWatched, Predicate<String> isKnown) {
@@ -98,6 +106,7 @@ final class RefreshSchedule {
         return requests;
     }
 
+    /// Marks a list request as completed, which allows the next request for that list.
     void onResponse(ListQuery request, Duration now) {
         backlog(request.part()).onResponse(now);
     }
@@ -110,6 +119,10 @@ final class RefreshSchedule {
                 .min(Comparator.naturalOrder());
     }
 
+    /// Returns the monotonic time at which a list should be fetched next; empty if a request is in flight or none
+    /// is needed.
+    ///
+    /// @param isWatched whether a browser is viewing the cluster
     private Optional<Duration> nextRequestTime(PicturePart part, Duration now, boolean isWatched) {
         RefreshBacklog backlog = backlog(part);
         if (backlog.inFlightSince().isPresent()) {
@@ -125,8 +138,8 @@ final class RefreshSchedule {
                 .map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : REFRESH_INTERVAL_MAX));
     }
 
-    /// Returns the interval between two requests for a list; empty if no refresh is needed. The interval grows
-    /// with the daemon's processing time, but not with network latency.
+    /// Returns how often the dashboard refetches an Engine API list, such as the tasks; empty if no refresh is
+    /// needed. The interval grows with the daemon's processing time, but not with network latency.
     private Optional<Duration> refreshInterval(PicturePart part) {
         Duration work =
                 backlog(part).lastLatency().minus(backlog(PicturePart.NODES).lastLatency());
@@ -141,10 +154,13 @@ final class RefreshSchedule {
                 : Optional.empty();
     }
 
+    /// Limits a refresh interval to the range from `minimum` to [#REFRESH_INTERVAL_MAX].
     private static Duration clampInterval(Duration interval, Duration minimum) {
         return Collections.min(List.of(Collections.max(List.of(interval, minimum)), REFRESH_INTERVAL_MAX));
     }
 
+    /// Returns whether the dashboard must poll for this kind of object. True only for tasks, if the engine sends
+    /// no task events, as with Docker.
     private boolean isPolled(PicturePart part) {
         return part == PicturePart.TASKS && !hasTaskEvents;
     }
@@ -167,7 +183,8 @@ final class RefreshSchedule {
                 List.of(backlog(PicturePart.NODES).lastLatency(), backlog(other).lastLatency()));
     }
 
-    /// Returns the send time of the pending request for the nodes; empty if no such request is in flight.
+    /// Returns since when the dashboard has waited for the manager to list the nodes; empty if no such request is
+    /// in flight.
     Optional<Duration> waitingSince() {
         return backlog(PicturePart.NODES).inFlightSince();
     }

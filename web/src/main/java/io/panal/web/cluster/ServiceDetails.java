@@ -55,6 +55,7 @@ public final class ServiceDetails {
         }
     }
 
+    /// Fetches an Engine API list, and treats status 404 as an empty list.
     private static List<JsonObject> listOrEmptyIfNotFound(EngineClient engine, RequestPath path) throws IOException {
         try {
             return engine.list(path);

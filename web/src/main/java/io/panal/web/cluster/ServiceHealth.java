@@ -19,12 +19,17 @@ import java.util.function.Predicate;
 final class ServiceHealth {
     /// The time for which a task failure is still shown although the service has recovered.
     private static final Duration FAILURE_RETENTION = Duration.ofMinutes(10);
-    /// The time after a service's creation within which a new task is assumed to be the slot's first task.
+    /// The threshold for detecting that a replica's task history was truncated. A service's first tasks appear
+    /// within this time after the service's creation, so a later oldest task is not the first.
     private static final Duration FIRST_TASK_WINDOW = Duration.ofSeconds(2);
 
+    /// The service as returned by the Engine API.
     private final JsonObject service;
+    /// The nodes that are down, whose tasks do not count as running.
     private final DownNodes down;
+    /// The current time, for computing the age of task failures.
     private final Instant now;
+    /// The task history of each replica, or of each node for a global service.
     private final List<TaskSlot> slots;
 
     /// A summary of failed tasks.
@@ -33,6 +38,7 @@ final class ServiceHealth {
     /// @param at the time of the latest failure
     /// @param last the latest failed task; empty if the swarm retains no terminated tasks
     record Failures(long count, boolean isAtLeast, Instant at, Optional<ListedTask> last) {
+        /// Combines two summaries of failed tasks, by adding the counts and keeping the latest failure.
         Failures merge(Failures other) {
             Failures later = at.isAfter(other.at) ? this : other;
             return new Failures(count + other.count, isAtLeast || other.isAtLeast, later.at, later.last);
@@ -83,23 +89,28 @@ final class ServiceHealth {
         return count(this::hasRunningTask);
     }
 
+    /// Returns the number of a job's successfully completed tasks, or 0 for other services.
     long completedCount() {
         return isJob() ? count(slot -> slot.head().hasState("complete")) : 0;
     }
 
+    /// Returns whether a replica has a current, running task on a node that is not down.
     private boolean hasRunningTask(TaskSlot slot) {
         return slot.tasks().stream()
                 .anyMatch(task -> task.isDesired() && task.hasState("running") && !down.isStranded(task));
     }
 
+    /// Counts the service's replicas (task slots) that match the filter.
     private long count(Predicate<TaskSlot> filter) {
         return slots.stream().filter(filter).count();
     }
 
+    /// Returns whether any of the service's replicas (task slots) matches the filter.
     private boolean any(Predicate<TaskSlot> filter) {
         return slots.stream().anyMatch(filter);
     }
 
+    /// Derives the service's one-word status for the dashboard, such as healthy, updating or crashing.
     ServiceCondition condition() {
         if (any(slot -> slot.isCrashLooping(now))) {
             return ServiceCondition.CRASHING;
@@ -126,6 +137,8 @@ final class ServiceHealth {
         };
     }
 
+    /// Chooses the dashboard status of a service with too few running tasks: waiting, starting, degraded, failed
+    /// or completed.
     private ServiceCondition conditionWithMissingTasks() {
         if (desiredCount() == 0 || any(slot -> slot.head().isBlocked())) {
             return ServiceCondition.WAITING;
@@ -148,6 +161,7 @@ final class ServiceHealth {
                 .anyMatch(task -> task.hasEndedByItself() || down.all().contains(task.node()));
     }
 
+    /// Derives a job's dashboard status, such as running, scheduled, completed or failed.
     private ServiceCondition jobCondition() {
         boolean isScheduled = service.strings("Spec.Labels").containsKey(Label.SCHEDULE.key());
         if (any(slot -> slot.isGivenUp() && slot.head().hasFailed())) {
@@ -177,6 +191,9 @@ final class ServiceHealth {
                 .reduce(Failures::merge);
     }
 
+    /// Summarizes one replica's crash loop or recent task failures, if any.
+    ///
+    /// @param isLacking whether the service has too few tasks, so that old unrecovered failures count too
     private Optional<Failures> failures(TaskSlot slot, boolean isLacking) {
         boolean isLooping = slot.isCrashLooping(now);
         List<ListedTask> failed = new ArrayList<>(isLooping ? slot.crashedTasks() : List.of());

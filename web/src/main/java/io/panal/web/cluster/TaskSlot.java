@@ -14,6 +14,7 @@ import java.util.Map;
 ///
 /// @param tasks the tasks, newest first; never empty
 record TaskSlot(List<ListedTask> tasks) {
+    /// Docker's delay before restarting a task whose restart policy sets no delay.
     private static final Duration DEFAULT_RESTART_DELAY = Duration.ofSeconds(5);
 
     TaskSlot {

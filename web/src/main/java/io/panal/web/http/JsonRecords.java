@@ -11,6 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Parses JSON request bodies into records and serializes responses, using the component names as field names.
 public final class JsonRecords {
+    /// The web server's JSON mapper, which rejects unknown fields and writes times in ISO 8601.
     public static final JsonMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)

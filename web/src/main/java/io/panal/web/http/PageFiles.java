@@ -15,6 +15,7 @@ import java.util.zip.GZIPOutputStream;
 
 /// Serves the static files of the built web page. The files are small, so the gzipped content is cached in memory.
 public final class PageFiles {
+    /// The URL path of the single-page app's HTML, which is also served for client-side routes.
     private static final String INDEX = "/index.html";
     private static final Map<String, String> CONTENT_TYPES_BY_EXTENSION = Map.of(
             "html", "text/html; charset=utf-8",
@@ -31,7 +32,9 @@ public final class PageFiles {
                     + " img-src 'self' data: blob:; font-src 'self' data:; connect-src 'self'; worker-src 'self' blob:;"
                     + " form-action 'none'; frame-ancestors 'none'; base-uri 'none'";
 
+    /// The web page's static files, by URL path.
     private final Map<String, Path> files;
+    /// The gzipped content of each static file requested so far.
     private final Map<Path, byte[]> gzipCache = new ConcurrentHashMap<>();
 
     private PageFiles(Map<String, Path> files) {
@@ -85,6 +88,7 @@ public final class PageFiles {
         }
     }
 
+    /// Returns a static file's gzipped content, which is compressed only on first use.
     private byte[] cachedGzipOf(Path file) throws IOException {
         byte[] cached = gzipCache.get(file);
         if (cached != null) {

@@ -62,6 +62,7 @@ public record RequestAuthenticator(Tokens tokens, boolean isTls) {
                 .orElse(false);
     }
 
+    /// Returns whether the request's `Host` header names `localhost` or the IPv4 or IPv6 loopback address.
     private static boolean hasLoopbackHostHeader(Exchange exchange) {
         String host = exchange.header("Host").orElse("").replaceFirst(":\\d+$", "");
         return host.equals("localhost") || host.equals("127.0.0.1") || host.equals("[::1]");

@@ -5,7 +5,9 @@ import tools.jackson.databind.JsonNode;
 
 /// Maps the `backend` of a Killercoda course to the playground template that provides suitable machines.
 final class Backends {
+    /// The playground template for Killercoda courses that need a single Docker host.
     private static final String ONE_MACHINE_TEMPLATE = "1-machine-without-swarm";
+    /// The playground template for courses with the backend `docker-swarm`.
     private static final String TWO_MACHINES_TEMPLATE = "2-machines-without-swarm";
     /// Matches the `imageid` values that any playground machine can replace: Killercoda's `ubuntu` in all sizes,
     /// and Katacoda's environments with Docker.

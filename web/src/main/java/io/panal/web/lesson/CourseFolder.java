@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 /// @param root the real path of the directory of all courses
 /// @param folder the course's directory within `root`
 record CourseFolder(Path root, Path folder) {
+    /// The maximum size of a course's text or script file.
     private static final long TEXT_BYTES_MAX = 1 << 20;
+    /// Matches the language code in a translation's file name, such as `es` or `pt-BR`.
     private static final Pattern LANGUAGE_TAG = Pattern.compile("[a-z]{2,3}(-[A-Za-z]{2,4})?");
 
     /// Resolves the name of an existing regular file.
@@ -41,6 +43,7 @@ record CourseFolder(Path root, Path folder) {
         }
     }
 
+    /// Reads a course's UTF-8 file of at most 1 MiB, by a path relative to the course's directory.
     String readText(String name) throws IOException {
         Path file = file(name);
         if (Files.size(file) > TEXT_BYTES_MAX) {

@@ -19,12 +19,16 @@ import tools.jackson.databind.json.JsonMapper;
 /// Parses a course in Killercoda's format (killercoda.com/creators), including Katacoda's older keys `code` and
 /// `courseData`. Panal's extensions use keys and files that Killercoda ignores.
 final class CourseReader {
+    /// The name of the file that defines a course's title and steps.
     static final String INDEX = "index.json";
 
+    /// Matches the JSON key that names an asset's target machine, such as `host01`.
     private static final Pattern HOST_KEY = Pattern.compile("host0?([1-9])");
     private static final JsonMapper JSON = JsonMapper.shared();
 
+    /// The directory of the course being parsed.
     private final CourseFolder files;
+    /// The course's identifier in URLs.
     private final String name;
 
     private CourseReader(CourseFolder files, String name) {
@@ -39,6 +43,7 @@ final class CourseReader {
         return new CourseReader(files, name).read();
     }
 
+    /// Parses the course's `index.json`, with all referenced texts, scripts and assets.
     private LessonCourse read() throws IOException {
         JsonNode index = parseIndex();
         LocalizedText title = localizedField(index, "title")
@@ -70,6 +75,7 @@ final class CourseReader {
                 assets(details.path("assets")));
     }
 
+    /// Parses the course's `index.json`, which must be a JSON object.
     private JsonNode parseIndex() throws IOException {
         try {
             JsonNode index = JSON.readTree(files.readText(INDEX));
@@ -84,10 +90,14 @@ final class CourseReader {
         }
     }
 
+    /// Returns "Step N" in English and Spanish, for a step without a title.
     private static LocalizedText defaultStepTitle(int step) {
         return new LocalizedText(Map.of("en", "Step " + step, "es", "Paso " + step));
     }
 
+    /// Parses a step of a course, and loads the step's text, hint and scripts.
+    ///
+    /// @param jsonPath the step's position in `index.json`, for error messages
     private Step parseStep(JsonNode step, String jsonPath, LocalizedText defaultTitle) throws IOException {
         String text = stringField(step, "text", jsonPath)
                 .orElseThrow(() -> new InvalidCourseException(jsonPath + " has no text"));
@@ -154,6 +164,7 @@ final class CourseReader {
         return Optional.of(value.stringValue()).filter(text -> !text.isBlank());
     }
 
+    /// Parses `details.assets`, the files that a course copies to each machine.
     private List<Asset> assets(JsonNode hosts) throws IOException {
         List<Asset> assets = new ArrayList<>();
         for (Map.Entry<String, JsonNode> host : hosts.properties()) {
@@ -169,6 +180,7 @@ final class CourseReader {
         return assets;
     }
 
+    /// Expands an asset entry's glob into the files to copy to the machine with the zero-based index `host`.
     private List<Asset> expandAsset(JsonNode asset, int host) throws IOException {
         String where = "details.assets";
         String pattern = stringField(asset, "file", where)

@@ -15,15 +15,20 @@ import java.util.regex.Pattern;
 /// Sets up, verifies and solves the steps of a course in a session's machines. The class is stateless; the
 /// session's `Progress` holds the current step.
 public final class CourseRunner {
+    /// The directory inside a playground machine to which a lesson's scripts are written.
     private static final String SCRIPT_DIRECTORY = "/var/lib/lesson";
     /// The size of the chunks in which an asset is copied to a machine. A shell argument is limited to 128 KiB,
     /// and Base64 expands three bytes to four.
     private static final int UPLOAD_CHUNK_BYTES = 60_000;
+    /// The number of characters from the end of a verify script's output that the student sees.
     private static final int MESSAGE_LENGTH_MAX = 2000;
+    /// Matches a line of script output that is meant for one language, such as `es: texto`.
     private static final Pattern LANGUAGE_PREFIXED_LINE = Pattern.compile("([a-z]{2}): (.*)");
 
     private final LessonCourse course;
+    /// Runs commands in the playground session's machines.
     private final MachineShell shell;
+    /// Runs the course's verify and solution scripts, including fault directives.
     private final ScriptRunner scripts;
 
     /// Creates a runner that executes the course's scripts through `shell`.
@@ -105,6 +110,8 @@ public final class CourseRunner {
         return new Verdict(result.status() == 0, message.equals("done") ? "" : message);
     }
 
+    /// Keeps the script output lines for the given language or without a language prefix, and truncates the
+    /// result.
     private static String localizeOutput(String output, String language) {
         StringBuilder message = new StringBuilder();
         for (String line : output.lines().toList()) {
@@ -144,6 +151,7 @@ public final class CourseRunner {
         }
     }
 
+    /// Writes a lesson's script to a file inside a playground machine.
     private void writeFile(String machine, String file, String text) throws IOException {
         runOrThrow(
                 machine,
@@ -151,6 +159,7 @@ public final class CourseRunner {
                         .formatted(SCRIPT_DIRECTORY, file, text));
     }
 
+    /// Runs a shell script in a playground machine, and throws on a non-zero exit status.
     private void runOrThrow(String machine, String script) throws IOException {
         ScriptResult result = shell.run(machine, script);
         if (result.status() != 0) {

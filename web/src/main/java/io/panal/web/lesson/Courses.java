@@ -22,10 +22,14 @@ import tools.jackson.databind.json.JsonMapper;
 /// A directory with an `index.json` is a course. Other directories are searched recursively, so a root may be a
 /// whole repository. If two courses have the same name, the course in the later root wins.
 public final class Courses {
+    /// The deepest directory level whose subdirectories are searched for courses.
     private static final int SEARCH_DEPTH_MAX = 4;
+    /// The name of the optional file that sets the display order of a directory's courses.
     private static final String ORDER_FILE = "structure.json";
+    /// The file extensions of the pictures that may be served from a course's directory.
     private static final Set<String> IMAGE_EXTENSIONS = Set.of("png", "jpg", "jpeg", "gif", "webp", "svg");
 
+    /// The directories that are searched for courses. A later directory wins a name conflict.
     private final List<Path> roots;
 
     /// Creates a catalog of the courses below `directories`.
@@ -56,6 +60,7 @@ public final class Courses {
         return all;
     }
 
+    /// Parses a course, and returns a catalog entry with either the course or the validation error.
     private static CatalogEntry read(String name, CourseFolder folder) throws IOException {
         try {
             return new CatalogEntry(name, Optional.of(CourseReader.read(folder, name)), "");
@@ -91,6 +96,7 @@ public final class Courses {
         }
     }
 
+    /// Searches all roots, and returns each course's directory by course name.
     private Map<String, CourseFolder> folders() throws IOException {
         Map<String, CourseFolder> folders = new LinkedHashMap<>();
         for (Path root : roots) {
@@ -99,6 +105,7 @@ public final class Courses {
         return folders;
     }
 
+    /// Searches recursively for directories with an `index.json`, and adds each to `folders` by course name.
     private static void findCourses(Path root, Path directory, Map<String, CourseFolder> folders) throws IOException {
         if (Files.isRegularFile(directory.resolve(CourseReader.INDEX))) {
             Path named = directory.equals(root) ? root.getFileName() : root.relativize(directory);

@@ -15,6 +15,7 @@ public record LocalizedText(Map<String, String> byLanguage) {
         }
     }
 
+    /// Wraps an English text without translations.
     static LocalizedText ofDefaultLanguage(String text) {
         return new LocalizedText(Map.of(DEFAULT_LANGUAGE, text));
     }

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 /// - `#panal: fault kill worker1` cuts the machine's power; the API has other kinds of faults.
 /// - `#panal: mend kill worker1` undoes the fault.
 public record Script(List<Part> parts) {
+    /// Matches a `#panal:` line of a lesson's script, which selects a machine, or injects or repairs a fault.
     private static final Pattern DIRECTIVE =
             Pattern.compile("#panal: +(?:on +(\\S+)|(fault|mend) +(\\S+) +(\\S+))\\s*");
 
@@ -33,6 +34,7 @@ public record Script(List<Part> parts) {
         record Fault(String machine, String kind, boolean isRepair) implements Part {}
     }
 
+    /// Splits a lesson's shell script at the `#panal:` directives, into command blocks and fault injections.
     static Script parse(String text) throws InvalidCourseException {
         List<Part> parts = new ArrayList<>();
         StringBuilder commands = new StringBuilder();
@@ -61,7 +63,8 @@ public record Script(List<Part> parts) {
         return new Script(parts);
     }
 
-    /// Moves the buffered lines into a new part, and drops a buffer with only comments and blank lines.
+    /// Appends the buffered shell lines to `parts` as a command block for a machine, and clears the buffer. Skips
+    /// a buffer with only comments and blank lines.
     private static void flushCommands(List<Part> parts, String machine, StringBuilder commands) {
         boolean isSilent = commands.toString().lines().allMatch(line -> line.isBlank() || line.startsWith("#"));
         if (!isSilent) {

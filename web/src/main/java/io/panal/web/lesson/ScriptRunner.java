@@ -14,6 +14,7 @@ final class ScriptRunner {
     private static final Pattern COMMAND_PLACEHOLDER =
             Pattern.compile("\\{\\{\\s*\\w+\\s*=\\s*([A-Za-z0-9-]+)\\s*:\\s*(.+?)\\s*}}");
 
+    /// Runs commands and injects faults in the playground session's machines.
     private final MachineShell shell;
 
     ScriptRunner(MachineShell shell) {
@@ -60,6 +61,7 @@ final class ScriptRunner {
         return machines.get(index);
     }
 
+    /// Replaces each `{{NAME = machine: command}}` in a script with the command's output in that machine.
     private String expandPlaceholders(String text) throws IOException {
         Matcher placeholder = COMMAND_PLACEHOLDER.matcher(text);
         StringBuilder expanded = new StringBuilder();

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 final class LogStreamParser {
     /// The highest stream number in a multiplexed log, which carries the daemon's own errors.
     private static final int SYSTEM_ERROR_STREAM = 3;
+    /// The stream number of stderr in Docker's multiplexed log format.
     private static final int STDERR = 2;
 
     /// Limits the buffered characters of a TTY log line; a frame may have twice as many bytes. Daemons split lines
@@ -28,6 +29,7 @@ final class LogStreamParser {
             + "\\S{0,2000}?com\\.docker\\.swarm\\.node\\.id=(\\w{1,64}),com\\.docker\\.swarm\\.service\\.id=(\\w{1,64}),"
             + "com\\.docker\\.swarm\\.task\\.id=(\\w{1,64})(?:,\\S{0,2000})? ");
 
+    /// The callback for each parsed log message.
     private final Receiver receiver;
     /// The origin and time of the TTY line whose newline has not arrived yet.
     private Optional<LogMessage.Piece> currentHeader = Optional.empty();
@@ -56,6 +58,7 @@ final class LogStreamParser {
         }
     }
 
+    /// Parses Docker's multiplexed log format to the end, and emits a message for each frame.
     private void readFrames(DataInputStream in) throws IOException, InterruptedException {
         for (int stream = in.read(); stream >= 0; stream = in.read()) {
             in.skipNBytes(3);
@@ -76,6 +79,7 @@ final class LogStreamParser {
         }
     }
 
+    /// Parses the unframed log of a container with a TTY to the end, and emits the lines.
     private void readTerminal(Reader in) throws IOException, InterruptedException {
         var line = new StringBuilder();
         char[] part = new char[8192];
@@ -113,7 +117,8 @@ final class LogStreamParser {
         }
     }
 
-    /// Emits TTY output under the current header, or as a report of missing lines if there is no header.
+    /// Emits a piece of a TTY log as a message, with the source and timestamp from the current line's prefix. Text
+    /// without such a prefix is emitted as a notice that log lines are missing.
     private void emitText(String text) throws InterruptedException {
         if (text.isEmpty()) {
             return;
@@ -129,14 +134,16 @@ final class LogStreamParser {
         }
     }
 
-    /// Passes a log line to the receiver, converting `node … is not available` to a report of missing lines.
+    /// Passes a parsed log line to the receiver.
     ///
-    /// In a followed log, Panal reports an unreachable node as a line from one of the node's tasks.
+    /// The line `node … is not available` becomes a report of missing lines instead. That line is not task output:
+    /// Panal inserts the line into a followed log if the task's node is unreachable.
     private void emit(LogMessage.Piece piece) throws InterruptedException {
         boolean isReport = piece.text().equals("node " + piece.from().node() + " is not available\n");
         receiver.accept(isReport ? new LogMessage.Missing(piece.text().strip()) : piece);
     }
 
+    /// Builds a log message from text and a matched header with the timestamp and the node, service and task IDs.
     private static LogMessage.Piece piece(Matcher head, boolean isError, String text) {
         var from = new LogMessage.Origin(head.group(3), head.group(4), head.group(2));
         return new LogMessage.Piece(from, head.group(1), isError, text);

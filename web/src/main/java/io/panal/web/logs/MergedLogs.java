@@ -28,13 +28,17 @@ import java.util.concurrent.TimeUnit;
 /// Merges the logs of several services and tasks into one streamed response, because a browser opens only six
 /// connections per host.
 public final class MergedLogs {
+    /// The maximum number of services and tasks whose logs one request may merge.
     private static final int SOURCES_MAX = 250;
+    /// The time between keep-alive messages in the log stream to the browser.
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
     /// The queue from the log readers to the response. The bound applies backpressure if the client is slow.
     private final BlockingQueue<LogMessage> messages = new ArrayBlockingQueue<>(256);
 
+    /// The Engine API from which the logs are read.
     private final DaemonAddress manager;
+    /// Selects whether new log lines keep streaming, as with `--follow`.
     private final boolean follows;
 
     private MergedLogs(DaemonAddress manager, boolean follows) {
@@ -70,6 +74,7 @@ public final class MergedLogs {
         }
     }
 
+    /// Builds an Engine API log request for each service and task in the browser's query.
     private List<RequestPath> logRequestPaths(Exchange exchange) throws HttpRefusal {
         List<RequestPath> paths = new ArrayList<>();
         for (String kind : List.of("service", "task")) {
@@ -93,6 +98,7 @@ public final class MergedLogs {
         return paths;
     }
 
+    /// Reads one service's or task's log into the shared queue, followed by any error and an end marker.
     private void readIntoQueue(RequestPath path) {
         try {
             try (var engine = new EngineClient(() -> new HttpConnection(manager), "");
@@ -141,6 +147,7 @@ public final class MergedLogs {
         out.flush();
     }
 
+    /// Writes a log message as one line of JSON.
     private static void write(OutputStream out, LogMessage message) throws IOException {
         out.write(JsonRecords.JSON.writeValueAsBytes(message));
         out.write('\n');

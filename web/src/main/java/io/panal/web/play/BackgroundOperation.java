@@ -2,8 +2,8 @@ package io.panal.web.play;
 
 import java.io.IOException;
 
-/// A playground operation that outlasts the HTTP request that started the operation.
+/// A long playground action, such as creating machines, that continues after the HTTP response.
 public interface BackgroundOperation {
-    /// Performs the long-running operation on the calling thread.
+    /// Performs a long playground action, such as creating machines, on the calling thread.
     void run() throws IOException;
 }

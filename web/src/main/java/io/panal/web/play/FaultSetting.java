@@ -9,7 +9,9 @@ import java.util.Optional;
 /// @param kind the fault's name: `kill`, `stop`, `pause`, `unplug`, `slow`, `lossy` or `full`
 /// @param value the kilobits per second for `slow`, or the loss percentage for `lossy`; 0 for the default
 public record FaultSetting(String kind, int value) {
+    /// The default bandwidth of a machine with the injected fault `slow`.
     private static final int DEFAULT_KILOBITS_PER_SECOND = 500;
+    /// The default packet loss of a machine with the injected fault `lossy`.
     private static final int DEFAULT_LOSS_PERCENT = 20;
 
     /// Validates this fault, and returns a copy with the default value filled in.
@@ -27,6 +29,9 @@ public record FaultSetting(String kind, int value) {
         };
     }
 
+    /// Returns this fault with 0 replaced by the default value.
+    ///
+    /// @throws HttpRefusal 400 if the value is out of range
     private FaultSetting validateRange(int min, int max, int defaultValue, String unit) throws HttpRefusal {
         int requested = value == 0 ? defaultValue : value;
         if (requested < min || requested > max) {

@@ -19,6 +19,8 @@ final class HostMemory {
 
     private HostMemory() {}
 
+    /// Returns whether the host has memory for this many more playground machines, besides the machines being
+    /// created.
     static synchronized boolean hasRoomFor(int machines) throws IOException {
         return parseAvailableBytes(Files.readAllLines(Path.of("/proc/meminfo")))
                 >= RESERVE_BYTES + (pendingMachines + machines) * MACHINE_BYTES;
@@ -39,6 +41,7 @@ final class HostMemory {
         pendingMachines -= machines;
     }
 
+    /// Returns `MemAvailable` from the lines of `/proc/meminfo` in bytes, or `Long.MAX_VALUE` if missing.
     private static long parseAvailableBytes(List<String> lines) {
         return lines.stream()
                 .filter(line -> line.startsWith("MemAvailable:"))

@@ -24,12 +24,16 @@ public record LessonProgress(String name, int step, List<Integer> passed, List<I
     /// @param message the message that was shown to the student
     public record Check(int step, boolean passed, String message, Instant at) {}
 
-    /// Returns the progress for new machines at `step`, with all earlier steps marked as begun and passed.
+    /// Returns the lesson progress of a session that starts at `step` with new machines. All earlier steps are
+    /// marked as begun and passed.
     public static LessonProgress startingAt(String name, int step) {
         List<Integer> before = IntStream.range(0, step).boxed().toList();
         return new LessonProgress(name, step, before, before, Optional.empty());
     }
 
+    /// Returns a copy at another step of the lesson.
+    ///
+    /// @param isBegun whether to mark the step's setup scripts as run
     LessonProgress withCurrentStep(int newStep, boolean isBegun) {
         return new LessonProgress(name, newStep, passed, isBegun ? addSorted(begun, newStep) : begun, check);
     }
@@ -40,6 +44,7 @@ public record LessonProgress(String name, int step, List<Integer> passed, List<I
                 name, step, last.passed() ? addSorted(passed, last.step()) : passed, begun, Optional.of(last));
     }
 
+    /// Returns the step indexes plus `newStep`, sorted and without duplicates.
     private static List<Integer> addSorted(List<Integer> steps, int newStep) {
         return Stream.concat(steps.stream(), Stream.of(newStep))
                 .distinct()

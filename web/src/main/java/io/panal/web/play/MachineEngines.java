@@ -25,12 +25,14 @@ import java.util.concurrent.TimeoutException;
 /// Sends Engine API requests to the daemons in a session's machines. Each request has a timeout, because a frozen
 /// machine never responds.
 public record MachineEngines(Machines machines) {
+    /// The timeout for quick status queries to a playground machine's daemon.
     static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
+    /// The timeout for slow setup requests to a playground machine's daemon, such as joining a swarm.
     static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
 
     /// A callback that sends requests to one machine's daemon.
     interface EngineCall<T> {
-        /// Sends the requests through `engine`, and returns the result.
+        /// Sends Engine API requests to a playground machine's daemon, and returns the result.
         T call(EngineClient engine) throws IOException;
     }
 
@@ -47,6 +49,7 @@ public record MachineEngines(Machines machines) {
     /// The machine's user may have replaced the socket with a symlink, which must not lead to a daemon of this
     /// host.
     record MachineSocket(Path root) implements DaemonAddress.Transport.Indirect {
+        /// The path of the daemon's API socket inside a playground machine.
         static final String PATH = "/run/panal/docker.sock";
 
         @Override

@@ -20,6 +20,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
     /// The maximum size of an uploaded file: 1 GiB.
     public static final long FILE_BYTES_MAX = 1L << 30;
 
+    /// The number of entries after which a directory listing is truncated.
     private static final int LISTED_ENTRIES_MAX = 5000;
     /// The shell script that checks the destination `$1`, and copies stdin to the temporary file `$2`.
     private static final String UPLOAD_SCRIPT = """
@@ -41,6 +42,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
     /// @param size the size in bytes
     public record Entry(String name, boolean directory, long size, Instant modifiedAt) {}
 
+    /// Runs a shell script in the machine, with `input` as stdin and the paths as `$1`, `$2` and so on.
     private CommandResult run(String script, InputStream input, String... paths) throws IOException {
         var command = new ArrayList<>(List.of("/bin/sh", "-c", script, "files"));
         command.addAll(List.of(paths));
@@ -120,6 +122,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         }
     }
 
+    /// Throws if an upload command has failed: HTTP 507 for a full disk, and otherwise 409.
     private static void requireWriteSuccess(String path, CommandResult result) throws HttpRefusal {
         if (result.status() != 0) {
             int status = result.errors().contains("No space left") ? 507 : 409;
@@ -139,12 +142,14 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         }
     }
 
+    /// Returns an empty stream, as the stdin of a command without input.
     private static InputStream emptyInput() {
         return InputStream.nullInputStream();
     }
 
     /// An input stream that fails with HTTP 413 when an upload of unknown length exceeds the maximum file size.
     private static final class SizeLimitedInput extends FilterInputStream {
+        /// The bytes that the upload may still send before exceeding the maximum file size.
         private long remainingBytes = FILE_BYTES_MAX;
 
         SizeLimitedInput(InputStream in) {

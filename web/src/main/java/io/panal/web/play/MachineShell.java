@@ -16,8 +16,11 @@ import java.util.concurrent.Executors;
 
 /// Runs commands as root in the machines of a playground session, without a terminal.
 public record MachineShell(EntryCommands commands) {
+    /// The chunk size for writing a command's stdin.
     private static final int COPY_BUFFER_BYTES = 64 << 10;
+    /// The size at which a command's stdout and stderr are each truncated.
     private static final int CAPTURED_OUTPUT_BYTES_MAX = 1 << 20;
+    /// The environment variables of non-interactive commands in a playground machine.
     private static final List<String> ENVIRONMENT = List.of("HOME=/root", "TERM=dumb");
 
     /// Builds the host command that enters a machine; see `Machines.execPrefix`.
@@ -76,6 +79,7 @@ public record MachineShell(EntryCommands commands) {
         return new ProcessBuilder(line).start();
     }
 
+    /// Copies `input` to the process, and closes stdin. Ignores a broken pipe, but propagates read errors.
     private static void copyToStdin(Process process, InputStream input) throws IOException {
         byte[] piece = new byte[COPY_BUFFER_BYTES];
         boolean isReading = false;
@@ -93,6 +97,7 @@ public record MachineShell(EntryCommands commands) {
         }
     }
 
+    /// Drains a stream, and returns the first MiB as text.
     private static String readTruncated(InputStream stream) throws IOException {
         String kept = new String(stream.readNBytes(CAPTURED_OUTPUT_BYTES_MAX), StandardCharsets.UTF_8);
         stream.transferTo(OutputStream.nullOutputStream());

@@ -22,8 +22,11 @@ import java.util.function.Supplier;
 final class MachineStates {
     private static final Logger LOG = System.getLogger(MachineStates.class.getName());
 
+    /// The machines of one playground session.
     private final Machines machines;
+    /// Supplies the playground session's current stored data, which lists the injected faults.
     private final Supplier<SessionRecord> record;
+    /// The CPU usage meter of each running machine, by machine name.
     private final Map<String, CpuUsageMeter> meters = new ConcurrentHashMap<>();
 
     /// Creates the reporter for one session's machines.
@@ -62,6 +65,7 @@ final class MachineStates {
         }
     }
 
+    /// Returns whether a fault of this kind, such as `pause`, is currently injected into the machine.
     boolean hasFault(MachineName name, String kind) {
         return record.get().faultsOf(name.text()).stream()
                 .anyMatch(fault -> fault.kind().equals(kind));

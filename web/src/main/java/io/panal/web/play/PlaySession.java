@@ -36,16 +36,27 @@ public final class PlaySession {
     /// The age after which the cached swarm roles and ports are polled again.
     private static final Duration CACHE_VALIDITY = Duration.ofSeconds(3);
 
+    /// Persists this playground session's record on disk.
     private final SessionStore sessions;
+    /// Creates, starts and removes this playground session's machines.
     private final Machines machines;
+    /// The session's limits on machine count, resources and lifetime.
     private final SessionLimits limits;
+    /// Runs once the session's subnet exists, so that the registry mirror can listen there.
     private final Consumer<MachineSubnet> onNetworkReady;
+    /// Polls and caches the machines' swarm roles and published ports.
     private final SwarmObserver observer;
+    /// Sends Engine API requests to the daemons in this session's machines.
     private final MachineEngines engines;
+    /// The open browser terminals of this playground session.
     private final SessionTerminals terminals = new SessionTerminals();
+    /// Reports each machine's power state and resource usage.
     private final MachineStates states;
+    /// Runs long actions, such as creating machines, one at a time in the background.
     private final SessionOperationRunner operations = new SessionOperationRunner();
+    /// Serializes concurrent attempts to delete this playground session.
     private final ReentrantLock closeLock = new ReentrantLock();
+    /// The playground session's persistent data: key, expiry, injected faults and lesson progress.
     private volatile SessionRecord record;
 
     /// Opens a stored session.
@@ -164,6 +175,7 @@ public final class PlaySession {
         return addresses;
     }
 
+    /// Returns a swarm manager among the running machines. Polls the daemons unless the cached manager still runs.
     private Optional<MachineName> findManager(List<MachineName> running) {
         Optional<MachineName> known = observer.manager().filter(running::contains);
         if (known.isEmpty()) {
@@ -220,7 +232,8 @@ public final class PlaySession {
         startCreatingMachines(validated.machines().size(), () -> provision(validated), () -> startOver(validated));
     }
 
-    /// Provisions a template, and marks the session as unfinished on disk until provisioning succeeds.
+    /// Sets up the session's machines and swarm from a template. The session is marked as unfinished on disk until
+    /// the setup succeeds.
     private void provision(SessionTemplate template) throws IOException {
         sessions.markSetupStarted(record, template);
         newProvisioner().provision(template);
@@ -296,12 +309,14 @@ public final class PlaySession {
         operations.start(renewal, renewal);
     }
 
+    /// Deletes all of the session's machines, and provisions the template from scratch.
     private void replaceMachines(SessionTemplate template) throws IOException {
         operations.reportStep(SessionStep.Kind.REMOVE.of("", ""));
         removeAllMachines();
         runWithMemoryReserved(template.machines().size(), () -> provision(template));
     }
 
+    /// Runs an action that creates `machines` playground machines, with host memory reserved meanwhile.
     private static void runWithMemoryReserved(int machines, BackgroundOperation operation) throws IOException {
         HostMemory.reserve(machines);
         try {
@@ -323,6 +338,7 @@ public final class PlaySession {
         operations.reportStep(step);
     }
 
+    /// Returns the first unused machine name of `node1`, `node2` and so on.
     private static String nextFreeName(List<MachineName> existing) {
         return IntStream.rangeClosed(1, existing.size() + 1)
                 .mapToObj(number -> "node" + number)
@@ -357,6 +373,8 @@ public final class PlaySession {
         return SessionStore.subnet(record.number());
     }
 
+    /// Creates the provisioner of this session's machines, which reports progress to the session and stops when
+    /// the session closes.
     private SessionProvisioner newProvisioner() throws MachineFailure {
         MachineSubnet subnet = subnet();
         return new SessionProvisioner(machines, subnet, limits, new SessionProvisioner.ProgressListener() {
@@ -525,6 +543,8 @@ public final class PlaySession {
         }
     }
 
+    /// Closes the terminals, deletes all machines, waits for any background action, and deletes the session's
+    /// record.
     private void destroy() throws IOException {
         Thread making = operations.close();
         terminals.close();

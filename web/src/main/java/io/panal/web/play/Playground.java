@@ -35,16 +35,25 @@ public final class Playground {
     /// Limits the processes of one machine. The limit suffices for a daemon with two hundred small containers.
     private static final int MACHINE_PROCESSES_MAX = 4096;
 
+    /// The maximum number of characters in a playground session's name.
     private static final int SESSION_NAME_LENGTH_MAX = 200;
     private static final Logger LOG = System.getLogger(Playground.class.getName());
 
+    /// The data directory for the playground's sessions and templates.
     private final Path directory;
+    /// The Panal installation directory from which the playground's machines run.
     private final Path home;
+    /// The on-disk records of all playground sessions.
     private final SessionStore sessions;
+    /// The built-in and custom cluster layouts with which a session can start.
     private final Templates templates;
+    /// The resource and time limits of each playground session.
     private final SessionLimits limits;
+    /// The time source for the sessions' creation and expiry.
     private final InstantSource clock;
+    /// The playground sessions that this process has loaded, by secret key.
     private final Map<String, PlaySession> openSessionsByKey = new TreeMap<>();
+    /// Makes the registry mirror, if attached, listen in a session's new subnet.
     private volatile Consumer<MachineSubnet> onNetworkReady = _ -> {};
 
     /// Creates a playground on a data directory, without accessing the disk.
@@ -101,6 +110,7 @@ public final class Playground {
         return all;
     }
 
+    /// Returns the cached controller of a stored playground session, which is created on first use.
     private PlaySession open(SessionRecord record) throws IOException {
         PlaySession cached = openSessionsByKey.get(record.key());
         if (cached != null) {
@@ -179,6 +189,8 @@ public final class Playground {
         }
     }
 
+    /// Deletes a session with all machines, and removes the session from the cache. Returns whether the session
+    /// was cached.
     private boolean closeAndEvict(PlaySession session) throws IOException {
         session.close();
         synchronized (openSessionsByKey) {

@@ -27,9 +27,13 @@ public final class RegistryMirror implements Closeable {
 
     private static final Logger LOG = System.getLogger(RegistryMirror.class.getName());
 
+    /// Pulls images from the upstream public registry.
     private final RegistryClient client = new RegistryClient("panal-play");
+    /// The local registry from which the playground's machines pull.
     private final RegistryServer server;
+    /// The session subnets on whose gateway address the mirror already listens.
     private final Set<MachineSubnet> servedSubnets = new HashSet<>();
+    /// The subnets for which a failure to listen was already logged.
     private final Set<MachineSubnet> warnedSubnets = new HashSet<>();
 
     /// Creates the mirror's registry server, initially on loopback only.

@@ -11,22 +11,29 @@ import java.util.function.Consumer;
 /// Runs a playground session's background operations one at a time, and tracks progress, failure and retry.
 final class SessionOperationRunner {
     private static final Logger LOG = System.getLogger(SessionOperationRunner.class.getName());
+    /// The time between progress checks while a caller waits for a session's background action.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    /// The state of a playground session that is being deleted, and accepts no more actions.
     private static final String CLOSING = "closing";
 
+    /// The playground session's activity: `making` during a background action, `closing`, or empty while idle.
     private volatile String state = "";
+    /// The current progress message, or the error of the last background action; otherwise empty.
     private volatile String statusMessage = "";
+    /// The current progress step, such as creating a machine; empty while idle.
     private volatile Optional<SessionStep> step = Optional.empty();
-    /// The operation that retries the last operation; present only after a failure.
+    /// The action to run when the user retries a failed change of the playground session; empty without a failure.
     private volatile Optional<BackgroundOperation> retry = Optional.empty();
-    /// The thread of the current or most recent operation.
+    /// The thread of the playground session's current or last background action.
     private Thread worker = Thread.ofVirtual().unstarted(() -> {});
 
-    /// Returns `making` while an operation runs, `closing` after [#close], and otherwise an empty string.
+    /// Returns the playground session's current activity: `making` while a background operation runs, `closing`
+    /// after [#close], and otherwise an empty string.
     String state() {
         return state;
     }
 
+    /// Returns whether the playground session is being deleted.
     boolean isClosing() {
         return state.equals(CLOSING);
     }
@@ -41,6 +48,7 @@ final class SessionOperationRunner {
         return step;
     }
 
+    /// Sets the progress step that browsers show for the session's background action.
     void reportStep(SessionStep next) {
         step = Optional.of(next);
         statusMessage = next.text();
@@ -80,6 +88,8 @@ final class SessionOperationRunner {
         worker = Thread.ofVirtual().name("session").start(() -> run(operation, retryOperation));
     }
 
+    /// Executes a playground session's background action. After a failure, stores the error and offers
+    /// `retryOperation` to the user.
     private void run(BackgroundOperation operation, BackgroundOperation retryOperation) {
         try {
             operation.run();
@@ -93,7 +103,8 @@ final class SessionOperationRunner {
         }
     }
 
-    /// Clears the current step and returns to the idle state, unless the session is closing.
+    /// Handles the end of a playground session's background operation: clears the progress, and marks the session
+    /// as idle unless the session is closing.
     private synchronized void onOperationEnd() {
         step = Optional.empty();
         if (!isClosing()) {

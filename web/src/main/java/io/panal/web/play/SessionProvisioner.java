@@ -26,16 +26,25 @@ import java.util.stream.Collectors;
 /// Creates a playground session's machines, swarm and workloads from a template. Each machine joins the swarm as
 /// soon as the machine is ready.
 final class SessionProvisioner {
+    /// Creates the playground session's machines.
     private final Machines machines;
+    /// The private subnet for the playground session's machines.
     private final MachineSubnet subnet;
+    /// The resource limits to apply to each new machine.
     private final SessionLimits limits;
+    /// Receives the provisioning steps, and signals cancellation.
     private final ProgressListener listener;
+    /// Sends Engine API requests to the daemons in the new machines.
     private final MachineEngines engines;
+    /// Initializes the swarm, and joins the machines.
     private final SwarmEnrollment enrolment;
-    /// Releases the joining machines when the swarm exists or can no longer be created.
+    /// The latch on which machines wait before joining the swarm. Opens when the swarm exists or can no longer be
+    /// created.
     private final CountDownLatch swarmInitDone = new CountDownLatch(1);
+    /// The manager address and join tokens; empty until the swarm exists.
     private final AtomicReference<Optional<SwarmEnrollment.JoinInfo>> invitation =
             new AtomicReference<>(Optional.empty());
+    /// The error messages of machines that failed to initialize or join the swarm.
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
     /// Receives the progress of provisioning, and signals cancellation.
@@ -69,6 +78,8 @@ final class SessionProvisioner {
                 listener::shouldContinue);
     }
 
+    /// Creates machines, and joins each machine with a role to the swarm of `manager`, or to a new swarm if
+    /// `manager` is empty.
     private void createAndJoin(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
         Map<String, String> roles =
                 members.stream().collect(Collectors.toMap(SessionTemplate.Member::name, SessionTemplate.Member::role));
@@ -120,17 +131,21 @@ final class SessionProvisioner {
         }
     }
 
+    /// Returns a new machine's configuration, with the session's subnet, resource limits and registry mirror.
     private MachinePlan plan(MachineName name) {
         var mirror = "http://%s:%d".formatted(subnet.gateway(), RegistryMirror.PORT);
         var options = new EngineOptions(List.of(), List.of(), List.of(), List.of(), List.of(mirror), "");
         return new MachinePlan(name, subnet, limits.machine(), options, List.of());
     }
 
+    /// Stores the swarm's address and tokens, and wakes the threads that wait to join machines.
     private void publishJoinInfo(SwarmEnrollment.JoinInfo joinInfo) {
         invitation.set(Optional.of(joinInfo));
         swarmInitDone.countDown();
     }
 
+    /// Initializes the swarm on the first manager, or joins another machine with a role. A failure is collected,
+    /// and not thrown.
     private void initOrJoinSwarm(MachineName name, String role, Optional<String> firstManager) {
         try {
             if (firstManager.equals(Optional.of(name.text()))) {
@@ -213,6 +228,7 @@ final class SessionProvisioner {
         }
     }
 
+    /// Runs a command in a machine with `input` as stdin, and throws on a non-zero exit status.
     private void runOrThrow(MachineName name, List<String> command, String input) throws IOException {
         CommandResult result = new MachineShell(machines::execPrefix)
                 .run(name, command, new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));

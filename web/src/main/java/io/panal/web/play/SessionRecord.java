@@ -31,14 +31,17 @@ public record SessionRecord(
         return new SessionRecord(key, number, name, createdAt, end, faults, lesson, invited, student);
     }
 
+    /// Returns a copy that grants or revokes the teacher's access to the session's terminals.
     SessionRecord withTeacherInvited(boolean isInvited) {
         return new SessionRecord(key, number, name, createdAt, endsAt, faults, lesson, isInvited, student);
     }
 
+    /// Returns a copy with new lesson progress; empty for no lesson.
     SessionRecord withLesson(Optional<LessonProgress> progress) {
         return new SessionRecord(key, number, name, createdAt, endsAt, faults, progress, invited, student);
     }
 
+    /// Returns a copy with a machine's list of injected faults replaced.
     SessionRecord withFaults(String machine, List<FaultSetting> machineFaults) {
         var all = new TreeMap<>(faults);
         if (machineFaults.isEmpty()) {
@@ -49,6 +52,7 @@ public record SessionRecord(
         return new SessionRecord(key, number, name, createdAt, endsAt, all, lesson, invited, student);
     }
 
+    /// Returns the faults currently injected into the named playground machine.
     List<FaultSetting> faultsOf(String machine) {
         return faults.getOrDefault(machine, List.of());
     }

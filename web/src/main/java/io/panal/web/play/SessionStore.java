@@ -34,18 +34,24 @@ import tools.jackson.core.JacksonException;
 /// share the store.
 public final class SessionStore {
     private static final Logger LOG = System.getLogger(SessionStore.class.getName());
+    /// The name of the JSON file with a playground session's persistent data.
     private static final String RECORD_FILE = "session.json";
     /// The name of the file that holds a session's template until provisioning has succeeded.
     private static final String UNFINISHED_TEMPLATE_FILE = "unfinished.json";
     /// The name of a session's subdirectory for machine storage, which exists only while the session has machines.
     static final String MACHINES_DIRECTORY = "host";
 
+    /// Generates the sessions' secret keys.
     private static final SecureRandom RANDOM = new SecureRandom();
+    /// The number of random bytes in a playground session's secret key.
     private static final int KEY_BYTES = 16;
-    /// The offset from a session's number to the third octet of the subnet: session 1 uses 192.168.111.0/24.
+    /// Gives each playground session its own subnet. The subnet's third octet is this value plus the session's
+    /// number, so session 1 uses 192.168.111.0/24.
     private static final int SUBNET_OCTET_OFFSET = 110;
+    /// The highest playground session number. Each number has a separate /24 subnet.
     private static final int SESSIONS_MAX = 139;
 
+    /// Holds a numbered subdirectory for each playground session.
     private final Path directory;
 
     /// Creates a store without accessing the disk.
@@ -65,6 +71,7 @@ public final class SessionStore {
         return found;
     }
 
+    /// Returns the numbers of the playground sessions that have a directory.
     private Set<Integer> numbers() throws IOException {
         var numbers = new HashSet<Integer>();
         try (Stream<Path> entries = Files.list(directory)) {
@@ -78,10 +85,12 @@ public final class SessionStore {
         return numbers;
     }
 
+    /// Reads the record of the playground session with this number; empty if missing or corrupt.
     private Optional<SessionRecord> load(int number) throws IOException {
         return read(folder(number).resolve(RECORD_FILE), SessionRecord.class);
     }
 
+    /// Parses a JSON file; empty if the file is missing or corrupt.
     private static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
         try {
             return Optional.of(JsonRecords.JSON.readValue(Files.readAllBytes(file), type));
@@ -143,6 +152,9 @@ public final class SessionStore {
         write(folder(session.number()).resolve(RECORD_FILE), session);
     }
 
+    /// Writes a session's JSON file atomically.
+    ///
+    /// @throws HttpRefusal 404 if the session's directory was removed
     private static void write(Path file, Object value) throws IOException {
         try {
             MachineStorage.writeAtomically(file, JsonRecords.JSON.writeValueAsString(value) + "\n");
@@ -157,15 +169,18 @@ public final class SessionStore {
         write(folder(session.number()).resolve(UNFINISHED_TEMPLATE_FILE), template);
     }
 
+    /// Deletes the marker of unfinished provisioning, so that a restarted server offers no retry.
     void markSetupFinished(SessionRecord session) throws IOException {
         Files.deleteIfExists(folder(session.number()).resolve(UNFINISHED_TEMPLATE_FILE));
     }
 
-    /// Returns the template of a setup that was started but has not succeeded; empty if there is none.
+    /// Returns the template from which a playground session was being provisioned, if provisioning has started but
+    /// not succeeded; otherwise empty.
     Optional<SessionTemplate> loadUnfinishedTemplate(SessionRecord session) throws IOException {
         return read(folder(session.number()).resolve(UNFINISHED_TEMPLATE_FILE), SessionTemplate.class);
     }
 
+    /// Returns whether a session with this number and key is still stored on disk.
     boolean exists(SessionRecord session) throws IOException {
         return load(session.number())
                 .filter(stored -> stored.key().equals(session.key()))
@@ -182,10 +197,12 @@ public final class SessionStore {
         Files.deleteIfExists(folder);
     }
 
+    /// Returns the private /24 subnet of the playground session with this number.
     static MachineSubnet subnet(int number) throws MachineFailure {
         return MachineSubnet.parse("192.168.%d.1/24".formatted(SUBNET_OCTET_OFFSET + number));
     }
 
+    /// Returns whether the subnet for this session number overlaps no network of the host's interfaces.
     private static boolean isSubnetFree(int number) {
         try {
             MachineSubnet subnet = subnet(number);
@@ -199,6 +216,7 @@ public final class SessionStore {
         }
     }
 
+    /// Returns whether a session's subnet conflicts with a host interface's IPv4 address and prefix length.
     private static boolean overlaps(MachineSubnet subnet, String address, int prefix) {
         try {
             var other = Address.parse(address);

@@ -97,10 +97,13 @@ public record SessionTemplate(
         return this;
     }
 
+    /// Returns whether the text is a valid template name: 1 to 63 lower-case letters, digits and hyphens, without
+    /// a leading hyphen.
     private static boolean isName(@Nullable String text) {
         return text != null && text.matches("[a-z0-9][a-z0-9-]{0,62}");
     }
 
+    /// Throws HTTP 400 with the message unless the validation condition holds.
     private static void require(boolean isMet, String message) throws HttpRefusal {
         if (!isMet) {
             throw new HttpRefusal(400, message);

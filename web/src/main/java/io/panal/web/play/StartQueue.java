@@ -17,8 +17,10 @@ final class StartQueue {
     static final StartQueue HOST =
             new StartQueue(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
+    /// The interval at which a waiting playground session checks for cancellation, and reports the queue position.
     private static final long POLL_MILLIS = 200;
 
+    /// The number of playground sessions that may start machines at the same time.
     private final int maxConcurrent;
     /// One token per session in arrival order: first the sessions that are starting machines, then the waiting
     /// sessions.
@@ -31,7 +33,7 @@ final class StartQueue {
         this.maxConcurrent = maxConcurrent;
     }
 
-    /// Waits for a free slot in the queue, and then runs the operation on the calling thread.
+    /// Waits until a playground session may start machines, and then runs `operation` on the calling thread.
     ///
     /// @param onPosition a callback for the position among the waiting sessions, from 1
     /// @throws IOException if the operation fails, or `isNeeded` becomes false during the wait
@@ -45,6 +47,8 @@ final class StartQueue {
         }
     }
 
+    /// Enqueues a playground session's ticket, and blocks until the session may start machines. Throws if
+    /// `isNeeded` becomes false.
     private synchronized void awaitSlot(Object ticket, IntConsumer onPosition, BooleanSupplier isNeeded)
             throws IOException {
         tickets.add(ticket);
@@ -58,6 +62,7 @@ final class StartQueue {
         }
     }
 
+    /// Removes a playground session's ticket from the queue, and wakes the waiting sessions.
     private synchronized void leave(Object ticket) {
         tickets.remove(ticket);
         notifyAll();

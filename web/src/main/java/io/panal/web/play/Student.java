@@ -7,6 +7,7 @@ import io.panal.http.HttpRefusal;
 /// @param id a random id from the browser; an IP address would be the same for a whole class behind one router
 /// @param name the name shown to the teacher
 public record Student(String id, String name) {
+    /// The maximum number of characters in a student's ID or name.
     private static final int FIELD_LENGTH_MAX = 80;
 
     /// Validates a student's id and name from a request, and strips whitespace from the name.
@@ -24,6 +25,7 @@ public record Student(String id, String name) {
         return new Student(id, name.strip());
     }
 
+    /// Returns whether the text has 1 to 80 characters, without control characters.
     private static boolean isShortSingleLine(String text) {
         return !text.isEmpty()
                 && text.length() <= FIELD_LENGTH_MAX

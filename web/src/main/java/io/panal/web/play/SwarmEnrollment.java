@@ -17,10 +17,13 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// Initializes a swarm on playground machines, and joins, labels and removes the machines' nodes.
 final class SwarmEnrollment {
+    /// The `--listen-addr` with which each playground machine initializes or joins the swarm.
     private static final String LISTEN_ADDRESS = "0.0.0.0:2377";
+    /// The time between checks of a joining node's state, and the base of the retry backoff.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final int JOIN_ATTEMPTS_MAX = 5;
 
+    /// Sends Engine API requests to the daemons in the playground's machines.
     private final MachineEngines engines;
     /// Serializes the joins of managers, because each join changes the swarm's quorum.
     private final ReentrantLock managerJoinLock = new ReentrantLock(true);
@@ -33,6 +36,7 @@ final class SwarmEnrollment {
     ///
     /// @param address a manager's `host:port`
     record JoinInfo(String address, String managerToken, String workerToken) {
+        /// Returns the swarm's join token for the role `manager` or `worker`.
         String token(String role) {
             return role.equals("manager") ? managerToken : workerToken;
         }
@@ -68,6 +72,7 @@ final class SwarmEnrollment {
         }
     }
 
+    /// Joins a machine to the swarm with the token, and retries a rejection with exponential backoff.
     private void join(Machine machine, JoinInfo invitation, String token) throws IOException {
         var request = Map.of(
                 "ListenAddr",
@@ -111,6 +116,7 @@ final class SwarmEnrollment {
         return state.equals("active");
     }
 
+    /// Returns a machine's swarm state from `/info`, such as `pending` or `active`.
     private String localNodeState(MachineName machine) throws IOException {
         return engines.call(
                 machine,
@@ -166,6 +172,7 @@ final class SwarmEnrollment {
         });
     }
 
+    /// Returns the swarm node with the machine's host name, and throws if there is none.
     private static JsonObject findNode(List<JsonObject> nodes, MachineName machine) throws IOException {
         return nodes.stream()
                 .filter(node -> node.text("Description.Hostname").equals(machine.text()))

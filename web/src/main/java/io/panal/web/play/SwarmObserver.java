@@ -23,10 +23,14 @@ import java.util.concurrent.Future;
 final class SwarmObserver {
     private static final Logger LOG = System.getLogger(SwarmObserver.class.getName());
 
+    /// Sends Engine API requests to the daemons in the playground's machines.
     private final MachineEngines engines;
+    /// The manager that responded in the last poll, which the next poll tries first.
     private volatile Optional<MachineName> lastManager = Optional.empty();
+    /// The `System.nanoTime()` at which the last poll of the daemons began.
     private volatile long polledAtNanos =
             System.nanoTime() - Duration.ofHours(1).toNanos();
+    /// The machines' swarm roles and published ports from the last poll.
     private volatile Observation last = new Observation(Map.of(), Map.of());
 
     SwarmObserver(MachineEngines engines) {
@@ -48,9 +52,11 @@ final class SwarmObserver {
     ///
     /// @param role the role, `manager` or `worker`; empty outside the swarm
     record NodeRole(String role, boolean leader) {
+        /// The role of a machine outside the swarm.
         static final NodeRole NONE = new NodeRole("", false);
     }
 
+    /// Returns the machines' swarm roles and published ports from the last poll.
     Observation last() {
         return last;
     }
@@ -119,6 +125,7 @@ final class SwarmObserver {
         }
     }
 
+    /// Returns the host ports that a machine's containers publish; empty if the daemon does not respond.
     private Set<Integer> fetchContainerPorts(MachineName name) {
         var ports = new TreeSet<Integer>();
         try {
@@ -132,6 +139,7 @@ final class SwarmObserver {
         return ports;
     }
 
+    /// Adds the positive port number in each JSON object's `field` to `ports`.
     private static void addPorts(List<JsonObject> found, String field, Set<Integer> ports) {
         found.stream()
                 .map(port -> (int) port.number(field))

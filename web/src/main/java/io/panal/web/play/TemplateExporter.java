@@ -15,6 +15,8 @@ import java.util.TreeMap;
 ///
 /// The API does not return the content of secrets, so services with secrets or configs are omitted.
 record TemplateExporter(MachineEngines engines, MachineName manager) {
+    /// Builds a playground template from the given machines and the swarm's networks and services. Omits services
+    /// with secrets or configs.
     SessionTemplate export(String name, Map<String, String> title, List<SessionTemplate.Member> members)
             throws IOException {
         var networkNames = new HashMap<String, String>();
@@ -43,6 +45,7 @@ record TemplateExporter(MachineEngines engines, MachineName manager) {
         return new SessionTemplate(name, title, members, networks, services, Map.of(), List.of());
     }
 
+    /// Returns the Engine API request body that recreates a network, without the allocated VXLAN ID.
     private static Map<String, Object> networkCreateRequest(JsonObject network) {
         var request = new TreeMap<String, Object>();
         request.put("Name", network.text("Name"));
@@ -54,6 +57,7 @@ record TemplateExporter(MachineEngines engines, MachineName manager) {
         return request;
     }
 
+    /// Returns a JSON object's top-level fields without nulls, sorted by name.
     private static Map<String, Object> withoutNullFields(JsonObject tree) {
         var fields = new TreeMap<String, Object>();
         tree.map().forEach((name, value) -> {

@@ -24,6 +24,7 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
 /// in a directory.
 public final class Templates {
     private static final Logger LOG = System.getLogger(Templates.class.getName());
+    /// The names of the playground templates on the classpath, in display order.
     private static final List<String> BUILT_IN = List.of(
             "3-managers-2-workers",
             "5-managers",
@@ -33,6 +34,7 @@ public final class Templates {
             "2-machines-without-swarm",
             "1-machine-without-swarm");
 
+    /// Holds the YAML files of the custom playground templates.
     private final Path directory;
 
     /// Creates a store for the custom templates in `directory`, which need not exist yet.
@@ -90,6 +92,7 @@ public final class Templates {
                         404, "there is no template \"%s\"; there are: %s".formatted(name, String.join(", ", names))));
     }
 
+    /// Returns the built-in or custom playground template with this name, if any.
     private Optional<SessionTemplate> find(String name) throws IOException {
         return all().stream()
                 .map(Entry::template)
@@ -97,6 +100,7 @@ public final class Templates {
                 .findFirst();
     }
 
+    /// Parses the named playground template from the classpath.
     private static SessionTemplate loadBuiltIn(String name) throws IOException {
         try (InputStream file = Templates.class.getResourceAsStream("/io/panal/web/templates/" + name + ".yaml")) {
             if (file == null) {

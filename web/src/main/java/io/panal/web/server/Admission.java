@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 ///
 /// All students share one link, so one student can impersonate many, until the teacher locks the class.
 final class Admission {
+    /// Lists and creates the students' sessions.
     private final Playground playground;
     /// The ids of the students allowed in a locked class; absent while the class is open to everybody.
     private Optional<Set<String>> admittedStudentIds = Optional.empty();
@@ -47,6 +48,7 @@ final class Admission {
         return playground.add(name.isEmpty() ? defaultName : name, Optional.of(student));
     }
 
+    /// Returns the names of the playground sessions that a student owns.
     private List<String> sessionNames(Student student) throws IOException {
         return playground.all().stream()
                 .map(PlaySession::record)
@@ -55,11 +57,12 @@ final class Admission {
                 .toList();
     }
 
+    /// Returns whether the teacher has closed the playground to new students.
     synchronized boolean isLocked() {
         return admittedStudentIds.isPresent();
     }
 
-    /// Locks the class to the students who currently have a session, or unlocks the class for everybody.
+    /// Restricts new playground sessions to the students who currently have a session, or lifts that restriction.
     synchronized void lock(boolean shouldLock) throws IOException {
         if (!shouldLock) {
             admittedStudentIds = Optional.empty();
@@ -71,7 +74,8 @@ final class Admission {
         }
     }
 
-    /// Removes a student from a locked class if the teacher has closed the student's last session.
+    /// Keeps a student from creating another playground session after the teacher has closed the student's last
+    /// session. Applies only while the classroom is locked to new students.
     synchronized void onSessionClosedByTeacher(Student student) throws IOException {
         if (admittedStudentIds.isPresent() && sessionNames(student).isEmpty()) {
             admittedStudentIds.orElseThrow().remove(student.id());

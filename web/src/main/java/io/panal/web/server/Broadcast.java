@@ -17,11 +17,14 @@ import java.util.concurrent.TimeUnit;
 /// disconnected, and then reconnects and starts afresh.
 public final class Broadcast {
     private static final Logger LOG = System.getLogger(Broadcast.class.getName());
+    /// The number of unsent messages beyond which a slow browser is disconnected.
     private static final int QUEUED_MESSAGES_MAX = 500;
+    /// The time between WebSocket pings to a browser.
     private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
     /// The time without any frame from a browser after which the connection is closed.
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(70);
 
+    /// The outgoing message queue of each connected browser.
     private final Set<BlockingQueue<String>> listeners = ConcurrentHashMap.newKeySet();
 
     /// Returns whether any browser is connected.
@@ -35,6 +38,7 @@ public final class Broadcast {
         listeners.forEach(listener -> offer(listener, message));
     }
 
+    /// Queues a message for one browser, and drops the browser if the queue is full.
     private void offer(BlockingQueue<String> listener, String message) {
         if (!listener.offer(message)) {
             listeners.remove(listener);
@@ -66,6 +70,8 @@ public final class Broadcast {
         }
     }
 
+    /// Sends the initial messages, the queued messages and pings to a browser, until the browser is dropped or
+    /// stops responding.
     private void runSendLoop(WebSocket socket, BlockingQueue<String> queue, InitialMessages initial) {
         try (socket) {
             for (String message : initial.messages()) {

@@ -31,11 +31,13 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
     /// @param locked whether the class is closed to new students
     private record LockState(boolean locked) {}
 
+    /// Responds with whether the playground is closed to new students. Requires the teacher's token.
     private void respondWithLockState(Call call) throws IOException {
         gate.requireTeacher(call);
         JsonRecords.respond(call.exchange(), 200, new LockState(gate.admission().isLocked()));
     }
 
+    /// Closes or reopens the playground to new students. Requires the teacher's token.
     private void updateLockState(Call call) throws IOException {
         gate.requireTeacher(call);
         gate.admission().lock(JsonRecords.read(call.exchange(), LockState.class).locked());
@@ -45,6 +47,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
     /// The JSON body of `POST /api/class/message`, with the text to show in all sessions.
     private record Message(Optional<String> text) {}
 
+    /// Shows the teacher's message in the browsers of all playground sessions.
     private void broadcastMessage(Call call) throws IOException {
         gate.requireTeacher(call);
         String text = JsonRecords.read(call.exchange(), Message.class)
@@ -67,6 +70,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
     /// @param machine the machine in which the command ran; empty if none of the session's machines is running
     private record Result(String key, String name, String machine, int status, String output, String errors) {}
 
+    /// Runs the teacher's shell command in every playground session in parallel, and responds with all results.
     private void executeInAllSessions(Call call) throws IOException {
         gate.requireTeacher(call);
         String command = JsonRecords.read(call.exchange(), ExecRequest.class)
@@ -91,6 +95,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, results);
     }
 
+    /// Runs a shell command in a session's first running machine. Returns status 1 if no machine runs.
     private static Result executeInFirstMachine(PlaySession session, String command) throws IOException {
         String name = session.record().name();
         Optional<MachineView> first = session.view().machines().stream()

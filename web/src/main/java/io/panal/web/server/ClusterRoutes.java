@@ -11,6 +11,7 @@ import java.io.IOException;
 /// The HTTP endpoints that proxy the Engine API of a playground session's machines, and serve the session's
 /// dashboard.
 record ClusterRoutes(SessionAccess gate) implements RouteGroup, ClusterAccess {
+    /// The URL prefix of a playground session's endpoints.
     private static final String SESSION_PATH = "/api/sessions/{key}";
 
     @Override
@@ -42,6 +43,7 @@ record ClusterRoutes(SessionAccess gate) implements RouteGroup, ClusterAccess {
         return false;
     }
 
+    /// Forwards an Engine API request to the daemon of the playground machine named in the URL.
     private void proxyToMachine(Call call) throws IOException {
         PlaySession session = gate.session(call);
         String target = EngineProxy.stripSegments(call.exchange().target(), 6);

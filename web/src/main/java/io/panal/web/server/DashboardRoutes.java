@@ -24,10 +24,11 @@ import java.util.Map;
 
 /// The HTTP endpoints behind the dashboard's pages. The playground serves the same endpoints for each session.
 record DashboardRoutes(ClusterAccess access) implements RouteGroup {
+    /// The period for which the dashboard shows the leader's log of automatic decisions.
     private static final Duration DECISIONS_PERIOD = Duration.ofDays(7);
 
-    /// Limits the leader's decisions fetched per category, because an open page polls the decisions every few
-    /// seconds.
+    /// The maximum number of entries per category to fetch from the leader's decision log. An open dashboard polls
+    /// the log every few seconds.
     private static final int CATEGORY_DECISIONS_MAX = 100;
 
     @Override
@@ -47,18 +48,22 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         new UsageRoutes(access).register(router);
     }
 
+    /// Responds with the task history of the service named in the URL.
     private void respondWithTasks(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, ServiceDetails.tasks(access.manager(call), requireValidId(call)));
     }
 
+    /// Responds with the swarm's volumes, including the backup and replication status.
     private void respondWithVolumes(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, PinnedVolumes.read(access.manager(call), access.isReader(call)));
     }
 
+    /// Responds with the status of the swarm's HTTPS routes and certificates.
     private void respondWithRoutes(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, RoutesResponse.read(access.manager(call), Instant.now()));
     }
 
+    /// Responds with the swarm's current health problems.
     private void respondWithProblems(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, ProblemsResponse.read(access.manager(call), access.isReader(call)));
     }
@@ -100,6 +105,7 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         }
     }
 
+    /// Responds with whether each node would accept another task of a service, and why not.
     private void respondWithSchedulingReasons(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, ServiceDetails.reasons(access.manager(call), requireValidId(call)));
     }

@@ -32,16 +32,25 @@ public final class DashboardServer implements Closeable {
     /// The command that starts bash, or else sh, for a terminal in a task's container.
     private static final List<String> SHELL = List.of("sh", "-c", "exec $(command -v bash || command -v sh)");
 
+    /// Checks each request's origin and access token.
     private final RequestAuthenticator guard;
+    /// Serves the dashboard's static files.
     private final PageFiles pages;
+    /// The manager addresses and the read-only setting of the displayed cluster.
     private final Cluster cluster;
+    /// Selects a responding manager for Engine API requests.
     private final ManagerSelector managers;
+    /// Tracks the cluster's state, and pushes changes to browsers.
     private final ClusterWatch watch;
+    /// Gives the endpoints a manager's address and the caller's rights.
     private final ClusterAccess access = new Access();
+    /// The open browser shells in task containers.
     private final SessionTerminals terminals = new SessionTerminals();
+    /// Dispatches the requests below `/api/`, and responds with 404 to unknown paths.
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
+    /// Accepts the browsers' HTTP connections.
     private final HttpServer server =
             new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
 
@@ -82,6 +91,7 @@ public final class DashboardServer implements Closeable {
         watch.prepare();
     }
 
+    /// Handles every HTTP request: checks the origin, authenticates and routes API calls, or serves a static file.
     private void respond(Exchange exchange) throws IOException {
         guard.checkOrigin(exchange);
         if (exchange.path().startsWith("/api/")) {
@@ -122,20 +132,24 @@ public final class DashboardServer implements Closeable {
         }
     }
 
+    /// Responds with the cluster's display name, and whether the caller is read-only.
     private void respondWithClusterInfo(Call call) throws IOException {
         String name = String.join(
                 ", ", cluster.managers().stream().map(DaemonAddress::name).toList());
         JsonRecords.respond(call.exchange(), 200, Map.of("name", name, "readOnly", access.isReader(call)));
     }
 
+    /// Responds with the permissions that the dashboard's own credentials have in the swarm.
     private void respondWithRights(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, OwnRights.read(managers.select()));
     }
 
+    /// Upgrades the request to a WebSocket, and pushes cluster changes until the browser disconnects.
     private void streamLiveUpdates(Call call) throws IOException {
         new Broadcast().serve(WebSocket.accept(call.exchange()), List::of, watch);
     }
 
+    /// Attaches a WebSocket to a shell in a task's container. Requires write access.
     private void openTaskTerminal(Call call) throws IOException {
         access.requireWriteAccess(call);
         TaskContainerAddress place = TaskContainerAddress.of(managers.select(), call.name("task"));

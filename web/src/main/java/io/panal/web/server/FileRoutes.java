@@ -12,6 +12,7 @@ import java.io.OutputStream;
 /// The HTTP endpoints that read, write and delete files in playground machines. Programs inside the machine access
 /// the files, so no path can reach the host's files.
 record FileRoutes(SessionAccess gate) implements RouteGroup {
+    /// The URL pattern for accessing the files of a playground machine.
     private static final String FILES_PATH = "/api/sessions/{key}/machines/{name}/files";
 
     @Override
@@ -21,11 +22,15 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
                 .on("DELETE", FILES_PATH, this::delete);
     }
 
+    /// Returns the file accessor for the playground machine named in the URL.
     private MachineFiles files(Call call) throws IOException {
         PlaySession session = gate.session(call);
         return new MachineFiles(session.shell(), session.machine(call.name("name")));
     }
 
+    /// Returns the query parameter `path`.
+    ///
+    /// @throws HttpRefusal 400 unless the value is an absolute path
     private static String requireAbsolutePath(Call call) throws HttpRefusal {
         String path = call.query().text("path");
         if (!path.startsWith("/") || path.indexOf('\0') >= 0) {
@@ -50,6 +55,7 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
         }
     }
 
+    /// Stores the request body as a file in a playground machine.
     private void write(Call call) throws IOException {
         String length = call.exchange().header("Content-Length").orElse("0");
         if (length.length() > 18 || Long.parseLong(length) > MachineFiles.FILE_BYTES_MAX) {
@@ -59,6 +65,7 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
         call.exchange().respondEmpty(204);
     }
 
+    /// Deletes the requested file or directory tree in a playground machine.
     private void delete(Call call) throws IOException {
         files(call).delete(requireAbsolutePath(call));
         call.exchange().respondEmpty(204);

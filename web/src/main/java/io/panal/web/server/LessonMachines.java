@@ -13,6 +13,7 @@ import java.util.List;
 /// Adapts a playground session to [MachineShell], so that a lesson can run scripts and inject faults in the
 /// session's machines.
 public record LessonMachines(PlaySession session) implements MachineShell {
+    /// The time limit for a lesson's script, as an argument for `timeout`.
     private static final String SCRIPT_TIMEOUT_SECONDS = "300";
     /// The bash command that evaluates a script with stderr redirected to stdout, which keeps the output in order
     /// as in a terminal.

@@ -25,7 +25,9 @@ import java.util.Optional;
 
 /// The HTTP endpoints that serve lessons, and that select, verify and reset a session's lesson step.
 record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
+    /// The URL pattern for a playground session's current lesson.
     private static final String LESSON_PATH = "/api/sessions/{key}/lesson";
+    /// The MIME types of the pictures in lessons, by file extension.
     private static final Map<String, String> IMAGE_TYPES_BY_EXTENSION = Map.of(
             "png", "image/png",
             "jpg", "image/jpeg",
@@ -56,6 +58,8 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
             String template,
             int steps,
             String problem) {
+        /// Summarizes a course for the lesson list. An invalid course gets placeholder values and the parse
+        /// error.
         static LessonSummary of(Courses.CatalogEntry found) {
             Map<String, String> named = Map.of("en", found.name());
             return new LessonSummary(
@@ -74,6 +78,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         }
     }
 
+    /// Responds with a summary of each available lesson.
     private void list(Call call) throws IOException {
         JsonRecords.respond(
                 call.exchange(),
@@ -90,6 +95,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     /// @param verifies whether the step has a verify script
     /// @param hint the hint in Markdown; empty if there is none
     private record StepResponse(String title, String text, String folder, boolean verifies, String hint) {
+        /// Converts a lesson's step to the API's format, in the given language.
         static StepResponse of(LessonCourse.Step step, String language) {
             return new StepResponse(
                     step.title().inLanguage(language),
@@ -100,6 +106,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         }
     }
 
+    /// Responds with all steps of a lesson in the requested language, by default English.
     private void respondWithLesson(Call call) throws IOException {
         LessonCourse course = requireCourse(call.name("name"));
         String requestedLanguage = call.query().text("language");
@@ -113,6 +120,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
                 new LessonResponse(course.name(), course.title().inLanguage(language), language, steps));
     }
 
+    /// Serves a picture that a lesson's text refers to, with scripts disabled.
     private void respondWithImage(Call call) throws IOException {
         Path file = courses.picture(call.name("name"), call.name("place"))
                 .orElseThrow(() -> new HttpRefusal(404, "the course has no such image"));
@@ -129,10 +137,16 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
                         Files.readAllBytes(file));
     }
 
+    /// Loads the named lesson.
+    ///
+    /// @throws HttpRefusal 404 if the lesson is missing; 409 if invalid
     private LessonCourse requireCourse(String name) throws IOException {
         return requireCourse(courses, name);
     }
 
+    /// Loads the named lesson from the catalog.
+    ///
+    /// @throws HttpRefusal 404 if the lesson is missing; 409 if invalid
     static LessonCourse requireCourse(Courses courses, String name) throws IOException {
         try {
             return courses.course(name)
@@ -170,6 +184,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, Map.of("run", foregroundCommand.orElse("")));
     }
 
+    /// Returns the indexes of the course's steps whose setup scripts have run in the session.
     private static List<Integer> begunSteps(PlaySession session, LessonCourse course) {
         return session.record()
                 .lesson()
@@ -178,6 +193,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
                 .orElse(List.of());
     }
 
+    /// Throws HTTP 400 unless the course has a step with this zero-based index.
     private static void requireStep(LessonCourse course, int step) throws HttpRefusal {
         if (step < 0 || step >= course.steps().size()) {
             throw new HttpRefusal(
@@ -185,6 +201,9 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         }
     }
 
+    /// Returns the session's lesson progress.
+    ///
+    /// @throws HttpRefusal 409 if the session has no lesson
     private static LessonProgress requireProgress(PlaySession session) throws HttpRefusal {
         return session.record().lesson().orElseThrow(() -> new HttpRefusal(409, "this session has no lesson"));
     }

@@ -25,13 +25,20 @@ import java.util.stream.Collectors;
 /// When all ports are in use, the longest-idle port of the owner with the most ports is evicted.
 final class MachinePortForwarder implements Closeable {
     private static final Logger LOG = System.getLogger(MachinePortForwarder.class.getName());
+    /// The maximum number of forwarded ports when no port range is configured.
     private static final int EPHEMERAL_PORTS_MAX = 200;
 
+    /// The host address to which forwarded ports are bound.
     private final InetAddress listenAddress;
+    /// The host ports available for forwarding; empty to let the kernel choose.
     private final Optional<PortRange> range;
+    /// The maximum number of ports forwarded at the same time.
     private final int maxPorts;
+    /// Shares the forwarded ports fairly among students, and evicts an idle port when all are in use.
     private final Budget portBudget;
+    /// The listening host port for each forwarded port of a playground machine.
     private final Map<Target, ForwardedPort> openPorts = new HashMap<>();
+    /// Limits the concurrent forwarded connections by the available memory.
     private final Budget connectionBudget = Budget.ofMemory("forwarded connections", 2, Acceptor.RELAY_BYTES);
     /// The offset in the port range to try next. Round-robin allocation reuses a port as late as possible.
     private int nextOffset;
@@ -52,11 +59,12 @@ final class MachinePortForwarder implements Closeable {
     /// @param session the key of the machine's session
     record Target(String session, InetSocketAddress address) {}
 
-    /// An open host port: the proxy, the listening socket, and the port's share of the budget.
+    /// A host port that forwards to a playground machine: the proxy, the listening socket, and the entry in the
+    /// owner's port quota.
     private record ForwardedPort(PortProxy proxy, Acceptor socket, Budget.Share share) {}
 
-    /// Returns whether a fixed port range is configured. In that case a container or tunnel may lie between this
-    /// server and a seemingly local browser.
+    /// Returns whether the forwarded ports must come from a configured range. A range suggests that this server is
+    /// behind a container or tunnel, so a browser that seems local may not be.
     boolean hasRange() {
         return range.isPresent();
     }
@@ -87,6 +95,7 @@ final class MachinePortForwarder implements Closeable {
                 .formatted(host, forwarded.proxy().port(), forwarded.proxy().accessPath());
     }
 
+    /// Binds a host port for forwarding. Evicts another forwarded port if the configured range is exhausted.
     private ServerSocketChannel bindFreePort() throws IOException {
         if (range.isEmpty()) {
             return Acceptor.bind(new InetSocketAddress(listenAddress, 0));
@@ -104,6 +113,7 @@ final class MachinePortForwarder implements Closeable {
                         .formatted(portRange.first(), portRange.last())));
     }
 
+    /// Binds the next free port of the range in round-robin order; empty if all ports are taken.
     private Optional<ServerSocketChannel> bindIn(PortRange portRange) throws IOException {
         for (int tried = 0; tried < maxPorts; tried++) {
             int port = portRange.first() + nextOffset;
@@ -132,6 +142,7 @@ final class MachinePortForwarder implements Closeable {
         }
     }
 
+    /// Closes the host port that forwards to a machine's port, if open.
     private synchronized void close(Target target) {
         ForwardedPort forwarded = openPorts.remove(target);
         if (forwarded != null) {

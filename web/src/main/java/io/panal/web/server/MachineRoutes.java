@@ -23,7 +23,9 @@ import tools.jackson.databind.JsonNode;
 /// The HTTP endpoints for a playground session's machines: creation, removal, commands, faults, ports and
 /// terminals.
 record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) implements RouteGroup {
+    /// The URL pattern for a playground session's machines.
     private static final String MACHINES_PATH = "/api/sessions/{key}/machines";
+    /// The URL pattern for one machine of a playground session.
     private static final String MACHINE_PATH = MACHINES_PATH + "/{name}";
     /// The command that starts root's login shell in a machine: bash if installed, otherwise sh.
     private static final List<String> LOGIN_SHELL =
@@ -44,6 +46,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     /// The JSON body that creates a machine, with an optional name and swarm role.
     private record CreateRequest(Optional<String> name, Optional<String> role) {}
 
+    /// Starts adding a machine to a playground session, and responds before the machine is ready.
     private void create(Call call) throws IOException {
         CreateRequest request = JsonRecords.read(call.exchange(), CreateRequest.class);
         PlaySession session = gate.session(call);
@@ -54,6 +57,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         JsonRecords.respond(call.exchange(), 201, made);
     }
 
+    /// Deletes the playground machine named in the URL.
     private void remove(Call call) throws IOException {
         PlaySession session = gate.session(call);
         session.removeMachine(call.name("name"));
@@ -66,6 +70,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     /// @param command a shell command as a string, or an array of a program and arguments
     private record ExecRequest(JsonNode command) {}
 
+    /// Runs the request's command in a playground machine, and responds with the exit status and output.
     private void execute(Call call) throws IOException {
         JsonNode command = JsonRecords.read(call.exchange(), ExecRequest.class).command();
         PlaySession session = gate.session(call);
@@ -86,6 +91,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     /// The JSON body that injects a fault into a machine, with the fields of [FaultSetting].
     private record FaultRequest(String kind, Optional<Integer> value) {}
 
+    /// Applies the requested fault, such as a power cut, to a playground machine, and adds a timeline event.
     private void injectFault(Call call) throws IOException {
         FaultRequest requested = JsonRecords.read(call.exchange(), FaultRequest.class);
         PlaySession session = gate.session(call);
@@ -99,6 +105,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         notifyAndRespondWithMachine(call, session);
     }
 
+    /// Undoes a playground machine's injected fault, and adds a timeline event.
     private void repairFault(Call call) throws IOException {
         PlaySession session = gate.session(call);
         session.repairFault(call.name("name"), call.name("kind"));
@@ -106,6 +113,8 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         notifyAndRespondWithMachine(call, session);
     }
 
+    /// Pushes the session's new state to all of the session's browsers, and responds with the addressed machine's
+    /// state.
     private void notifyAndRespondWithMachine(Call call, PlaySession session) throws IOException {
         gate.notifyChanged(session);
         MachineView machine = session.view().machines().stream()
@@ -141,12 +150,14 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         return Integer.parseInt(text);
     }
 
+    /// Attaches a WebSocket to a root login shell in a playground machine.
     private void openMachineTerminal(Call call) throws IOException {
         PlaySession session = gate.session(call);
         MachineName machine = session.machine(call.name("name"));
         serveTerminal(call, session, machine, LOGIN_SHELL);
     }
 
+    /// Attaches a WebSocket to a shell in a task's container.
     private void openTaskTerminal(Call call) throws IOException {
         PlaySession session = gate.session(call);
         PlaySession.TaskLocation place = session.locateTask(call.name("task"));
@@ -155,6 +166,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
                 call, session, place.machine(), List.of("docker", "exec", "-it", place.container(), "sh", "-c", shell));
     }
 
+    /// Attaches a WebSocket to a terminal in a playground machine, and starts `command` if the terminal is new.
     private static void serveTerminal(Call call, PlaySession session, MachineName machine, List<String> command)
             throws IOException {
         serveTerminal(call, session.terminals(), machine.text(), () -> session.terminalCommand(machine, command));
@@ -176,6 +188,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         terminal.serve(WebSocket.accept(call.exchange()));
     }
 
+    /// Parses a query parameter of up to five digits, or returns the default if missing or malformed.
     private static int intQueryParameter(Call call, String name, int defaultValue) {
         String text = call.query().text(name);
         return text.matches("\\d{1,5}") ? Integer.parseInt(text) : defaultValue;

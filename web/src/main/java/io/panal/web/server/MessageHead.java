@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /// @param start the request line or status line
 /// @param lines the header lines
 record MessageHead(String start, List<String> lines) {
+    /// The maximum total size of an HTTP message's start line and headers.
     private static final int HEAD_BYTES_MAX = 32 << 10;
     /// Limits the number of header lines, because even a line of two bytes takes fifty bytes of heap.
     private static final int HEADER_LINES_MAX = 256;
@@ -52,6 +53,7 @@ record MessageHead(String start, List<String> lines) {
         return words.length < 2 ? "" : words[1];
     }
 
+    /// Returns the values of all HTTP headers with this name, ignoring case.
     List<String> headerValues(String name) {
         return lines.stream()
                 .filter(line -> isNamed(line, name))
@@ -69,14 +71,17 @@ record MessageHead(String start, List<String> lines) {
                         .toList());
     }
 
+    /// Returns a copy in which a single value replaces all HTTP headers of this name.
     MessageHead withHeader(String name, String value) {
         return withHeader(name, List.of(value));
     }
 
+    /// Returns whether an HTTP header line has the given name, ignoring case.
     private static boolean isNamed(String line, String name) {
         return line.regionMatches(true, 0, name + ":", 0, name.length() + 1);
     }
 
+    /// Writes the HTTP start line, the headers and the terminating empty line.
     void write(OutputStream out) throws IOException {
         var text = new StringBuilder(start).append("\r\n");
         for (String line : lines) {

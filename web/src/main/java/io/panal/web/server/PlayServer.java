@@ -24,19 +24,29 @@ import java.util.Optional;
 /// The HTTP server of `panal play`, which serves the playground's page and API, and closes expired sessions.
 public final class PlayServer implements Closeable {
     private static final Logger LOG = System.getLogger(PlayServer.class.getName());
+    /// The time between two checks for expired playground sessions.
     private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofSeconds(10);
 
+    /// Checks each request's origin and access token.
     private final RequestAuthenticator guard;
+    /// Serves the playground's static files.
     private final PageFiles pages;
+    /// Creates, finds and closes this host's practice sessions.
     private final Playground playground;
+    /// Dispatches the requests below `/api/`, and responds with 404 to unknown paths.
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
+    /// Accepts the browsers' HTTP connections.
     private final HttpServer server =
             new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
+    /// Makes the ports of playground machines reachable through ports of this host.
     private final MachinePortForwarder forwarder;
+    /// Authorizes requests, and finds the playground session that a request addresses.
     private final SessionAccess gate;
+    /// The background thread that closes expired playground sessions.
     private final Thread expiry;
+    /// The TCP port on which the server listens.
     private int port;
 
     private PlayServer(
@@ -89,6 +99,7 @@ public final class PlayServer implements Closeable {
         return port;
     }
 
+    /// Handles every HTTP request: checks the origin, and routes an API call or serves a static file.
     private void respond(Exchange exchange) throws IOException {
         guard.checkOrigin(exchange);
         if (exchange.path().startsWith("/api/")) {
@@ -98,6 +109,7 @@ public final class PlayServer implements Closeable {
         }
     }
 
+    /// Periodically closes expired playground sessions and frees the forwarded ports, until interrupted.
     private void runExpiryLoop() {
         try {
             while (true) {

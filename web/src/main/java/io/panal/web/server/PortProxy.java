@@ -24,18 +24,23 @@ import java.util.stream.Stream;
 /// @param port the listening port on this host
 /// @param token the secret access token for this port only
 record PortProxy(int port, InetSocketAddress target, String token) implements Acceptor.Handler {
+    /// The URL prefix of the link that stores a forwarded port's access token in a cookie.
     private static final String ACCESS_PATH_PREFIX = "/.panal-pass/";
+    /// The name prefix of the cookie with a forwarded port's access token. The port number follows.
     private static final String COOKIE_PREFIX = "panal-pass-";
+    /// The timeout for connecting to the application in a playground machine.
     private static final int CONNECT_TIMEOUT_MILLIS = 5000;
+    /// The socket read timeout while a browser sends the request's headers.
     private static final int HEADER_READ_TIMEOUT_MILLIS = 30_000;
     private static final int COPY_BUFFER_BYTES = 16 << 10;
+    /// The body of the 403 response to a browser without the port's access token, in English and Spanish.
     private static final String FORBIDDEN_MESSAGE = """
             This port belongs to a session of the playground. To open it, click on the port in your session.
             Este puerto pertenece a una sesión. Para abrirlo, pulsa el puerto en tu sesión.
             """;
 
-    /// Returns the URL path that sets the access cookie, and redirects the browser to any path appended after the
-    /// token.
+    /// Returns the secret URL path that gives a browser access to the forwarded port. Opening the path sets the
+    /// access cookie, and redirects to any path appended after the token.
     String accessPath() {
         return ACCESS_PATH_PREFIX + token + "/";
     }
@@ -64,20 +69,24 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
         }
     }
 
+    /// Returns the `NAME=TOKEN` cookie that authorizes a browser to use this forwarded port.
     private String accessCookie() {
         return COOKIE_PREFIX + port + "=" + token;
     }
 
+    /// Returns the request's cookies as `NAME=VALUE` strings.
     private static Stream<String> cookies(MessageHead request) {
         return request.headerValues("Cookie").stream()
                 .flatMap(line -> Stream.of(line.split(";", -1)))
                 .map(String::strip);
     }
 
+    /// Filters out the proxy's own token cookies, which the application must neither see nor set.
     private static List<String> withoutAccessCookies(Stream<String> cookies) {
         return cookies.filter(cookie -> !cookie.startsWith(COOKIE_PREFIX)).toList();
     }
 
+    /// Returns whether the request asks for a WebSocket upgrade.
     private static boolean isUpgrade(MessageHead request) {
         return request.headerValues("Upgrade").stream().anyMatch("websocket"::equalsIgnoreCase);
     }
@@ -94,6 +103,9 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
                 actual.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Sends the proxy's own plain-text HTTP response to the browser.
+    ///
+    /// @param status the status code and reason, such as `403 Forbidden`
     private static void respond(Socket client, String status, List<String> headers, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         rewriteResponse(new MessageHead("HTTP/1.1 " + status, headers))
@@ -103,8 +115,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
         client.getOutputStream().write(body);
     }
 
-    /// Marks a response as uncacheable and as the last on the connection. This host port will later lead to
-    /// another application.
+    /// Prevents the browser from caching a response or reusing the connection, because this host port will later
+    /// lead to another application.
     private static MessageHead rewriteResponse(MessageHead response) {
         return response.withHeader("Connection", "close").withHeader("Cache-Control", "no-store");
     }
@@ -118,6 +130,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
 
     /// Relays one HTTP request and the response between a browser's socket and the application's socket.
     private record ProxiedExchange(Socket client, InputStream fromClient, Socket server, Budget.Share share) {
+        /// Forwards one HTTP request or WebSocket to the application, and streams the response back. Responds
+        /// with 502 if the application is unreachable.
         void relay(MessageHead request, InetSocketAddress target) throws IOException {
             InputStream fromServer;
             MessageHead response;
@@ -169,8 +183,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
             return length.matches("\\d{1,18}") ? Long.parseLong(length) : 0;
         }
 
-        /// Forwards this many bytes from the browser on a new thread, and discards the rest, which would be
-        /// another request.
+        /// Starts a thread that forwards the browser's request body or WebSocket data to the machine's port.
+        /// Input beyond `bytes` is discarded, because that input would be another request.
         private void startForwardingClientBytes(long bytes) {
             Thread.ofVirtual().name("port").start(() -> {
                 try {
@@ -183,6 +197,7 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
             });
         }
 
+        /// Copies up to `maxBytes` between the streams, and marks the connection as active after each chunk.
         private void copy(InputStream from, OutputStream to, long maxBytes) throws IOException {
             byte[] piece = new byte[COPY_BUFFER_BYTES];
             for (long left = maxBytes; left > 0; share.touch()) {

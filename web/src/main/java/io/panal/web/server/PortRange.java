@@ -17,6 +17,7 @@ public record PortRange(int first, int last) {
         return Optional.of(range).filter(candidate -> candidate.first <= candidate.last && candidate.last <= 65535);
     }
 
+    /// Returns the number of ports in the range.
     int size() {
         return last - first + 1;
     }

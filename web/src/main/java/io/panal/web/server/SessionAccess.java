@@ -14,9 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Authorizes playground requests, resolves the session that a request addresses, and holds each session's channel
 /// for live updates.
 public final class SessionAccess {
+    /// Determines a request's role, teacher or student, from the access token.
     private final RequestAuthenticator guard;
+    /// Holds all practice sessions of this host.
     private final Playground playground;
+    /// Decides whether a student may create another playground session.
     private final Admission admission;
+    /// The publisher of each playground session's live updates to browsers.
     private final Map<String, SessionUpdatePublisher> updatesBySessionKey = new ConcurrentHashMap<>();
 
     SessionAccess(RequestAuthenticator guard, Playground playground) {
@@ -30,6 +34,7 @@ public final class SessionAccess {
         return playground;
     }
 
+    /// Returns the policy that decides whether a student may create another playground session.
     Admission admission() {
         return admission;
     }
@@ -84,8 +89,8 @@ public final class SessionAccess {
         updatesOf(session).notifyChanged();
     }
 
-    /// Returns the keys of the sessions that have a publisher of live updates, because browsers have used the
-    /// session.
+    /// Returns the keys of the playground sessions that are set up to push live updates to browsers. That setup
+    /// happens when a browser first uses the session.
     Set<String> sessionKeys() {
         return Set.copyOf(updatesBySessionKey.keySet());
     }

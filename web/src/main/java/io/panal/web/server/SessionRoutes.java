@@ -25,6 +25,7 @@ import java.util.Optional;
 
 /// The HTTP endpoints that list, create, change and close playground sessions, and manage session templates.
 record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
+    /// The URL prefix of a playground session's endpoints.
     private static final String SESSION_PATH = "/api/sessions/{key}";
 
     @Override
@@ -48,6 +49,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
                 .on("POST", SESSION_PATH + "/invite", this::inviteTeacher);
     }
 
+    /// Handles `GET /api/me`: responds with the caller's role, the session limits and the server's version.
     private void respondWithVisitorInfo(Call call) throws IOException {
         var limits = gate.playground().limits();
         JsonRecords.respond(
@@ -72,6 +74,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
             int machines,
             long managers,
             @JsonProperty("own") boolean isCustom) {
+        /// Summarizes a playground template for the API, with the numbers of machines and managers.
         static TemplateView of(Templates.Entry listed) {
             SessionTemplate template = listed.template();
             long managers = template.machines().stream()
@@ -82,6 +85,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         }
     }
 
+    /// Responds with a summary of each template from which a playground session can start.
     private void listTemplates(Call call) throws IOException {
         JsonRecords.respond(
                 call.exchange(),
@@ -91,6 +95,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
                         .toList());
     }
 
+    /// Saves the request's YAML body as a custom playground template. Requires the teacher's token.
     private void addTemplate(Call call) throws IOException {
         gate.requireTeacher(call);
         SessionTemplate template = Templates.parse(new String(call.exchange().bodyBytes(), StandardCharsets.UTF_8));
@@ -98,12 +103,14 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         JsonRecords.respond(call.exchange(), 201, TemplateView.of(new Templates.Entry(template, true)));
     }
 
+    /// Deletes a custom playground template. Requires the teacher's token.
     private void removeTemplate(Call call) throws IOException {
         gate.requireTeacher(call);
         gate.playground().templates().remove(call.name("name"));
         call.exchange().respondEmpty(204);
     }
 
+    /// Responds with the state of all playground sessions. Requires the teacher's token.
     private void list(Call call) throws IOException {
         gate.requireTeacher(call);
         List<SessionView> views = new ArrayList<>();
@@ -137,6 +144,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         return gate.admission().admit(Student.of(claim.flatMap(StudentClaim::id).orElse(address), studentName), name);
     }
 
+    /// Creates a playground session, and starts provisioning the requested template or lesson, if any.
     private void create(Call call) throws IOException {
         gate.requireTeacherOrStudent(call);
         CreateRequest request = JsonRecords.read(call.exchange(), CreateRequest.class);
@@ -159,16 +167,19 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         respondWithSession(call, 201, session);
     }
 
+    /// Responds with the current state of the playground session named in the URL.
     private void get(Call call) throws IOException {
         PlaySession session = gate.session(call);
         session.refreshIfStale();
         respondWithSession(call, 200, session);
     }
 
+    /// Sends a playground session's state as JSON, with the given HTTP status.
     private static void respondWithSession(Call call, int status, PlaySession session) throws IOException {
         JsonRecords.respond(call.exchange(), status, session.view());
     }
 
+    /// Deletes the addressed playground session with all machines, and notifies the session's browsers.
     private void close(Call call) throws IOException {
         PlaySession session = gate.session(call);
         gate.playground().close(session);
@@ -180,28 +191,33 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         call.exchange().respondEmpty(204);
     }
 
+    /// Upgrades the request to a WebSocket, and pushes the session's changes until the browser disconnects.
     private void streamLiveUpdates(Call call) throws IOException {
         SessionUpdatePublisher live = gate.updatesOf(gate.session(call));
         live.serve(WebSocket.accept(call.exchange()));
     }
 
+    /// Postpones the addressed playground session's expiry to one full lifetime from now.
     private void extend(Call call) throws IOException {
         PlaySession session = gate.session(call);
         gate.playground().extend(session);
         notifyAndRespond(call, 200, session);
     }
 
+    /// Pushes a playground session's new state to the connected browsers, and responds with that state.
     private void notifyAndRespond(Call call, int status, PlaySession session) throws IOException {
         gate.notifyChanged(session);
         respondWithSession(call, status, session);
     }
 
+    /// Starts or stops all machines of the addressed playground session, in the background.
     private void switchPower(Call call, boolean on) throws IOException {
         PlaySession session = gate.session(call);
         session.switchPower(on);
         notifyAndRespond(call, 200, session);
     }
 
+    /// Restarts the playground session's failed background action, such as creating machines.
     private void retry(Call call) throws IOException {
         PlaySession session = gate.session(call);
         session.retry();
@@ -211,6 +227,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
     /// The JSON body that provisions an empty session from the named template.
     private record SetUpRequest(Optional<String> template) {}
 
+    /// Starts creating the named template's machines and workloads in an empty playground session.
     private void provisionFromTemplate(Call call) throws IOException {
         String name = JsonRecords.read(call.exchange(), SetUpRequest.class)
                 .template()
@@ -223,10 +240,10 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
     /// The JSON body that clones a session, optionally with the identity of the requesting student.
     private record CloneRequest(Optional<StudentClaim> student) {}
 
-    /// Creates a session with the same machines and services as the addressed session.
+    /// Clones the requested playground session, with the same machines and services.
     ///
-    /// A student's clone counts towards the limit of the student named in the request, or else of the original's
-    /// owner.
+    /// A student's clone counts towards the session limit of the student named in the request, or else of the
+    /// original session's owner.
     private void cloneSession(Call call) throws IOException {
         Optional<StudentClaim> claim =
                 JsonRecords.read(call.exchange(), CloneRequest.class).student();
@@ -271,6 +288,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
     /// The JSON body that grants or revokes the teacher's access to a session's terminals.
     private record Invitation(boolean invited) {}
 
+    /// Grants or revokes the teacher's access to the addressed session's terminals.
     private void inviteTeacher(Call call) throws IOException {
         boolean isInvited = JsonRecords.read(call.exchange(), Invitation.class).invited();
         PlaySession session = gate.session(call);

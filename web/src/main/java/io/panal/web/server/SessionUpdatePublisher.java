@@ -19,22 +19,32 @@ import java.util.concurrent.TimeUnit;
 /// browser is connected.
 final class SessionUpdatePublisher {
     private static final Logger LOG = System.getLogger(SessionUpdatePublisher.class.getName());
+    /// The time between updates of an idle playground session's state and resource usage.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    /// The poll interval during a background operation, short enough for browsers to receive each step.
+    /// The poll interval while a playground session's machines are being changed, short enough for browsers to
+    /// receive each progress step.
     private static final Duration BUSY_POLL_INTERVAL = Duration.ofMillis(200);
     /// The time for which an announcement is replayed to newly connected browsers. The time exceeds a browser's
     /// delay to detect a broken connection and reconnect.
     private static final Duration ANNOUNCEMENT_RETENTION = Duration.ofMinutes(1);
 
+    /// The playground session whose state is pushed to browsers.
     private final PlaySession session;
+    /// Sends messages to the WebSockets of all browsers that show the session.
     private final Broadcast broadcast = new Broadcast();
+    /// Watches the session's swarm for the dashboard.
     private final ClusterWatch cluster;
+    /// Wakes the polling thread, so that a change reaches the browsers immediately.
     private final Semaphore changeSignal = new Semaphore(0);
+    /// The session's JSON as last broadcast, to avoid sending duplicates.
     private String lastSentState = "";
+    /// Records whether the thread that polls the session is running.
     private boolean isWatching;
+    /// The teacher's latest message, kept for browsers that reconnect.
     private volatile Optional<Announcement> announcement = Optional.empty();
 
-    /// The last announced message, kept for browsers that reconnect.
+    /// The last notice sent to a playground session's browsers, kept so that a reconnecting browser also gets the
+    /// notice.
     ///
     /// @param nanos the send time from `System.nanoTime()`
     private record Announcement(String message, long nanos) {}
@@ -55,11 +65,13 @@ final class SessionUpdatePublisher {
         broadcast.send(message);
     }
 
+    /// Pushes the playground session's updates to one browser, and blocks until the browser disconnects.
     void serve(WebSocket socket) throws IOException {
         ensurePolling();
         broadcast.serve(socket, this::initialMessages, cluster);
     }
 
+    /// Returns the messages for a newly connected browser: the session's state, and any recent announcement.
     private List<String> initialMessages() throws IOException {
         String state = stateMessage();
         return announcement
@@ -79,6 +91,7 @@ final class SessionUpdatePublisher {
         cluster.close();
     }
 
+    /// Starts the thread that polls the playground session, unless already running.
     private synchronized void ensurePolling() {
         if (!isWatching) {
             isWatching = true;
@@ -86,11 +99,13 @@ final class SessionUpdatePublisher {
         }
     }
 
+    /// Marks polling as stopped and returns true if no browser is connected.
     private synchronized boolean stopIfNoListeners() {
         isWatching = broadcast.hasListeners();
         return !isWatching;
     }
 
+    /// Polls the playground session and broadcasts updates, for as long as any browser is connected.
     private void runPollLoop() {
         try {
             do {
@@ -123,6 +138,7 @@ final class SessionUpdatePublisher {
         return !session.view().state().equals("ready");
     }
 
+    /// Returns the playground session's current state as a JSON message for browsers.
     private String stateMessage() throws IOException {
         return JsonRecords.JSON.writeValueAsString(Map.of("session", session.view()));
     }

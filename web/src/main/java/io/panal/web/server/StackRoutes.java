@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// The HTTP endpoints that read, diff, deploy and remove stacks, using the code of `panal stack`. All are denied
 /// to read-only users.
 final class StackRoutes implements RouteGroup {
+    /// The maximum number of characters in a compose file and the file's variables, when submitted from the
+    /// dashboard.
     private static final int FILE_LENGTH_MAX = 200_000;
 
     /// Limits the tracked deployments of one cluster. Beyond the limit, the oldest deployment is discarded.
@@ -36,7 +38,9 @@ final class StackRoutes implements RouteGroup {
     /// discarded.
     private static final int DEPLOYMENTS_MAX = 1000;
 
+    /// Resolves a request's cluster manager and the caller's rights.
     private final ClusterAccess access;
+    /// The latest dashboard deployment of each stack, oldest first.
     private final SequencedMap<StackKey, Deployment> deployments = new LinkedHashMap<>();
 
     /// Identifies a stack across all clusters of this server.
@@ -53,6 +57,9 @@ final class StackRoutes implements RouteGroup {
             @Nullable Boolean prune,
             @Nullable Boolean pull,
             @Nullable String revision) {
+        /// Converts this request body to a compose file change for the stack.
+        ///
+        /// @throws HttpRefusal 413 if the text is too long
         StackEditing.Change toChange(StackKey stack) throws HttpRefusal {
             var file = new EditedComposeFile(
                     stack.name(), Objects.requireNonNullElse(text, ""), Objects.requireNonNullElse(variables, ""));
@@ -68,7 +75,7 @@ final class StackRoutes implements RouteGroup {
     /// A callback that performs one operation of [StackEditing] against a manager.
     @FunctionalInterface
     private interface StackOperation<T> {
-        /// Performs the stack operation, and returns the result.
+        /// Reads, reviews or stores a stack's compose file through a manager, and returns the result.
         T apply(StackEditing stacks) throws CommandFailure, IOException;
     }
 
@@ -86,6 +93,8 @@ final class StackRoutes implements RouteGroup {
                 .on("DELETE", stack, this::remove);
     }
 
+    /// Responds with a stack's compose file. With the parameter `running`, generates the file from the running
+    /// services.
     private void respondWithComposeFile(Call call) throws IOException {
         String name = authorizeStack(call).name();
         boolean isGenerated = call.query().isSet("running");
@@ -97,6 +106,7 @@ final class StackRoutes implements RouteGroup {
                         stacks -> isGenerated ? stacks.generateSource(name) : stacks.loadSource(name)));
     }
 
+    /// Responds with the changes that deploying the submitted compose file would make, without deploying.
     private void review(Call call) throws IOException {
         StackKey stack = authorizeStack(call);
         StackEditing.Change change =
@@ -104,6 +114,9 @@ final class StackRoutes implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, run(access.manager(call), stacks -> stacks.review(change)));
     }
 
+    /// Starts deploying a reviewed compose file in the background.
+    ///
+    /// @throws HttpRefusal 409 if the stack has changed since the review, or is being deployed
     private void deploy(Call call) throws IOException {
         StackKey stack = authorizeStack(call);
         ChangeRequest request = JsonRecords.read(call.exchange(), ChangeRequest.class);
@@ -121,6 +134,7 @@ final class StackRoutes implements RouteGroup {
         JsonRecords.respond(call.exchange(), 202, deployment.progress());
     }
 
+    /// Responds with the phase and output of the stack's latest deployment from the dashboard.
     private void respondWithProgress(Call call) throws IOException {
         JsonRecords.respond(
                 call.exchange(),
@@ -128,6 +142,7 @@ final class StackRoutes implements RouteGroup {
                 find(authorizeStack(call)).map(Deployment::progress).orElse(Deployment.Progress.NONE));
     }
 
+    /// Removes the stack named in the URL, and responds with the command's output.
     private void remove(Call call) throws IOException {
         StackKey stack = authorizeStack(call);
         refuseIfChanging(stack);
@@ -156,6 +171,7 @@ final class StackRoutes implements RouteGroup {
         return new StackKey(call.names().getOrDefault("key", ""), name);
     }
 
+    /// Runs a stack command against a manager, and converts a rejection to an HTTP error.
     private static <T> T run(DaemonAddress manager, StackOperation<T> operation) throws IOException {
         try (var session = new ServerSession(manager, new PrintStream(OutputStream.nullOutputStream()))) {
             return operation.apply(new StackEditing(session));
@@ -166,6 +182,7 @@ final class StackRoutes implements RouteGroup {
         }
     }
 
+    /// Throws HTTP 409 while a deployment of the stack is still submitting changes.
     private void refuseIfChanging(StackKey stack) throws HttpRefusal {
         if (find(stack).filter(Deployment::isChanging).isPresent()) {
             throw new HttpRefusal(
@@ -173,10 +190,13 @@ final class StackRoutes implements RouteGroup {
         }
     }
 
+    /// Returns the stack's latest deployment from the dashboard, if still tracked.
     private synchronized Optional<Deployment> find(StackKey stack) {
         return Optional.ofNullable(deployments.get(stack));
     }
 
+    /// Starts and tracks a stack's deployment in place of the previous deployment. Evicts the oldest entry at the
+    /// limit.
     private synchronized void startDeployment(StackKey stack, Deployment deployment) {
         discardDeployment(stack);
         List<StackKey> stacks = deployments.keySet().stream()
@@ -191,6 +211,7 @@ final class StackRoutes implements RouteGroup {
         deployment.start();
     }
 
+    /// Stops tracking a stack's deployment. Changes that were already submitted stay in effect.
     private synchronized void discardDeployment(StackKey stack) {
         Optional.ofNullable(deployments.remove(stack)).ifPresent(Deployment::stop);
     }

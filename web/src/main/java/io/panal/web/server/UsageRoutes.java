@@ -32,6 +32,7 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
                 call -> forwardToManager(call, RequestPath.of(Operation.SERVICE_SCALING, call.name("service"))));
     }
 
+    /// Responds with CPU and memory usage, optionally filtered by node, service or stack.
     private void respondWithUsage(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.SYSTEM_USAGE);
         for (String kind : List.of("node", "service", "stack")) {
@@ -40,6 +41,7 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         forwardToManager(call, path);
     }
 
+    /// Responds with the request statistics of a service's HTTPS routes.
     private void respondWithTraffic(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.ROUTE_TRAFFIC).with("service", call.name("service"));
         respond(
@@ -49,6 +51,7 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
                         engine.list(path).stream().map(JsonObject::map).toList()));
     }
 
+    /// Fetches an API path from a manager, and relays the JSON to the browser.
     private void forwardToManager(Call call, RequestPath path) throws IOException {
         respond(call, engine -> engine.get(path).map());
     }
@@ -59,6 +62,8 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         Object fetch(EngineClient engine) throws IOException;
     }
 
+    /// Runs a query against a manager, and responds with the JSON result, or with an empty object after status
+    /// 404.
     private void respond(Call call, EngineQuery query) throws IOException {
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {

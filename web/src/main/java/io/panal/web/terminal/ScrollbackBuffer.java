@@ -5,13 +5,18 @@ import java.util.Arrays;
 /// A ring buffer with the last MiB of a terminal's output. Positions are absolute offsets from the first byte ever
 /// printed.
 final class ScrollbackBuffer {
+    /// The amount of recent terminal output that is retained.
     private static final int CAPACITY_BYTES_MAX = 1 << 20;
     private static final int INITIAL_CAPACITY_BYTES = 1 << 14;
 
+    /// The circular buffer of terminal output, which grows up to the maximum capacity.
     private byte[] ring = new byte[INITIAL_CAPACITY_BYTES];
+    /// The total number of bytes that the terminal has ever printed.
     private long endPosition;
+    /// Records that the terminal's program has exited, so that no more output follows.
     private boolean isFinished;
 
+    /// Appends `count` bytes of terminal output, overwriting the oldest bytes when full, and wakes the readers.
     synchronized void append(byte[] bytes, int count) {
         if (endPosition + count > ring.length && ring.length < CAPACITY_BYTES_MAX) {
             // The buffer is not full yet, so the bytes are in order.
@@ -46,8 +51,10 @@ final class ScrollbackBuffer {
         return Math.max(0, endPosition - ring.length);
     }
 
-    /// Returns the position from which a new or lagging viewer starts: at the start of a line, and at most half
-    /// the capacity back, so that the data is not overwritten soon.
+    /// Returns the offset in the terminal's output from which a new or lagging browser starts.
+    ///
+    /// The offset is at the start of a line. It is at most half the capacity back, so that the data is not
+    /// overwritten soon.
     synchronized long replayPosition() {
         long first = Math.max(oldestPosition(), endPosition - CAPACITY_BYTES_MAX / 2);
         for (long at = first; first > 0 && at < endPosition; at++) {

@@ -13,6 +13,7 @@ public final class SessionTerminals implements Closeable {
     /// Limits the open terminals of a session, because each terminal needs two threads and a process.
     private static final int TERMINALS_MAX = 40;
 
+    /// The running browser terminals, by `MACHINE/ID` or `CONTAINER/ID`.
     private final Map<String, Terminal> terminalsByName = new HashMap<>();
 
     /// Lazily supplies the command for a terminal that has to be started.
@@ -39,6 +40,7 @@ public final class SessionTerminals implements Closeable {
         }
     }
 
+    /// Removes a terminal from the registry after the terminal's program has exited.
     private void unregister(String name) {
         synchronized (terminalsByName) {
             terminalsByName.remove(name);

@@ -20,15 +20,21 @@ import java.util.concurrent.TimeUnit;
 /// Runs a program in a pseudo-terminal, to which several browsers can attach over WebSockets.
 public final class Terminal implements Closeable {
     private static final Logger LOG = System.getLogger(Terminal.class.getName());
+    /// The number of keyboard input messages that may queue up before reading from the browser blocks.
     private static final int QUEUED_INPUTS_MAX = 256;
+    /// The largest terminal width or height that a browser may request.
     private static final int COLUMNS_OR_ROWS_MAX = 1000;
+    /// The time between WebSocket pings to an attached browser.
     private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
     /// The time without any frame from a browser after which the connection is closed.
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(70);
 
     private final PseudoTerminal pty;
+    /// The program, usually a shell, that runs in the pseudo-terminal.
     private final Process process;
+    /// The recent terminal output, which all attached browsers read.
     private final ScrollbackBuffer output = new ScrollbackBuffer();
+    /// The browsers' keyboard input that is not yet written to the pseudo-terminal.
     private final BlockingQueue<byte[]> inputQueue = new ArrayBlockingQueue<>(QUEUED_INPUTS_MAX);
 
     private Terminal(PseudoTerminal pty, Process process) {
@@ -72,6 +78,8 @@ public final class Terminal implements Closeable {
         }
     }
 
+    /// Copies the pseudo-terminal's output to the scrollback buffer until the program exits, and then runs
+    /// `onExit`.
     private void pumpOutput(Runnable onExit) {
         try {
             pty.readAll(output::append);
@@ -147,6 +155,8 @@ public final class Terminal implements Closeable {
         }
     }
 
+    /// Sends terminal output to one browser. When the program exits, sends the exit status and closes the
+    /// WebSocket.
     private void streamOutput(Viewer viewer, WebSocket socket) {
         try {
             if (viewer.stream()) {

@@ -11,11 +11,16 @@ final class Viewer {
     /// to typing.
     private static final int WINDOW_BYTES = 1 << 18;
 
+    /// The maximum terminal output in one WebSocket message.
     private static final int CHUNK_BYTES = 1 << 15;
 
+    /// The terminal's recent output, which is also the monitor for this viewer's state.
     private final ScrollbackBuffer output;
+    /// The connection to the browser that shows the terminal.
     private final WebSocket socket;
+    /// The total terminal output that the browser has confirmed as displayed, for flow control.
     private long acknowledgedBytes;
+    /// Records that the browser has disconnected, which ends the output stream.
     private boolean isDisconnected;
 
     Viewer(ScrollbackBuffer output, WebSocket socket) {
@@ -32,6 +37,7 @@ final class Viewer {
         }
     }
 
+    /// Stops streaming terminal output, because the browser has disconnected.
     void onDisconnected() {
         synchronized (output) {
             isDisconnected = true;
@@ -75,6 +81,7 @@ final class Viewer {
         }
     }
 
+    /// Returns the size of the next chunk that the flow control window allows, given the total bytes sent.
     private int sendableBytes(long sent) {
         return (int) Math.max(0, Math.min(CHUNK_BYTES, WINDOW_BYTES - (sent - acknowledgedBytes)));
     }

@@ -14,21 +14,22 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Selects the nodes that may hold a moving address (a floating IP), and builds their VRRP orders.
+/// Selects the nodes that may take a floating IP address, and builds their VRRP configuration.
 public final class AddressCandidates {
-    /// Limits the nodes in a VRRP group, because the holder sends three packets a second to each node.
+    /// Limits the nodes in a VRRP group, because the VRRP master sends three packets a second to each node.
     private static final int GROUP_MAX = 32;
 
     private AddressCandidates() {}
 
-    /// Returns the nodes that may hold the address, in failover order. Includes nodes that are down, because
-    /// keepalived runs without the daemon.
+    /// Returns the nodes that may take a floating IP address, in failover order. Includes nodes that are down,
+    /// because keepalived runs without the daemon.
     public static List<Node> of(MovingAddress address, View view) {
         return group(address, view).stream().filter(node -> !isDrained(node)).toList();
     }
 
-    /// Returns the VRRP group of an address: the candidate nodes, followed by the drained nodes that would
-    /// otherwise qualify. A drained node may not have learned of the drain yet.
+    /// Returns the nodes that take part in VRRP for a floating IP address. The nodes that may hold the address
+    /// come first. Drained nodes that would otherwise qualify follow, because such a node may not have learned of
+    /// the drain yet.
     public static List<Node> group(MovingAddress address, View view) {
         List<Constraint> constraints = Constraint.of(address.constraints());
         Optional<HookTemplate> hook = findHook(address, view);
@@ -44,8 +45,10 @@ public final class AddressCandidates {
                 .toList();
     }
 
-    /// Returns the node's VRRP source address, which is normally in the subnet of the moving address. With a hook,
-    /// any address of the same IP family qualifies, because a provider routes the moving address to any subnet.
+    /// Returns a node's VRRP source address for a floating IP address, normally from the same subnet.
+    ///
+    /// With a provider webhook, any address of the same IP family qualifies, because the provider routes the
+    /// floating address to any subnet.
     public static Optional<String> findSourceAddress(MovingAddress address, Node node) {
         List<String> interfaces = node.addressReport().interfaces();
         Optional<String> near = chooseSourceAddress(
@@ -55,8 +58,8 @@ public final class AddressCandidates {
                 : chooseSourceAddress(interfaces.stream(), address, node);
     }
 
-    /// Chooses an interface address in the IP family of the moving address, preferring the address in the node's
-    /// status.
+    /// Chooses a node's VRRP source address in the IP family of the floating address, preferring the address in
+    /// the node's status.
     private static Optional<String> chooseSourceAddress(Stream<String> interfaces, MovingAddress address, Node node) {
         return interfaces
                 .flatMap(cidr -> IpAddresses.normalizeUnicast(cidr.substring(0, cidr.indexOf('/'))).stream())
@@ -65,7 +68,7 @@ public final class AddressCandidates {
                 .min(Comparator.comparing(host -> !host.equals(node.status().addr())));
     }
 
-    /// Returns true if an update of a node may change the moving-address orders of other nodes.
+    /// Returns whether an update of a node may change other nodes' VRRP configuration for floating IP addresses.
     public static boolean affectsCandidates(Node previous, Node next) {
         return !previous.spec().equals(next.spec())
                 || !previous.description().equals(next.description())
@@ -83,7 +86,7 @@ public final class AddressCandidates {
                         !node.isDown() && node.addressReport().stateOf(address).isPresent());
     }
 
-    /// Returns the keepalived configuration (orders) for each candidate node, for all moving addresses.
+    /// Returns the desired keepalived configuration of each eligible node, for all floating IP addresses.
     public static Map<Id<Node>, List<AddressOrder>> orders(View view) {
         Map<Id<Node>, List<AddressOrder>> orders = new TreeMap<>();
         for (MovingAddress address : view.movingAddresses()) {
@@ -104,8 +107,8 @@ public final class AddressCandidates {
         return orders;
     }
 
-    /// Reads the template of the address's provider hook from a secret; empty if there is no hook or no such
-    /// secret.
+    /// Reads the template of the HTTP request that makes a provider reroute a floating IP address; empty if unset
+    /// or the secret is missing.
     private static Optional<HookTemplate> findHook(MovingAddress address, View view) {
         return address.hook().isEmpty()
                 ? Optional.empty()

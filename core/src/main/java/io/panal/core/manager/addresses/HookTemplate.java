@@ -12,16 +12,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The template of the HTTP request (hook) with which a node has a provider route a moving address to that node.
+/// The template of a failover webhook: an HTTP request that asks a hosting provider to route a floating IP address
+/// to this node.
 ///
-/// @param text the content of the hook's secret: a method and a URL, header lines, an empty line, and a body
+/// @param text the content of the webhook's secret: a method and a URL, header lines, an empty line, and a body
 public record HookTemplate(String text) {
+    /// Limits the length of the webhook template that asks a hosting provider to reroute a floating IP address.
     private static final int CHARACTERS_MAX = 8192;
+    /// Matches a placeholder such as `{{.Node.ID}}`; group 1 is the name.
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{ *(\\.[^{} ]*) *}}");
+    /// Matches the first line of a webhook template: an optional HTTP method, then the URL.
     private static final Pattern REQUEST_LINE = Pattern.compile("(?:(GET|POST|PUT|PATCH|DELETE) +)?(https?://\\S+)");
+    /// Matches an HTTP header line in a webhook template.
     private static final Pattern HEADER = Pattern.compile("[A-Za-z0-9_-]+:.*");
     /// Matches the values that may be substituted for a placeholder.
     private static final Pattern VALID_VALUE = Pattern.compile("[\\w.:/@=+-]{1,255}");
+    /// The prefix of the placeholders that insert a node's label.
     private static final String LABEL_PREFIX = ".Node.Labels.";
 
     /// Reads the template from a secret's content, normalizing line endings and stripping surrounding white space.
@@ -48,7 +54,8 @@ public record HookTemplate(String text) {
                         "write a line such as POST https://example.com/path, then any headers, an empty line, and the body");
     }
 
-    /// Returns true if the node has a valid, single-word value for each placeholder.
+    /// Returns whether the failover webhook's template can be filled in for a node. Each placeholder needs a
+    /// valid, single-word value.
     boolean canExpandFor(Node node, String address) {
         return placeholderNames()
                 .allMatch(name -> VALID_VALUE
@@ -56,18 +63,20 @@ public record HookTemplate(String text) {
                         .matches());
     }
 
-    /// Substitutes the node's values for the placeholders, and parses the request; empty if the result is
-    /// malformed.
+    /// Builds a node's failover webhook request for a floating IP address, by filling in the template's
+    /// placeholders. Empty if the resulting HTTP request is malformed.
     Optional<AddressOrder.Hook> expand(Node node, String address) {
         return parse(PLACEHOLDER
                 .matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(resolvePlaceholder(found.group(1), node, address))));
     }
 
+    /// Returns the placeholders used in the template, such as `.Node.ID`.
     private Stream<String> placeholderNames() {
         return PLACEHOLDER.matcher(text).results().map(found -> found.group(1));
     }
 
+    /// Returns a placeholder's value: the floating IP address, or the node's ID, hostname or label.
     private static String resolvePlaceholder(String name, Node node, String address) {
         return switch (name) {
             case ".Address" -> address;
@@ -77,6 +86,8 @@ public record HookTemplate(String text) {
         };
     }
 
+    /// Splits an expanded webhook template into method (POST by default), URL, headers and body; empty if
+    /// malformed.
     private static Optional<AddressOrder.Hook> parse(String request) {
         String[] parts = request.split("\n\n", 2);
         List<String> head = List.of(parts[0].split("\n", -1));

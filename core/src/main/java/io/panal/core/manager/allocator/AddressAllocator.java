@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Allocates IP addresses in the swarm's networks during one turn.
+/// Allocates IP addresses in the swarm's networks during one reconciliation pass.
 ///
-/// An address is free unless an object in the turn's draft holds the address. Callers must therefore add each
+/// An address is free unless an object in the draft state holds the address. Callers must therefore add each
 /// address to the draft before allocating again in the same network.
 final class AddressAllocator {
     /// The allocatable IPv4 addresses of one subnet.
@@ -33,24 +33,30 @@ final class AddressAllocator {
             return new AddressRange(network, subnet, isPart ? requestedPool : subnet, new TreeSet<>());
         }
 
+        /// Excludes an IPv4 address, such as the gateway, from allocation. Ignores an address outside the
+        /// pool.
         void reserve(long address) {
             if (pool.contains(address)) {
                 reserved.add(address);
             }
         }
 
+        /// Returns the pool's highest IPv4 address, as a number.
         private long lastAddress() {
             return pool.base() + pool.size() - 1;
         }
 
+        /// Returns the number of allocatable addresses in the pool, whether free or in use.
         long capacity() {
             return pool.size() - reserved.size();
         }
 
+        /// Counts the pool's IP addresses that are in use.
         long countAllocated(AddressLeases leases) {
             return leases.count(network, pool.base(), lastAddress());
         }
 
+        /// Returns whether an IPv4 address is in the pool, and neither reserved nor in use.
         boolean isFree(long address, AddressLeases leases) {
             return pool.contains(address) && !reserved.contains(address) && !leases.isTaken(network, address);
         }
@@ -67,6 +73,7 @@ final class AddressAllocator {
             return found.isPresent() ? Optional.of(toCidr(found.getAsLong())) : Optional.empty();
         }
 
+        /// Returns the lowest free, unreserved IPv4 address at or above `from`, without wrapping around.
         private OptionalLong findFreeFrom(long from, AddressLeases leases) {
             OptionalLong found = leases.firstFree(network, from, lastAddress());
             while (found.isPresent() && reserved.contains(found.getAsLong())) {
@@ -75,6 +82,7 @@ final class AddressAllocator {
             return found;
         }
 
+        /// Formats a numeric IPv4 address with the subnet's prefix length.
         String toCidr(long address) {
             return Subnet.formatAddress(address) + "/" + subnet.bits();
         }
@@ -84,6 +92,7 @@ final class AddressAllocator {
     ///
     /// @param ipv6 the subnets in which every owner of an IPv4 address also has a derived IPv6 address
     private record AddressSpace(List<AddressRange> ranges, List<Ipv6Subnet> ipv6) {
+        /// The empty address space of a network that has no subnet yet.
         static final AddressSpace NONE = new AddressSpace(List.of(), List.of());
 
         /// Creates a network's address space, reserving each subnet's first and last address, gateway and
@@ -106,6 +115,8 @@ final class AddressAllocator {
             return new AddressSpace(ranges, ipv6);
         }
 
+        /// Creates a subnet's allocation pool, excluding the network, broadcast, gateway and auxiliary
+        /// addresses.
         private static AddressRange createRange(Id<Network> network, Network.Subnet config, Subnet subnet) {
             AddressRange range = AddressRange.of(
                     network, subnet, Subnet.parse(config.ipRange()).orElse(subnet));
@@ -117,6 +128,7 @@ final class AddressAllocator {
             return range;
         }
 
+        /// Returns a subnet's gateway and auxiliary addresses, which are never allocated.
         private static Stream<String> reservedAddresses(Network.Subnet config) {
             return Stream.concat(Stream.of(config.gateway()), config.auxiliaryAddresses().values().stream());
         }
@@ -132,15 +144,18 @@ final class AddressAllocator {
         }
     }
 
+    /// The current reconciliation pass, whose draft state shows the IP addresses in use.
     private final Turn turn;
+    /// Caches the parsed address pools of each network.
     private final NavigableMap<Id<Network>, AddressSpace> spaces = new TreeMap<>();
-    /// Caches, per network, the number of addresses that are reserved for slots without a live task.
+    /// Caches, per network, the number of IP addresses reserved for replicas that currently have no live task.
     private final NavigableMap<Id<Network>, Long> idleReservations = new TreeMap<>();
 
     AddressAllocator(Turn turn) {
         this.turn = turn;
     }
 
+    /// Returns a network's cached address pools; no pools if the network has no subnet yet.
     private AddressSpace addressSpaceOf(Id<Network> id) {
         Optional<Network.Allocation> allocation =
                 turn.view().networks().find(id).flatMap(Network::allocation);
@@ -149,6 +164,7 @@ final class AddressAllocator {
                 .orElse(AddressSpace.NONE);
     }
 
+    /// Returns the index of the IP addresses in use, including uncommitted allocations.
     private AddressLeases leases() {
         return turn.view().leases();
     }

@@ -22,15 +22,20 @@ import java.util.Optional;
 /// Allocates subnets to networks, published ports and virtual IPs to services, and IP addresses to tasks and
 /// nodes.
 ///
-/// Each turn of the leader creates a new instance.
+/// The leader creates a new instance for each reconciliation pass.
 public final class Allocator {
+    /// The pause before retrying to allocate a virtual IP in a full network.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
+    /// The current reconciliation pass, whose draft state receives the allocations.
     private final Turn turn;
+    /// Finds free IP addresses in the swarm's networks.
     private final AddressAllocator addresses;
+    /// Counts the services whose virtual IPs or ports change in this reconciliation pass, to enforce the batch
+    /// limit.
     private int endpointUpdateCount;
 
-    /// Creates an allocator that reads and changes the draft state of one turn.
+    /// Creates an allocator of addresses and ports that works on the draft state of one reconciliation pass.
     public Allocator(Turn turn) {
         this.turn = turn;
         this.addresses = new AddressAllocator(turn);
@@ -59,8 +64,8 @@ public final class Allocator {
 
     /// Plans the allocation of a service's virtual IPs and published ports.
     ///
-    /// These updates have a separate quota of one batch size, so that a service gets an address even if tasks fill
-    /// every turn.
+    /// These updates have a separate quota of one batch size, so that a service gets an address even if task
+    /// changes fill every Raft batch.
     ///
     /// @return the service update, and a retry time if the quota is used up or a network has no free address
     public Plan allocateService(Id<Service> id) {
@@ -105,7 +110,7 @@ public final class Allocator {
         return Attachments.isNodeLocal(id, turn.view()) ? Optional.of("") : addresses.allocate(id);
     }
 
-    /// Allocates IP addresses to the turn's waiting tasks that are in state `NEW`.
+    /// Allocates IP addresses to the tasks in state `NEW` that are due in this reconciliation pass.
     public void allocateTasks() {
         // Services and networks stay the same meanwhile; only addresses need the latest view.
         View view = turn.view();
@@ -127,6 +132,8 @@ public final class Allocator {
         return hasNewAllocationResult(allocateAttachments(task, turn.view()), task);
     }
 
+    /// Returns whether a task's IP address allocation has succeeded, or has failed with a different error than
+    /// before.
     private static boolean hasNewAllocationResult(Task next, Task previous) {
         return next.status().state() != TaskState.NEW
                 || !next.status().err().equals(previous.status().err());
@@ -228,7 +235,7 @@ public final class Allocator {
                         && node.attachments().getFirst().network().equals(network.get());
     }
 
-    /// Makes the ingress network the node's only attachment, allocating an address if needed.
+    /// Gives a node an IP address in the ingress network, and removes the node's other network attachments.
     private void attachToIngress(Node node, Optional<Id<Network>> ingress) {
         List<Task.Attachment> attachments = ingress.stream()
                 .flatMap(id -> node.attachments().stream()

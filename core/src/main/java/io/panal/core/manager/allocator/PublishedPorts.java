@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 /// Allocates published ports from 30000 to 32767 to services that specify no port number, and detects port
 /// conflicts.
 public final class PublishedPorts {
+    /// The lowest port that is assigned when a service specifies no published port number.
     private static final int DYNAMIC_PORT_MIN = 30000;
+    /// The highest port that is assigned when a service specifies no published port number.
     private static final int DYNAMIC_PORT_MAX = 32767;
 
     private PublishedPorts() {}
@@ -35,6 +37,7 @@ public final class PublishedPorts {
         return ports;
     }
 
+    /// Returns the dynamic port that the service already has for this entry, so that an update keeps the number.
     private static Optional<Integer> findPreviouslyAllocated(
             Service service, PortConfig requested, List<PortConfig> used) {
         return service.endpoint().ports().stream()
@@ -68,6 +71,7 @@ public final class PublishedPorts {
         return 0;
     }
 
+    /// The ingress port of the swarm's built-in image registry, for conflict checks.
     private static final PortConfig REGISTRY =
             new PortConfig("", Protocol.TCP, 0, ClusterSpec.REGISTRY_PORT, PublishMode.INGRESS);
 
@@ -103,6 +107,7 @@ public final class PublishedPorts {
                 requested);
     }
 
+    /// Returns the first service whose requested or allocated ports conflict with a port.
     private static Optional<PortOwner> findConflict(Stream<Service> services, PortConfig requested) {
         for (Service service : services.toList()) {
             List<PortConfig> ports = new ArrayList<>(service.spec().ports());

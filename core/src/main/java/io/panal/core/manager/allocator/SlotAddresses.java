@@ -18,15 +18,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Keeps the overlay IP addresses of a slot (a replica number) stable if the slot writes to a pinned volume,
-/// because the volume's data may contain the addresses.
+/// Keeps a replica's overlay IP addresses stable across tasks if the replica writes to a node-bound volume. The
+/// volume's data may contain the addresses.
 ///
-/// Only a slot with an exclusive volume ([VolumeUse#isExclusive]) qualifies, because the slot's tasks never run
-/// side by side on a node. The ingress network is excluded, because tasks cannot reach each other there.
+/// Only a replica with an exclusive volume ([VolumeUse#isExclusive]) qualifies, because its tasks never run side
+/// by side on a node. The ingress network is excluded, because tasks cannot reach each other there.
 public final class SlotAddresses {
     private SlotAddresses() {}
 
-    /// Returns the addresses reserved for a new task's slot that no live task is using.
+    /// Returns the IP addresses that a new task inherits from its replica slot, except addresses still used by a
+    /// live task.
     static List<SlotAddress> findFor(Task task, View view) {
         return exclusiveVolumes(task, view)
                 .flatMap(volume -> volume.addresses().stream())
@@ -34,22 +35,25 @@ public final class SlotAddresses {
                 .toList();
     }
 
+    /// Returns whether a live task is using the IP address reserved for a replica slot.
     private static boolean hasLiveTask(SlotAddress reserved, View view) {
         return view.tasksIn(reserved.service(), reserved.slot(), "").stream()
                 .anyMatch(task -> task.isLive() && reserved.isUsedBy(task));
     }
 
+    /// Returns the node-pinned volumes to which this task writes, and to which no other task of the service
+    /// writes.
     private static Stream<Volume> exclusiveVolumes(Task task, View view) {
         return VolumeClaims.pinningUses(task, view).stream()
                 .filter(VolumeUse::isExclusive)
                 .flatMap(use -> view.volumeNamed(use.name()).stream());
     }
 
-    /// Reserves the addresses of the tasks that this turn has assigned to nodes, in the same batch that pins the
-    /// tasks' volumes.
+    /// Reserves the IP addresses of newly scheduled tasks for their replica slots, in the same Raft batch that
+    /// binds the tasks' volumes to nodes.
     ///
-    /// @param beforeScheduling the state before scheduling, which spares a turn without such tasks from computing
-    ///     the draft's view
+    /// @param beforeScheduling the state before scheduling, which avoids computing the draft state if no task
+    ///     qualifies
     public static void reserveForAssignedTasks(Turn turn, View beforeScheduling) {
         List<Task> assigned = new ArrayList<>();
         for (Change change : turn.draft().changes()) {
@@ -74,8 +78,8 @@ public final class SlotAddresses {
         }
     }
 
-    /// Returns the volume with updated address reservations: adds the addresses of the live tasks that write to
-    /// the volume, and drops reservations that no slot can use again.
+    /// Reserves the overlay IP addresses of the replicas that write to a volume, so that replacement tasks keep
+    /// these addresses. Drops the reservations that no replica can use again, and returns the updated volume.
     public static Volume reconcile(Volume volume, View view) {
         List<SlotAddress> addresses = new ArrayList<>(volume.addresses());
         for (Mounts.User user : view.mounts().usersOf(volume.name())) {
@@ -94,8 +98,8 @@ public final class SlotAddresses {
         return isUnreadable ? volume : volume.withAddresses(addresses);
     }
 
-    /// Adds a reservation for each of the task's networks, replacing the service's previous reservation in that
-    /// network.
+    /// Reserves a task's overlay IP addresses for future tasks of the same replica, by adding each address to
+    /// `addresses`. Replaces the service's previous reservation in the same network.
     private static void addAddressesOf(Task task, List<SlotAddress> addresses) {
         for (Task.Attachment attachment : task.networksAttachments()) {
             if (attachment.addresses().isEmpty()) {
@@ -114,8 +118,8 @@ public final class SlotAddresses {
         }
     }
 
-    /// Returns true if a reservation is still useful: the slot would use both the volume and the network, given
-    /// enough replicas.
+    /// Returns whether a replica slot's reserved IP address is worth keeping: a task in that slot would still use
+    /// both the volume and the network.
     private static boolean isUsable(SlotAddress reserved, Volume volume, View view) {
         return volume.owner().isPresent()
                 && !Attachments.isIngress(reserved.network(), view)
@@ -131,7 +135,8 @@ public final class SlotAddresses {
                         .anyMatch(use -> use.isExclusive() && use.name().equals(volume.name()));
     }
 
-    /// Returns the volumes that reserve addresses for a service, also for slots that a scale-down has removed.
+    /// Returns the volumes that record the stable overlay IP addresses of a service's replicas. Includes the
+    /// volumes of slots that a scale-down has removed.
     public static Stream<Volume> volumesOf(Service service, View view) {
         boolean mayHaveAny = !service.spec().desiredNetworks().isEmpty()
                 && view.mounts().bySlot(service.id()).stream()

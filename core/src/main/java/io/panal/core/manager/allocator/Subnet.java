@@ -9,7 +9,9 @@ import java.util.Optional;
 /// @param base the first address, as an unsigned 32-bit number
 /// @param bits the prefix length, 0 to 32
 public record Subnet(long base, int bits) {
+    /// The first octet of IPv4 loopback addresses.
     private static final int LOOPBACK_OCTET = 127;
+    /// The start of the multicast and reserved IPv4 ranges, as the value of an address's first octet.
     private static final int FIRST_MULTICAST_OCTET = 224;
 
     /// Parses CIDR notation, and clears the host bits. An address without a prefix length is a /32 subnet.
@@ -37,6 +39,7 @@ public record Subnet(long base, int bits) {
         return number == Ipv4Addresses.INVALID ? Optional.empty() : Optional.of(number);
     }
 
+    /// Returns the IPv4 netmask for a prefix length, as an unsigned number.
     private static long mask(int bits) {
         return bits == 0 ? 0 : (0xFFFFFFFFL << (32 - bits)) & 0xFFFFFFFFL;
     }
@@ -65,6 +68,7 @@ public record Subnet(long base, int bits) {
         return others.stream().anyMatch(this::overlaps);
     }
 
+    /// Formats a numeric IPv4 address in dotted decimal notation.
     static String formatAddress(long address) {
         return (address >> 24 & 255) + "." + (address >> 16 & 255) + "." + (address >> 8 & 255) + "." + (address & 255);
     }

@@ -18,8 +18,11 @@ public final class SubnetPools {
     /// Docker's network driver option that requests a specific VXLAN ID.
     public static final String VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
+    /// The lowest VXLAN ID that is assigned automatically.
     private static final int FIRST_VXLAN_ID = 4096;
+    /// The prefix length of automatic IPv4 subnets, unless the swarm sets a subnet size.
     private static final int DEFAULT_PREFIX_LENGTH = 24;
+    /// The prefix length of generated unique local IPv6 subnets.
     private static final int ULA_PREFIX_LENGTH = 64;
     /// The upper 64 bits of `fd00::`, the prefix of unique local IPv6 addresses.
     private static final long ULA_PREFIX = 0xFD00_0000_0000_0000L;
@@ -61,8 +64,10 @@ public final class SubnetPools {
         return Optional.of(new Allocation(vxlanId, subnets));
     }
 
-    /// Returns true if a full network gets another subnet automatically. Only the ingress network grows, because
-    /// each node needs an address there, and only if the user has not chosen the subnet.
+    /// Returns whether a full network gets another subnet automatically.
+    ///
+    /// Only the ingress network grows, because each node needs an address there. A subnet chosen by the user
+    /// prevents the growth.
     static boolean canGrow(Network network) {
         return network.spec().ingress()
                 && !network.departing()
@@ -105,6 +110,7 @@ public final class SubnetPools {
                 config.subnet(), config.ipRange(), Subnet.formatAddress(gateway), config.auxiliaryAddresses());
     }
 
+    /// Returns the VXLAN ID from a network's options, or else the lowest free ID from 4096 on.
     private static int chooseVxlanId(Network network, View view) {
         NavigableMap<Integer, Network> taken = vxlanIds(view);
         String requested = network.spec().options().getOrDefault(VXLAN_OPTION, "");
@@ -164,10 +170,12 @@ public final class SubnetPools {
                 .or(() -> findFreeInPools(addressPools(view), bits, taken));
     }
 
+    /// Parses CIDR strings, and skips IPv6 and malformed entries.
     private static List<Subnet> parseIpv4Subnets(Stream<String> texts) {
         return texts.flatMap(text -> Subnet.parse(text).stream()).toList();
     }
 
+    /// Returns the ranges from which overlay subnets are allocated (`--default-addr-pool`).
     private static List<Subnet> addressPools(View view) {
         List<String> named = view.cluster()
                 .map(Cluster::addressing)
@@ -177,6 +185,7 @@ public final class SubnetPools {
         return parseIpv4Subnets(named.stream());
     }
 
+    /// Returns the swarm's prefix length for automatic IPv4 subnets; 24 if unset.
     private static int defaultPrefixLength(View view) {
         return view.cluster()
                 .map(cluster -> cluster.addressing().subnetSize())
@@ -184,6 +193,7 @@ public final class SubnetPools {
                 .orElse(DEFAULT_PREFIX_LENGTH);
     }
 
+    /// Returns the first subnet with prefix length `bits` that lies in a pool and overlaps no taken subnet.
     private static Optional<Subnet> findFreeInPools(List<Subnet> pools, int bits, List<Subnet> taken) {
         long step = 1L << (32 - bits);
         for (Subnet pool : pools) {

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 
 /// Validates and applies the commands that add and remove moving addresses (floating IPs).
 public final class AddressControl {
+    /// Limits the total length of a floating IP address's node constraints.
     private static final int CONSTRAINT_CHARACTERS_MAX = 4096;
 
     /// The first VRRP router ID to try. The ID is high because examples, and therefore most other VRRP groups, use
@@ -32,7 +33,7 @@ public final class AddressControl {
 
     private AddressControl() {}
 
-    /// Returns an error response if the cluster state shows that the moving address cannot be added.
+    /// Returns an error response if a floating IP address cannot be added to the swarm.
     ///
     /// The manager that receives the request calls this method before forwarding, because a leader of release
     /// 0.2.0 cannot parse the command.
@@ -58,7 +59,7 @@ public final class AddressControl {
                         .map(Response.Refused::new));
     }
 
-    /// Returns the conflict response for an address that a host already has.
+    /// Returns the conflict response for a requested floating IP address that a host already uses.
     ///
     /// @param user a description of that host, such as "node server-1"
     public static Response inUse(String address, String user) {
@@ -67,7 +68,7 @@ public final class AddressControl {
                         .formatted(address, user));
     }
 
-    /// Returns an error message if a manager has not reported support for moving addresses.
+    /// Returns an error message if a manager has not reported support for floating IP addresses.
     private static Optional<String> checkManagersUpgraded(View view) {
         return view.managers().stream()
                 .filter(node -> node.membership()
@@ -79,6 +80,8 @@ public final class AddressControl {
                         .formatted(node.hostname()));
     }
 
+    /// Returns an error message if a new floating IP address has invalid options or constraints, or the swarm has
+    /// too many addresses.
     private static Optional<String> validateSettings(MovingAddress requested, View view) {
         if (requested.hookOnWorkers() && requested.hook().isEmpty()) {
             return Optional.of("--hook-on-workers needs --hook");
@@ -99,6 +102,8 @@ public final class AddressControl {
         }
     }
 
+    /// Returns an error message if the secret with a floating IP address's failover webhook is missing, malformed,
+    /// or accessible to non-admin users.
     private static Optional<String> validateHookSecret(String name, View view) {
         if (name.isEmpty()) {
             return Optional.empty();
@@ -120,7 +125,7 @@ public final class AddressControl {
                         .map(reason -> "secret %s describes no request: %s".formatted(name, reason));
     }
 
-    /// Returns an error message if no node that is up could hold the address.
+    /// Returns an error message if no running node could take the floating IP address.
     private static Optional<String> checkCandidatesExist(MovingAddress requested, View view) {
         if (view.nodes().all().stream()
                 .allMatch(node ->
@@ -149,6 +154,7 @@ public final class AddressControl {
                 : Optional.empty();
     }
 
+    /// Validates and stores a new floating IP address, with an unused VRRP router ID.
     static Response add(Command.AddAddress command, Turn turn) {
         MovingAddress requested = command.address().withProtectedHook();
         Optional<Response> refusal = validateAdd(requested, turn.view());
@@ -165,7 +171,7 @@ public final class AddressControl {
         return store(all, turn);
     }
 
-    /// Returns a "not found" response if the swarm has no such moving address to remove.
+    /// Returns a "not found" response if the swarm has no such floating IP address to remove.
     public static Optional<Response> checkExists(String address, View view) {
         return view.movingAddresses().stream().anyMatch(known -> known.address().equals(address))
                 ? Optional.empty()
@@ -173,6 +179,7 @@ public final class AddressControl {
                         .formatted(Printable.line(address, 64))));
     }
 
+    /// Removes a floating IP address from the swarm, or responds with "not found".
     static Response remove(Command.RemoveAddress command, Turn turn) {
         List<MovingAddress> rest = turn.view().movingAddresses().stream()
                 .filter(known -> !known.address().equals(command.address()))
@@ -180,6 +187,7 @@ public final class AddressControl {
         return checkExists(command.address(), turn.view()).orElseGet(() -> store(rest, turn));
     }
 
+    /// Replaces the swarm's list of floating IP addresses, and returns a success response.
     private static Response store(List<MovingAddress> all, Turn turn) {
         Cluster cluster = turn.view().cluster().orElseThrow();
         turn.put(cluster.withMovingAddresses(all));

@@ -17,6 +17,7 @@ import java.util.Optional;
 
 /// Validates and applies the commands that create and update the swarm object.
 public final class ClusterControl {
+    /// The shortest lifetime of node certificates that a swarm may set.
     private static final Duration CERTIFICATE_EXPIRY_MIN = Duration.ofHours(1);
 
     /// The spec of the ingress network for published ports, which Docker also creates at `swarm init`.
@@ -25,6 +26,7 @@ public final class ClusterControl {
 
     private ClusterControl() {}
 
+    /// Applies `swarm init`: stores the swarm, the first manager, and the ingress and predefined networks.
     static Response create(Command.CreateCluster command, Turn turn) {
         if (turn.view().cluster().isPresent()) {
             return new Response.Conflict(
@@ -59,6 +61,7 @@ public final class ClusterControl {
         return Responses.success(command.self());
     }
 
+    /// Validates and applies `swarm update`, including rotations of join tokens, the CA and the unlock key.
     static Response update(Command.UpdateCluster command, Turn turn) {
         Optional<Cluster> found = turn.view().cluster();
         if (found.isEmpty()) {

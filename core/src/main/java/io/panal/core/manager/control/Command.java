@@ -101,7 +101,8 @@ public sealed interface Command {
             String managerDigest,
             Optional<Deployment> deployment)
             implements Command {
-        /// Creates the command without a resolved image digest and without a deployment.
+        /// Creates a request for a new service, without a resolved image digest and outside any stack
+        /// deployment.
         public CreateService(Id<Service> id, ServiceSpec spec, String registryAuth) {
             this(id, spec, registryAuth, "", Optional.empty());
         }
@@ -132,13 +133,14 @@ public sealed interface Command {
             Optional<Deployment> deployment,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isScale)
             implements Command {
-        /// Returns a copy that records whether the request may come from `service scale`. The replica count of
-        /// such a request is intentional, even if unchanged.
+        /// Returns a copy that records whether the request may come from `service scale`. Such a request sets
+        /// the replica count explicitly, even if the number equals the current count.
         public UpdateService withScale(boolean mayBeScale) {
             return new UpdateService(id, version, spec, rollback, registryAuth, managerDigest, deployment, mayBeScale);
         }
 
-        /// Creates the command without a resolved image digest and without a deployment.
+        /// Creates a request to update a service, without a resolved image digest and outside any stack
+        /// deployment.
         public UpdateService(Id<Service> id, long version, ServiceSpec spec, boolean rollback, String registryAuth) {
             this(id, version, spec, rollback, registryAuth, "", Optional.empty(), false);
         }
@@ -204,7 +206,7 @@ public sealed interface Command {
             names = List.copyOf(names);
         }
 
-        /// Creates the command for a container that does not disable IPv6.
+        /// Creates a request to attach a standalone container to a swarm network, without disabling IPv6.
         public HostGuest(
                 Id<Guest> id, Id<Node> node, String container, String network, List<String> names, String address) {
             this(id, node, container, network, names, address, false);
@@ -218,7 +220,7 @@ public sealed interface Command {
         }
     }
 
-    /// Requests an operation on a pinned volume, such as a move or a backup.
+    /// Requests an operation on a node-bound volume, such as a move or a backup.
     ///
     /// @param name the volume's name
     record ChangeVolume(String name, VolumeRequest request) implements Command {}

@@ -163,8 +163,8 @@ public final class CommandRetries {
         };
     }
 
-    /// Converts the conflict of a retried create command to a success if an object with the command's ID exists or
-    /// existed.
+    /// Makes a retried create command idempotent. A conflict counts as success if an object with the command's ID
+    /// exists or existed.
     private static <T extends Stored<T>> Response resolveCreate(Response last, View view, Kind<T> kind, Id<T> id) {
         if (last instanceof Response.Conflict && view.isRemoved(kind, id)) {
             return Responses.success(id, view.version());
@@ -176,13 +176,13 @@ public final class CommandRetries {
                 : last;
     }
 
-    /// Converts the "not found" of a retried remove command to a success.
+    /// Makes a retried remove command idempotent, by treating "not found" as success.
     private static Response resolveRemove(Response last, Id<?> id, View view) {
         return last instanceof Response.Missing ? Responses.success(id, view.version()) : last;
     }
 
-    /// Converts the version conflict of a retried update to a success if the object matches the request, and
-    /// otherwise to an unknown outcome.
+    /// Determines the result of a retried update, whose first attempt may have succeeded. A version conflict
+    /// becomes a success if the object already matches the request, and otherwise an unknown outcome.
     private static <T extends Stored<T>> Response resolveUpdate(
             Response last, Table<T> objects, Id<T> id, Predicate<T> matchesRequest) {
         Optional<T> found = objects.find(id).filter(matchesRequest);

@@ -7,14 +7,16 @@ import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import java.util.Optional;
 
-/// Validates commands, and applies the changes to the turn's draft state. A rejected command changes nothing.
+/// Validates commands on the leader, and applies the changes to the uncommitted cluster state. A rejected command
+/// changes nothing.
 public final class Control {
     private Control() {}
 
-    /// Validates a command, applies the command to the turn's draft, and updates the stack's release history.
+    /// Validates a command, applies the command to the uncommitted cluster state, and updates the stack's
+    /// deployment history.
     ///
     /// @param members the current Raft members
-    /// @return the response to send after the turn is committed
+    /// @return the response to send after the Raft commit
     public static Response apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         View before = turn.view();
         Response response = ServiceControl.validatePrivileges(command, before)
@@ -25,8 +27,8 @@ public final class Control {
         return response;
     }
 
-    /// Applies a deployer's command to a trial copy of the turn, and keeps the result only if the deployer's
-    /// stacks stay within their memory quota.
+    /// Applies a non-admin user's command tentatively, and keeps the result only if the user's stacks stay within
+    /// their share of the managers' heap.
     private static Response applyWithinShare(
             Command.OfUser request, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         Turn trial = turn.trial();

@@ -24,12 +24,15 @@ import java.util.stream.Stream;
 /// Validates the service settings that Panal adds to Docker's service spec: schedules, dependencies, hooks and
 /// host options.
 final class ExtensionChecks {
+    /// The PID namespace modes that a service may use.
     private static final List<String> PID_MODES = List.of("", "host");
+    /// The IPC namespace modes that a service may use.
     private static final List<String> IPC_MODES = List.of("", "host", "none", "private", "shareable");
 
     private ExtensionChecks() {}
 
-    /// Returns the first error in the service's extended settings; empty if the settings are valid.
+    /// Returns the first error in a service's schedule, dependencies, hooks or host options; empty if all are
+    /// valid.
     static Optional<String> validate(ServiceSpec spec, View view) {
         ServiceExtensions extensions = spec.extensions();
         if (extensions.schedule().isPresent()
@@ -76,6 +79,9 @@ final class ExtensionChecks {
         return Optional.empty();
     }
 
+    /// Formats a dependency cycle as `a depends on b depends on a`.
+    ///
+    /// @param reachedFrom a map from each service to the service that depends on it
     private static String describeCycle(String name, NavigableMap<String, String> reachedFrom) {
         Deque<String> path = new ArrayDeque<>(List.of(name));
         String at = reachedFrom.getOrDefault(name, name);
@@ -87,9 +93,9 @@ final class ExtensionChecks {
         return String.join(" depends on ", path);
     }
 
-    /// Returns an error message if the extensions do not survive a serialization round trip.
+    /// Returns an error message if a task's hooks or host options do not survive a serialization round trip.
     ///
-    /// The leader compares the labels with the copy that the Raft log has stored in a revision, so both must be
+    /// The leader later compares the values from the labels with the copy stored through Raft, so both must be
     /// equal.
     private static Optional<String> checkSerializable(TaskExtensions requested) {
         return Codec.BINARY
@@ -99,6 +105,8 @@ final class ExtensionChecks {
                 : Optional.of("a hook or host option contains null, or text that is not valid Unicode");
     }
 
+    /// Returns an error message if a lifecycle hook lacks a command, or misuses an option that only `pre_start`
+    /// has.
     private static Optional<String> validateHooks(Hooks hooks) {
         boolean isEmpty = Stream.of(hooks.preStart(), hooks.postStart(), hooks.preStop())
                 .flatMap(List::stream)
@@ -115,10 +123,12 @@ final class ExtensionChecks {
                 : Optional.empty();
     }
 
+    /// Returns whether a hook sets `image` or `per_replica`, which apply only to hooks in a separate container.
     private static boolean hasOwnContainer(Hook hook) {
         return !hook.image().isEmpty() || hook.perReplica();
     }
 
+    /// Returns an error message for a network, PID or IPC mode that services cannot use, or a negative `ShmSize`.
     private static Optional<String> validateHostOptions(ServiceHostOptions host) {
         if (!host.networkMode().isEmpty()) {
             return Optional.of("NetworkMode \"%s\" is not available for services: use a network, such as \"host\""

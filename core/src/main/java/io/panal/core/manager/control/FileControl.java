@@ -19,17 +19,21 @@ import java.util.stream.Stream;
 
 /// Validates and applies the commands that create, relabel and remove secrets and configs.
 final class FileControl {
+    /// Matches a valid name of a secret or config.
     private static final Pattern VALID_NAME = Pattern.compile("^[a-zA-Z0-9]+(?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?$");
+    /// Limits the length of the name of a secret or config.
     private static final int NAME_LENGTH_MAX = 64;
 
     /// Docker's size limit for a secret, which must be smaller than this number of bytes. The limit for a config
     /// is 1000 KiB (oracle: 605, 619).
     private static final long SECRET_BYTES_LIMIT = 512_000;
 
+    /// Docker's exclusive upper bound for a config's decoded size.
     private static final long CONFIG_BYTES_LIMIT = 1_024_000;
 
     private FileControl() {}
 
+    /// Stores a new secret, unless the name or size is invalid, or the name is taken.
     static Response create(Command.CreateSecret command, Turn turn) {
         Secret.SecretSpec spec = command.spec();
         return validateCreate(
@@ -45,6 +49,7 @@ final class FileControl {
                 });
     }
 
+    /// Stores a new config, unless the name or size is invalid, or the name is taken.
     static Response create(Command.CreateConfig command, Turn turn) {
         Config.ConfigSpec spec = command.spec();
         return validateCreate(
@@ -76,12 +81,16 @@ final class FileControl {
                 : Optional.empty();
     }
 
+    /// Computes the decoded size of a Base64 string, without decoding.
     private static long decodedBytes(String base64) {
         long padding = base64.endsWith("==") ? 2 : base64.endsWith("=") ? 1 : 0;
         return base64.length() / 4L * 3 - padding;
     }
 
-    /// Passes a secret or config to `put` for a label update, if the object exists and has the expected version.
+    /// Updates the labels of a secret or config, or returns an error if the object is missing or has another
+    /// version.
+    ///
+    /// @param put the callback that stores the object with the new labels
     static <T extends Stored<T>> Response relabel(
             String kind, Optional<T> found, Id<T> id, long version, Consumer<T> put) {
         if (found.isEmpty()) {
@@ -103,6 +112,8 @@ final class FileControl {
                 .flatMap(volume -> view.servicesMounting(volume.name()).stream());
     }
 
+    /// Removes an unused secret. Unless a deployment is pruning the secret, the copies in the stack's history are
+    /// deleted too.
     static Response remove(Command.RemoveSecret command, Turn turn) {
         Optional<Secret> file = command.isPruned()
                 ? Optional.empty()
@@ -115,6 +126,8 @@ final class FileControl {
                 file.flatMap(PrunedFile::of), remove("secret", name, command.id(), Kind.SECRET, turn), turn);
     }
 
+    /// Removes an unused config. Unless a deployment is pruning the config, the copies in the stack's history are
+    /// deleted too.
     static Response remove(Command.RemoveConfig command, Turn turn) {
         Optional<Config> file = command.isPruned()
                 ? Optional.empty()
@@ -127,7 +140,7 @@ final class FileControl {
                 file.flatMap(PrunedFile::of), remove("config", name, command.id(), Kind.CONFIG, turn), turn);
     }
 
-    /// Deletes a secret or config, unless a service, a backup, a route or a moving address uses the object.
+    /// Deletes a secret or config, unless a service, a backup, a route or a floating IP address uses the object.
     ///
     /// @param name the name of the object to remove; empty if the object does not exist
     private static <T extends Stored<T>> Response remove(

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /// Attaches standalone containers (guests), which belong to no service, to swarm networks, and detaches such
 /// containers.
 public final class GuestControl {
-    /// Limits a node's standalone containers on swarm networks, and thus the state that a compromised node can
-    /// add. A container counts once per network.
+    /// The maximum number of standalone containers that one node may attach to swarm networks. A container counts
+    /// once per network. The limit bounds the cluster state that a compromised node can add.
     public static final int GUESTS_PER_NODE = 1000;
 
     /// Limits the heap for the IDs and names of one node's standalone containers. Allows about 15 typical names
@@ -30,8 +30,8 @@ public final class GuestControl {
 
     private GuestControl() {}
 
-    /// Estimates the heap size of a container's IDs and names. In a message, a short name takes only a twentieth
-    /// of that size.
+    /// Estimates the heap usage of a standalone container's IDs and names, to enforce the per-node memory limit.
+    /// The request's size would be a poor estimate, because a short name is twenty times larger on the heap.
     private static long estimateHeapBytes(Id<Guest> id, String container, List<String> names) {
         return Stream.concat(Stream.of(id.value(), container), names.stream())
                 .mapToLong(text -> STRING_OVERHEAD_BYTES + 2L * text.length())
@@ -104,12 +104,14 @@ public final class GuestControl {
         return Responses.success(command.id());
     }
 
+    /// Returns whether an attached standalone container has the requested IP address; true if no address is
+    /// requested.
     private static boolean hasRequestedAddress(Guest guest, String address) {
         return address.isEmpty() || guest.attachment().addresses().getFirst().startsWith(address + "/");
     }
 
-    /// Returns the response for a failed allocation: the network is full, or the requested address is taken or
-    /// outside the subnets.
+    /// Returns the error response when a standalone container cannot get an IP address. Either the network is
+    /// full, or the requested address is taken or outside the subnets.
     private static Response allocationError(Command.HostGuest command, Network network, Allocator allocator) {
         if (command.address().isEmpty()) {
             return new Response.Unavailable(allocator.networkFullMessage(network));

@@ -40,6 +40,7 @@ final class LabelChecks {
         return addedErrors(command, view).stream().findFirst().map(error -> Responses.invalid(error.message()));
     }
 
+    /// Returns the errors in the `io.panal.*` labels that a command would introduce.
     private static List<LabelError> addedErrors(Command command, View view) {
         return switch (command) {
             case Command.OfUser request -> addedErrors(request.command(), view);
@@ -74,6 +75,7 @@ final class LabelChecks {
         };
     }
 
+    /// Drops the label errors that the stored object already has, so that old errors do not block an update.
     private static List<LabelError> excludeStoredErrors(List<LabelError> errors, Optional<? extends Stored<?>> stored) {
         if (errors.isEmpty() || stored.isEmpty()) {
             return errors;
@@ -82,12 +84,13 @@ final class LabelChecks {
         return errors.stream().filter(error -> !known.contains(error)).toList();
     }
 
+    /// Returns whether a request is part of a `stack deploy` run.
     private static boolean isComposeDeployment(Optional<Deployment> deployment) {
         return deployment.filter(run -> !run.id().isEmpty()).isPresent();
     }
 
-    /// Returns the contradictions between the volume labels of a service and of the other mounts of the same
-    /// volumes.
+    /// Finds mounts that give the same volume contradictory labels, within this service or between this service
+    /// and other services.
     ///
     /// @param view the cluster state before the request
     static List<Conflict> findConflicts(Service next, View view) {
@@ -132,16 +135,18 @@ final class LabelChecks {
                 });
     }
 
-    /// Returns true if the deployment that updates `next` may still update `other`.
+    /// Returns whether the stack deployment that is updating the service `next` may still update the service
+    /// `other`.
     ///
-    /// Clients send a compose file's services one by one, so a label of a shared volume temporarily has two
-    /// values.
+    /// If so, the two services may temporarily disagree on a label of a shared volume, because clients send a
+    /// compose file's services one by one.
     private static boolean mayBeUpdatedLater(Service other, Service next) {
         Deployment run = next.deployment().orElseThrow();
         return other.deployment().filter(run::isSameAs).isEmpty()
                 && (!run.isListed() || run.sharers().anyMatch(other.spec().name()::equals));
     }
 
+    /// Returns a service's mounts of a volume in the current cluster state.
     private static List<VolumeUse> storedUses(String volume, Service service, View view) {
         return view.mounts().usersOf(volume).stream()
                 .filter(user -> user.service().equals(service.id()))
@@ -149,6 +154,7 @@ final class LabelChecks {
                 .toList();
     }
 
+    /// Merges the labels that apply to a whole volume from several mounts; later mounts take precedence.
     private static Map<String, String> mergeVolumeLabels(List<VolumeUse> uses) {
         Map<String, String> labels = new TreeMap<>();
         uses.forEach(use -> labels.putAll(LabelErrors.volumeWideLabels(use)));

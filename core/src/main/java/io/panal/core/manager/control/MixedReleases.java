@@ -20,25 +20,25 @@ import java.util.stream.Stream;
 
 /// Rejects commands that need a newer Panal release than some nodes of the swarm run, as during a rolling upgrade.
 public final class MixedReleases {
-    /// The service labels that a leader or node of release 0.2.0 would silently ignore, breaking the labels'
-    /// guarantees.
+    /// The service labels that require Panal 0.3 on all nodes. A leader or node of version 0.2.0 would silently
+    /// ignore these labels.
     private static final List<Setting<?>> LABELS_SINCE_0_3 =
             List.of(Label.MAX_UNAVAILABLE, Label.PRE_STOP, Label.UPDATE_MAX_5XX, Label.BACKUP_CHECK_ANYWHERE);
 
-    /// The suffix of the error for a user update, which lists the grants that every deployer needs before release
-    /// 0.3.1.
+    /// The hint in the error for a user update during an upgrade: before Panal 0.3.1, every non-admin user needs
+    /// all of the listed grants.
     private static final String ALL_GRANTS_HINT = Grant.LEGACY_DEFAULTS.stream()
             .map(Grant::word)
             .collect(Collectors.joining(",", ". Before 0.3.1, each deployer needs `--grant ", "`"));
 
     private MixedReleases() {}
 
-    /// Returns an error response if any node runs a release that is too old for the command.
+    /// Returns an error response if any node's Panal version is too old for the command.
     ///
     /// The manager that received the request calls this method, because an older leader would ignore unknown
     /// fields.
     ///
-    /// @param command a command, or any other value for the Raft log or the nodes' orders
+    /// @param command a command, or any other value for the Raft log or the nodes' desired state
     /// @return empty if all nodes can read the value
     public static Optional<Response> checkSupported(Object command, View view) {
         return (limitsCopyNodes(command) ? Optional.of(CopyNodes.RELEASE) : Release.neededBy(command))
@@ -87,19 +87,23 @@ public final class MixedReleases {
                 map -> !map.getOrDefault(Label.VOLUME_COPY_NODES.key(), "").isEmpty());
     }
 
-    /// Returns true if the spec uses a fence, a standby or another label that release 0.2.0 does not support.
+    /// Returns whether a service uses a label that Panal 0.2.0 does not support, such as split-brain protection or
+    /// volume replication.
     private static boolean hasNewLabel(ServiceSpec spec) {
         return spec.isFenced()
                 || StandbyChecks.hasStandby(spec)
                 || LABELS_SINCE_0_3.stream().anyMatch(label -> spec.labels().containsKey(label.key()));
     }
 
+    /// Returns whether a swarm update turns on routes from Traefik configuration files, which older nodes do not
+    /// support.
     private static boolean enablesTraefikFiles(Object command, View view) {
         return command instanceof Command.UpdateCluster update
                 && view.httpsSettings().traefikSecret().isEmpty()
                 && update.spec().labels().containsKey(Label.HTTPS_TRAEFIK_FILES.key());
     }
 
+    /// Returns a node's hostname for messages, or the ID if the hostname is unknown.
     private static String name(Node node) {
         return node.description()
                 .map(Node.Description::hostname)

@@ -15,10 +15,15 @@ import java.util.Optional;
 
 /// Validates the spec of a new network against the cluster state.
 final class NetworkChecks {
+    /// The label of built-in networks such as `host`, which users may not set.
     private static final String PREDEFINED_LABEL = "com.docker.swarm.predefined";
+    /// Docker's driver option that sets a network's MTU.
     private static final String MTU_OPTION = "com.docker.network.driver.mtu";
+    /// The smallest MTU that IPv4 allows, excluding the tunnel overhead.
     private static final int MTU_MIN = 68;
+    /// The smallest MTU that IPv6 allows, excluding the tunnel overhead.
     private static final int IPV6_MTU_MIN = 1280;
+    /// The largest MTU accepted for an unencrypted overlay network.
     private static final int MTU_MAX = 65_535;
     /// Limits the MTU of an encrypted overlay, because each packet is encrypted into a buffer that is sized for a
     /// jumbo frame.
@@ -27,10 +32,13 @@ final class NetworkChecks {
     /// The bytes that the VXLAN tunnel between nodes adds to a packet: 50, or 107 with encryption.
     private static final int TUNNEL_OVERHEAD_BYTES = 50;
 
+    /// The bytes that VXLAN and encryption together add to a packet between nodes.
     private static final int ENCRYPTED_TUNNEL_OVERHEAD_BYTES = 107;
 
     private static final int VXLAN_ID_MAX = (1 << 24) - 1;
+    /// The prefix length of the largest subnet that a user may request.
     private static final int PREFIX_LENGTH_MIN = 8;
+    /// The prefix length of the smallest IPv4 subnet that a user may request.
     private static final int PREFIX_LENGTH_MAX = 30;
 
     private NetworkChecks() {}
@@ -44,10 +52,12 @@ final class NetworkChecks {
                 .or(() -> validateSubnets(spec, view));
     }
 
+    /// Returns a failed validation result with an "invalid argument" response.
     private static Optional<Response> invalid(String reason) {
         return Optional.of(Responses.invalid(reason));
     }
 
+    /// Returns an error response if a new network's name is empty or taken.
     private static Optional<Response> validateName(NetworkSpec spec, View view) {
         if (spec.name().isEmpty()) {
             return invalid("meta: name must be provided");
@@ -56,6 +66,7 @@ final class NetworkChecks {
                 .map(_ -> new Response.Conflict("network with name %s already exists".formatted(spec.name())));
     }
 
+    /// Returns an error response for an unsupported network or IPAM driver, or a wrong use of `--config-from`.
     private static Optional<Response> validateDrivers(NetworkSpec spec) {
         String ipam = spec.ipam().map(Network.Ipam::driver).orElse("");
         if (!ipam.isEmpty() && !ipam.equals("default")) {
@@ -97,8 +108,8 @@ final class NetworkChecks {
                 : Optional.empty();
     }
 
-    /// Rejects the label of predefined networks, a second ingress network, and options that an ingress network
-    /// cannot have.
+    /// Validates a new network against the rules for predefined and ingress networks. Rejects the label reserved
+    /// for predefined networks, a second ingress network, and options that an ingress network cannot have.
     private static Optional<Response> validateSpecialNetwork(NetworkSpec spec, View view) {
         if (spec.labels().containsKey(PREDEFINED_LABEL)) {
             return Optional.of(new Response.Refused(
@@ -119,6 +130,7 @@ final class NetworkChecks {
                 .map(id -> Responses.alreadyExists("ingress network (%s) is already present".formatted(id)));
     }
 
+    /// Returns an error response if a network's MTU or VXLAN ID option is invalid.
     private static Optional<Response> validateOptions(NetworkSpec spec, View view) {
         for (Map.Entry<String, String> option : spec.options().entrySet()) {
             String value = option.getValue();
@@ -149,6 +161,7 @@ final class NetworkChecks {
                 : invalid("invalid MTU value: %s: it must be from %d to %d".formatted(text, smallest, largest));
     }
 
+    /// Returns an error response if a requested VXLAN ID is out of range or already in use.
     private static Optional<Response> validateVxlanId(String text, View view) {
         boolean fits =
                 text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= VXLAN_ID_MAX;
@@ -184,6 +197,7 @@ final class NetworkChecks {
                 : Optional.empty();
     }
 
+    /// Returns Docker's "Pool overlaps" error if a subnet overlaps any of the others.
     private static Optional<Response> checkNoOverlap(String requestedSubnet, List<String> others) {
         boolean overlaps = others.stream().anyMatch(other -> subnetsOverlap(requestedSubnet, other));
         return overlaps
@@ -192,6 +206,7 @@ final class NetworkChecks {
                 : Optional.empty();
     }
 
+    /// Returns whether two IPv4 or two IPv6 CIDRs have an address in common.
     private static boolean subnetsOverlap(String one, String other) {
         return Subnet.parse(one)
                         .filter(left ->
@@ -203,6 +218,7 @@ final class NetworkChecks {
                         .isPresent();
     }
 
+    /// Validates one entry of a network's IPAM configuration; returns the error response, or empty if valid.
     private static Optional<Response> validateSubnet(Network.Subnet config, boolean isIpv6Enabled) {
         String text = config.subnet();
         if (text.isEmpty()) {
@@ -227,6 +243,8 @@ final class NetworkChecks {
         return invalid("ipam configuration: invalid subnet %s".formatted(text));
     }
 
+    /// Returns an error response for an IPv4 subnet with an invalid prefix, IP range, gateway or auxiliary
+    /// address.
     private static Optional<Response> validateIpv4Subnet(Network.Subnet config, Subnet subnet) {
         String text = config.subnet();
         if (subnet.bits() < PREFIX_LENGTH_MIN || subnet.bits() > PREFIX_LENGTH_MAX) {
@@ -255,6 +273,7 @@ final class NetworkChecks {
                 .or(() -> checkPoolHasRoom(config, range.orElse(subnet)));
     }
 
+    /// Returns an error response if a requested gateway is not a host address in the subnet.
     private static Optional<Response> validateGateway(Network.Subnet config, Subnet subnet) {
         String gateway = config.gateway();
         if (gateway.isEmpty()) {
@@ -274,6 +293,7 @@ final class NetworkChecks {
                         "ipam configuration: gateway %s is the first or last address of %s".formatted(gateway, subnet));
     }
 
+    /// Returns an error response if an `--aux-address` is outside the subnet, or equals the gateway.
     private static Optional<Response> validateAuxiliaryAddresses(Network.Subnet config, Subnet subnet) {
         for (Map.Entry<String, String> auxiliary : config.auxiliaryAddresses().entrySet()) {
             boolean within = !auxiliary.getValue().contains("/")
@@ -305,6 +325,8 @@ final class NetworkChecks {
                 : invalid("ipam configuration: %s has no address left for containers".formatted(pool));
     }
 
+    /// Returns an error response for an IPv6 subnet with an invalid prefix, any IP range, or a gateway or
+    /// auxiliary address outside the subnet.
     private static Optional<Response> validateIpv6Subnet(Network.Subnet config, Ipv6Subnet subnet) {
         if (subnet.bits() < PREFIX_LENGTH_MIN || subnet.bits() > Ipv6Subnet.PREFIX_LENGTH_MAX) {
             return invalid("ipam configuration: subnet %s is not between /%d and /%d"

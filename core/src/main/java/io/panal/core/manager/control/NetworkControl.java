@@ -14,6 +14,7 @@ import java.util.Optional;
 final class NetworkControl {
     private NetworkControl() {}
 
+    /// Validates and stores a new swarm network. The subnet is allocated in a later step.
     static Response create(Command.CreateNetwork command, Turn turn) {
         Optional<Response> refusal = NetworkChecks.validate(command.spec(), turn.view());
         if (refusal.isPresent()) {
@@ -57,6 +58,7 @@ final class NetworkControl {
         return Responses.success(command.id());
     }
 
+    /// Returns whether a service's tasks must join a network, including the implicit ingress network.
     private static boolean uses(Service service, Id<Network> network, View view) {
         return Attachments.desiredBy(service, view).contains(network);
     }

@@ -51,6 +51,7 @@ final class NodeControl {
         return address.contains(":");
     }
 
+    /// Stores the Raft address of a manager that wants to join the Raft group; rejects a worker.
     static Response recordManagerAddress(Command.EnlistMember command, Turn turn) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
@@ -77,8 +78,8 @@ final class NodeControl {
         return Responses.success(command.id());
     }
 
-    /// Records a graceful stop of the node's daemon, which starts the grace period in which the node's volumes do
-    /// not fail over to a standby.
+    /// Records a graceful stop of a node's daemon. For a grace period, the node's volumes then do not fail over to
+    /// their replicas.
     static Response announceStop(Command.AnnounceStop command, Turn turn) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
@@ -103,6 +104,7 @@ final class NodeControl {
         return Responses.success(command.id());
     }
 
+    /// Applies `docker node update`, unless the version is stale or a demotion would break the quorum.
     static Response update(Command.UpdateNode command, Turn turn, Voters members) {
         Optional<Node> found = turn.view().nodes().find(command.id());
         if (found.isEmpty()) {
@@ -135,6 +137,8 @@ final class NodeControl {
         return isSafe ? Optional.empty() : Optional.of(Responses.LOSS_OF_QUORUM);
     }
 
+    /// Applies `docker node rm`, and orphans the node's tasks. Rejects a manager; a node that is ready or stores
+    /// volumes needs `--force`.
     static Response remove(Command.RemoveNode command, Turn turn, Voters members) {
         Optional<Node> found = turn.view().nodes().find(command.id());
         if (found.isEmpty()) {

@@ -24,8 +24,10 @@ final class PortAddressChecks {
                         .formatted(formatPort(port), port.address(), PortConfig.ALL_ADDRESSES));
     }
 
-    /// Returns true if `port` has no host address and replaces the address-bound port `limited`. A replacement has
-    /// the same number, or the same target port while `limited` is removed.
+    /// Returns whether an update replaces `limited`, a port bound to one host address, with `port` on all
+    /// addresses.
+    ///
+    /// A replacement has the same published number, or takes over the target port of the removed entry.
     private static boolean removesAddressLimit(
             PortConfig port, PortConfig limited, ServiceSpec previous, ServiceSpec next) {
         boolean isMoved = port.targetPort() == limited.targetPort()

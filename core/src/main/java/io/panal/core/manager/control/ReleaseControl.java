@@ -9,7 +9,8 @@ import io.panal.core.model.Stored;
 import io.panal.core.store.View;
 import java.util.Optional;
 
-/// Records the effects of commands in the release history of a stack.
+/// Updates a stack's deployment history after each command that writes or removes a service, or prunes a secret,
+/// config or network.
 final class ReleaseControl {
     private ReleaseControl() {}
 
@@ -49,8 +50,8 @@ final class ReleaseControl {
                         .isPresent());
     }
 
-    /// Records a deployment's successful or rejected change of a service. Erases the history when the stack's last
-    /// service is removed outside a deployment.
+    /// Records in the stack's release history that a deployment has changed a service, or that the change was
+    /// rejected. Erases the history when the stack's last service is removed outside a deployment.
     private static void recordServiceWrite(
             ServiceSpec spec, Optional<Deployment> origin, Response response, View before, Turn turn) {
         var writer = new HistoryWriter(Stacks.of(spec.labels()), turn);
@@ -73,6 +74,8 @@ final class ReleaseControl {
         }
     }
 
+    /// Records a pruned secret, config or network in the stack's release history, so that a rollback can recreate
+    /// the object.
     private static void recordPrune(Stored<?> object, Turn turn) {
         new HistoryWriter(Stacks.of(object, turn.view()), turn).recordPrune(object);
     }

@@ -39,27 +39,40 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Rolls a stack back to a recorded release by running ordinary commands, which are all validated again. The
-/// commands run on a trial copy of the turn, so a single rejection leaves the state unchanged.
+/// Rolls a stack back to a recorded release, atomically. The rollback consists of ordinary commands, which are all
+/// validated again. The commands run on a copy of the uncommitted cluster state, so a single rejection leaves the
+/// state unchanged.
 final class ReleaseRestore {
-    /// Limits the work of a deployer's rollback, measured in the [HeapSize#values] of the specs that the steps
-    /// read. A rollback is one batch, and cannot be split.
+    /// Limits the leader's work for a non-admin user's stack rollback, because a rollback is a single Raft entry
+    /// and cannot be split. The work is measured by the number of values ([HeapSize#values]) in the specs that are
+    /// read.
     private static final long DEPLOYER_WORK_MAX = 8_000;
 
-    /// Limits the work of an administrator's rollback, measured in [HeapSize#values].
+    /// Limits the leader's work for one stack rollback by an administrator. Work is measured as the number of
+    /// values ([HeapSize#values]) in the specs that are read.
     private static final long ADMINISTRATOR_WORK_MAX = 150_000;
-    /// The fixed cost of each command of a rollback, which is added to the size-dependent cost.
+    /// The fixed amount that each command counts towards a rollback's work limit, in addition to the number of
+    /// values in the command's spec.
     private static final long WORK_PER_COMMAND = 30;
 
+    /// The stack's release history, as of before the rollback.
     private final StackHistory history;
+    /// Identifies this rollback and the requesting user in the services that the rollback writes.
     private final Deployment deployment;
+    /// A scratch copy of the leader's pending changes, which is adopted only if every command of the rollback
+    /// succeeds.
     private final Turn trial;
+    /// Validates and applies one command with the requesting user's permissions.
     private final BiFunction<Command, Turn, Response> commandHandler;
+    /// The warnings of all commands so far, which are returned to the client.
     private final List<String> warnings = new ArrayList<>();
 
-    /// Maps the recorded ID of each required network, secret or config to the current equivalent object.
+    /// The current networks, secrets and configs to use in the rollback, keyed by the IDs that the stack's earlier
+    /// deployment recorded.
     private final Map<String, Stored<?>> successors = new TreeMap<>();
 
+    /// The remaining budget that limits the cost of one stack rollback, counted in the values of the restored
+    /// specs (see [#estimateWork]). The rollback is rejected once the budget is negative.
     private long workLeft;
 
     private ReleaseRestore(
@@ -99,6 +112,7 @@ final class ReleaseRestore {
         return new Response.Done(command.stack(), 0, restore.warnings);
     }
 
+    /// Returns the error message of a response; empty for a success.
     private static String reason(Response response) {
         return switch (response) {
             case Response.Done _ -> "";
@@ -113,8 +127,8 @@ final class ReleaseRestore {
         };
     }
 
-    /// Restores a release on the trial turn: provides networks, secrets and configs, removes surplus services, and
-    /// writes the recorded services.
+    /// Restores a stack's release in a scratch copy of the state: provides networks, secrets and configs, removes
+    /// surplus services, and writes the recorded services.
     ///
     /// @return the error response, or empty on success, like the other steps of this class
     private Optional<Response> restoreRelease(int number) {
@@ -147,6 +161,8 @@ final class ReleaseRestore {
                 .or(() -> applyAllWithRetry(members, this::restoreService));
     }
 
+    /// Returns an error response if the current state of the volumes forbids the rollback of one of the stack's
+    /// services.
     private Optional<Response> validateVolumes(UnclaimedVolumes unclaimed) {
         return trial.view().servicesOfStack(history.stack()).stream()
                 .flatMap(service -> RollbackChecks.refusal(service, history.view(), unclaimed).stream())
@@ -154,8 +170,8 @@ final class ReleaseRestore {
                 .map(Response.Refused::new);
     }
 
-    /// Applies `step` to all subjects, and retries rejected steps as long as other steps succeed: a service may
-    /// need a port that another service releases.
+    /// Applies a stack rollback step to each object, and retries rejected objects as long as other objects
+    /// succeed. Retries help because a service may need a port that another service releases.
     ///
     /// @return an error response; empty if all steps have succeeded
     private <T> Optional<Response> applyAllWithRetry(List<T> subjects, Function<T, Optional<Response>> step) {
@@ -193,8 +209,8 @@ final class ReleaseRestore {
         return WORK_PER_COMMAND + size.values() + (size.bytes() >> 9) + ofSharers / 4;
     }
 
-    /// Applies a command to the trial turn, within the work limit. Returns the error response, or empty on
-    /// success.
+    /// Applies one command of the rollback to the scratch copy of the state, unless the work limit is exceeded.
+    /// Returns the error response, or empty on success.
     private Optional<Response> execute(Command command) {
         workLeft -= estimateWork(command);
         if (workLeft < 0) {
@@ -210,8 +226,8 @@ final class ReleaseRestore {
         return Optional.of(response);
     }
 
-    /// Finds a network, secret or config that the release needs, or recreates the object from the stack's history.
-    /// Returns the error response, or empty on success.
+    /// Ensures that a network, secret or config that a stack's rollback needs exists. Recreates a removed object
+    /// from the stack's history. Returns the error response, or empty on success.
     private Optional<Response> restoreDependency(Need need) {
         View view = trial.view();
         Optional<? extends Stored<?>> present =
@@ -251,6 +267,8 @@ final class ReleaseRestore {
         return "%.55s_%.8s".formatted(need.name(), need.id());
     }
 
+    /// Returns the labels plus [Label#VERSION_OF], which records the original name of a secret or config that is
+    /// restored under another name.
     private static Map<String, String> withVersionOfLabel(Need need, Map<String, String> labels) {
         Map<String, String> next = new TreeMap<>(labels);
         next.putIfAbsent(Label.VERSION_OF.key(), need.name());
@@ -291,7 +309,8 @@ final class ReleaseRestore {
         return refusal;
     }
 
-    /// Returns a recorded service spec whose references point to the current networks, secrets and configs.
+    /// Prepares a service spec from the stack's history for a rollback. Updates the references to networks,
+    /// secrets and configs that now have other IDs.
     private ServiceSpec remapReferences(Member member) {
         if (member.needs().stream()
                 .allMatch(need -> Objects.requireNonNull(successors.get(need.id()))
@@ -322,6 +341,8 @@ final class ReleaseRestore {
         return Codec.JSON.bind(tree, ServiceSpec.class);
     }
 
+    /// Returns the JSON objects in a service spec whose `field` holds the ID of the needed network, secret or
+    /// config.
     private static Stream<ObjectNode> findReferences(JsonNode spec, String field, Need need) {
         return spec.findParents(field).stream()
                 .filter(parent -> parent.path(field).asString("").equals(need.id()))
@@ -365,8 +386,8 @@ final class ReleaseRestore {
                         false));
     }
 
-    /// Applies the create or update command for a recorded service. A spec written by a deployer keeps the
-    /// deployer's restrictions, because an administrator's rollback does not approve the spec.
+    /// Restores one service during a stack rollback, by running the create or update command. A spec written by a
+    /// non-admin user keeps that user's restrictions, even if an administrator requested the rollback.
     private Optional<Response> writeService(Member member, Command command) {
         Optional<Response> refusal = execute(command);
         if (refusal.isEmpty() && member.deployment().isConfined() && !deployment.isConfined()) {

@@ -18,7 +18,8 @@ public final class Responses {
             "the leader is stuck on this request or on other work, and the request may or may not take effect:"
                     + " run `panal doctor`, and check the result before you repeat it");
 
-    /// The response to a request that a hanging leader has not accepted, and that is therefore safe to retry.
+    /// The error response of a stuck leader that is stepping down. The request has changed nothing, and is safe to
+    /// retry.
     public static final Response.Unavailable RESIGNING = new Response.Unavailable(
             "the leader is stuck and is giving up its leadership, so this request has changed nothing: try again");
 
@@ -26,13 +27,15 @@ public final class Responses {
     public static final Response TOO_LARGE = new Response.Unavailable(
             "rpc error: code = Unknown desc = raft: raft message is too large and can't be sent");
 
+    /// The response, in Docker's wording, to an update that is based on a stale version of the object.
     static final Response OUT_OF_SEQUENCE =
             new Response.OutOfSequence("rpc error: code = Unknown desc = update out of sequence");
 
+    /// The response, in Docker's wording, when removing a manager would break the Raft quorum.
     public static final Response LOSS_OF_QUORUM =
             failedPrecondition("can't remove member from the raft: this would result in a loss of quorum");
 
-    /// The response to a deployer's command that timed out in the queue, because the deployer's share of the
+    /// The response to a non-admin user's command that timed out in the queue, because the user's share of the
     /// leader's CPU time was used up.
     public static final Response THROTTLED = new Response.Unavailable(
             "this user's requests have used up their share of the leader's time, and this one has changed nothing: send fewer at once, or try again in a few seconds");
@@ -44,6 +47,8 @@ public final class Responses {
         return success(id, 0);
     }
 
+    /// Returns a successful response without warnings, with the changed object's ID and the state version that
+    /// contains the change.
     static Response success(Id<?> id, long version) {
         return new Response.Done(id.value(), version, List.of());
     }
@@ -52,22 +57,28 @@ public final class Responses {
         return new Response.Missing("%s %s not found".formatted(kind, id));
     }
 
+    /// Returns an HTTP 400 response with Docker's gRPC `InvalidArgument` prefix.
     static Response invalid(String reason) {
         return new Response.Refused("rpc error: code = InvalidArgument desc = " + reason);
     }
 
+    /// Returns an HTTP 400 response with Docker's gRPC `FailedPrecondition` prefix.
     static Response failedPrecondition(String reason) {
         return new Response.Refused("rpc error: code = FailedPrecondition desc = " + reason);
     }
 
+    /// Returns an HTTP 409 response with Docker's gRPC `AlreadyExists` prefix.
     static Response alreadyExists(String reason) {
         return new Response.Conflict("rpc error: code = AlreadyExists desc = " + reason);
     }
 
+    /// Returns an HTTP 501 response with Docker's gRPC `Unimplemented` prefix.
     static Response unimplementedError(String reason) {
         return new Response.Unsupported("rpc error: code = Unimplemented desc = " + reason);
     }
 
+    /// Returns true if the version that a client sent differs from the object's stored version (optimistic
+    /// locking).
     static boolean isOutOfSequence(Stored<?> object, long version) {
         return object.meta().version().index() != version;
     }

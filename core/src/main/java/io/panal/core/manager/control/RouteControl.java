@@ -38,10 +38,11 @@ import java.util.stream.Stream;
 
 /// Validates the HTTPS routes of services, and stores the routes' TLS certificates.
 final class RouteControl {
-    /// Limits the routes of a swarm, because every node holds all routes and certificates in the orders and in the
-    /// proxy.
+    /// Limits the HTTPS routes of a swarm, because every node holds all routes and certificates, both in the
+    /// desired state and in the proxy.
     private static final int ROUTES_MAX = 2000;
 
+    /// The HTTP and HTTPS ports of the built-in reverse proxy, which no service may publish while routes exist.
     private static final List<Integer> PROXY_PORTS = List.of(80, 443);
 
     private RouteControl() {}
@@ -64,11 +65,11 @@ final class RouteControl {
                 .or(() -> checkRouteConflicts(spec, self, view));
     }
 
-    /// Returns an error message if a label newly uses a name that matches both a deployer's object in the stack
-    /// and an object outside.
+    /// Prevents a non-admin user's secret or service from being mistaken for the object that a route label means.
     ///
-    /// A deployer may have taken the name in the stack before an administrator uses the name for the outside
-    /// object.
+    /// Returns an error message if the spec adds a reference `NAME`, and both `NAME` and the user's `STACK_NAME`
+    /// exist. The user may have created `STACK_NAME` before an administrator referred to the object outside the
+    /// stack.
     private static Optional<String> checkAmbiguousNames(ServiceSpec spec, Id<Service> self, View view) {
         List<String> known = view.services().find(self).stream()
                 .flatMap(service -> ambiguousNames(service.spec(), view))
@@ -80,8 +81,8 @@ final class RouteControl {
                         .formatted(name, Stacks.of(spec.labels())));
     }
 
-    /// Returns the secret and auth service names in the labels that also exist with the stack's prefix, as a
-    /// deployer's object.
+    /// Returns the ambiguous secret and auth service names in a service's labels. A name is ambiguous if both
+    /// `NAME` and a non-admin user's `STACK_NAME` exist.
     private static Stream<String> ambiguousNames(ServiceSpec spec, View view) {
         String prefix = Stacks.of(spec.labels()) + "_";
         return Stream.concat(
@@ -99,6 +100,8 @@ final class RouteControl {
                                         .isPresent()));
     }
 
+    /// Returns an error message if a route label names a missing secret, or if the secret with the route's users
+    /// and passwords is unusable.
     private static Optional<String> validateSecrets(ServiceSpec spec, View view) {
         for (Setting<String> label : Settings.SERVICE_SECRETS) {
             if (spec.settings().find(label).isPresent()
@@ -116,6 +119,8 @@ final class RouteControl {
         });
     }
 
+    /// Returns an error message if the proxy could not reach the service's tasks: the ingress network is missing,
+    /// or the service uses the host network.
     private static Optional<String> checkReachableByProxy(ServiceSpec spec, View view) {
         if (view.ingress().isEmpty()) {
             return Optional.of("routes need the ingress network, but no ingress network is present");
@@ -125,6 +130,7 @@ final class RouteControl {
                 : Optional.empty();
     }
 
+    /// Returns 80 or 443 if the service publishes that TCP port, which the reverse proxy needs.
     private static Optional<Integer> findPublishedProxyPort(ServiceSpec spec) {
         return spec.ports().stream()
                 .filter(port -> port.protocol() == PortConfig.Protocol.TCP)
@@ -133,16 +139,18 @@ final class RouteControl {
                 .findFirst();
     }
 
+    /// Returns the services except the service with the ID `self`.
     private static Stream<Service> others(Collection<Service> services, Id<Service> self) {
         return services.stream().filter(service -> !service.id().equals(self));
     }
 
-    /// Returns a service's spec, and the spec that the rollback of a failed update would restore without
-    /// validation.
+    /// Returns the specs whose routes a service may serve: the current spec, and the spec that an automatic
+    /// rollback would restore. The second spec counts because a rollback is not validated.
     private static Stream<ServiceSpec> currentAndFallbackSpecs(Service service) {
         return Stream.concat(Stream.of(service.spec()), service.automaticRollbackSpec().stream());
     }
 
+    /// Returns an error message if the service publishes port 80 or 443 while another service has an HTTPS route.
     private static Optional<String> checkPortNotUsedByRoutes(ServiceSpec spec, Id<Service> self, View view) {
         return findPublishedProxyPort(spec)
                 .flatMap(port -> others(Routes.claimants(view), self)
@@ -154,6 +162,7 @@ final class RouteControl {
                                         .formatted(port, other.name(), Label.HTTPS)));
     }
 
+    /// Returns an error message if this or another service publishes port 80 or 443, which routes need.
     private static Optional<String> checkProxyPortsFree(ServiceSpec spec, Id<Service> self, View view) {
         Stream<ServiceSpec> others = PROXY_PORTS.stream()
                 .flatMap(port -> others(view.servicesPublishing(PortConfig.Protocol.TCP, port), self))
@@ -167,6 +176,8 @@ final class RouteControl {
                 .findFirst();
     }
 
+    /// Returns an error message if this service's number of `routes`, plus the routes of all other services,
+    /// exceeds [#ROUTES_MAX].
     private static Optional<String> checkRouteLimit(int routes, Id<Service> self, View view) {
         int all = routes
                 + others(Routes.claimants(view), self)
@@ -210,7 +221,8 @@ final class RouteControl {
         return Optional.empty();
     }
 
-    /// Returns the client warnings about a service's routes, such as guards that do not cover published ports.
+    /// Returns the client warnings about a service's HTTPS routes, for example that published ports bypass a
+    /// route's access checks.
     static List<String> warnings(ServiceSpec spec, View view) {
         RouteClaim served = Routes.resolve(spec, view);
         List<String> warnings = new ArrayList<>(served.warnings());
@@ -268,6 +280,7 @@ final class RouteControl {
                         .anyMatch(used -> used.id().equals(secret)));
     }
 
+    /// Stores the swarm's keys for issuing route certificates, unless the keys already exist.
     static Response create(Command.CreateIssuer command, Turn turn) {
         if (turn.view().issuer().isPresent()) {
             return Responses.alreadyExists("the swarm has its keys for certificates already");

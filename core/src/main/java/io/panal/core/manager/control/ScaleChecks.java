@@ -55,15 +55,20 @@ final class ScaleChecks {
                 .map(other -> cannotWakeMessage(other.spec().name(), spec.name()));
     }
 
+    /// Returns true if the service's autoscaling policy allows zero replicas.
     private static boolean mayScaleToZero(ServiceSpec spec) {
         return spec.scalePolicy().filter(ScalePolicy::maySleep).isPresent();
     }
 
+    /// Returns the error message for a service `caller` that depends on a service `sleeper`, which may scale to
+    /// zero.
     private static String cannotWakeMessage(String caller, String sleeper) {
         return "service %1$s depends on %2$s, which may sleep, and a call by its name cannot wake it: set %3$s of %2$s to 1"
                 .formatted(caller, sleeper, Label.SCALE_MIN);
     }
 
+    /// Returns an error message if the autoscaling policy conflicts with the service's mode, routes, ports or
+    /// volumes.
     private static Optional<String> validatePolicy(Service service, View view) {
         ServiceSpec spec = service.spec();
         if (spec.scalePolicy().isPresent()) {
@@ -93,6 +98,8 @@ final class ScaleChecks {
                 : Optional.empty();
     }
 
+    /// Returns an error message if autoscaling could give a single-writer volume several tasks, or could stop the
+    /// task that a dump backup needs.
     private static Optional<String> validateVolumes(Service service, ScalePolicy policy) {
         for (VolumeUse use : VolumeUse.of(
                 service.withAutoscaledCount(policy.max(), Scaling.NONE),
@@ -117,10 +124,12 @@ final class ScaleChecks {
         return Optional.empty();
     }
 
-    /// Returns true if an update stops an autoscaled service, or starts a stopped autoscaled service.
+    /// Returns whether a user's update deliberately stops an autoscaled service, or starts a stopped autoscaled
+    /// service.
     ///
-    /// Clients echo the replica count from an earlier read, so the 0 of a sleeping service is not always
-    /// intentional. In a compose file, 0 only lets a new service start asleep.
+    /// A replica count of 0 does not always mean a stop. Clients resend the count from an earlier read, when the
+    /// autoscaler may have scaled the service to zero. In a compose file, 0 only makes a new service start scaled
+    /// to zero.
     ///
     /// @param next the service with the update's spec and the current replica count
     static boolean isManualStartOrStop(Service service, Command.UpdateService update, Service next) {

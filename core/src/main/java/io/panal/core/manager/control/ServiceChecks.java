@@ -34,6 +34,7 @@ final class ServiceChecks {
                 .or(() -> validateSecretsAndConfigs(spec, view));
     }
 
+    /// Returns a failed validation result: an HTTP 400 response with the reason.
     private static Optional<Response> invalid(String reason) {
         return Optional.of(Responses.invalid(reason));
     }
@@ -53,6 +54,7 @@ final class ServiceChecks {
                 : Optional.empty();
     }
 
+    /// Returns an error response for the first placement constraint that cannot be parsed.
     private static Optional<Response> validateConstraints(TaskSpec spec) {
         for (String expression :
                 spec.placement().map(TaskSpec.Placement::constraints).orElse(List.of())) {
@@ -65,6 +67,8 @@ final class ServiceChecks {
         return Optional.empty();
     }
 
+    /// Returns an error response if a needed network is missing, or if the service misuses the ingress or host
+    /// network.
     private static Optional<Response> validateNetworks(ServiceSpec spec, View view) {
         for (TaskSpec.NetworkTarget requested : spec.desiredNetworks()) {
             Optional<Network> network = Attachments.resolve(requested.target(), view);
@@ -99,6 +103,8 @@ final class ServiceChecks {
                 : Optional.empty();
     }
 
+    /// Returns an error response if a secret or config is missing that the service references, directly or through
+    /// a template.
     private static Optional<Response> validateSecretsAndConfigs(ServiceSpec spec, View view) {
         return spec.taskTemplate()
                 .containerSpec()
@@ -107,6 +113,8 @@ final class ServiceChecks {
                 .map(Responses::invalid);
     }
 
+    /// Returns an error message for the first referenced secret or config that does not exist with that name and
+    /// ID.
     private static Optional<String> findMissingFile(ContainerSpec container, View view) {
         Stream<String> secrets = container.secrets().stream()
                 .filter(reference -> !hasId(view.secretNamed(reference.secretName()), reference.secretId()))
@@ -117,6 +125,7 @@ final class ServiceChecks {
         return Stream.concat(secrets, configs).findFirst();
     }
 
+    /// Returns true if the secret or config is present and has this ID.
     private static boolean hasId(Optional<? extends Stored<?>> file, String id) {
         return file.isPresent() && file.get().id().value().equals(id);
     }

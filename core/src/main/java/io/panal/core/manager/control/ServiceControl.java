@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 final class ServiceControl {
     private ServiceControl() {}
 
+    /// Validates and stores a new service, or returns an error response.
     static Response create(Command.CreateService command, Turn turn, UnclaimedVolumes unclaimed) {
         ServiceSpec spec = command.spec();
         Optional<Response> refusal = ServiceChecks.validate(spec, turn.view(), turn.limits())
@@ -55,8 +56,8 @@ final class ServiceControl {
                 attachDeployment(service, command.deployment(), false, turn), revision, turn, unclaimed);
     }
 
-    /// Returns the service with a record of the deployment that writes the service; unchanged if there is no
-    /// deployment.
+    /// Returns the service with a record of the stack deployment that creates or updates the service. Without a
+    /// deployment, returns the service unchanged.
     private static Service attachDeployment(
             Service service, Optional<Deployment> origin, boolean isRollback, Turn turn) {
         return origin.map(
@@ -95,8 +96,8 @@ final class ServiceControl {
                 .toList();
     }
 
-    /// Returns an error response for a new privileged service in a deployer's stack, if the client would not
-    /// display the warning.
+    /// Rejects the creation of a privileged service in a stack that non-admin users may change. The rejection
+    /// applies only to clients that cannot display a warning instead.
     static Optional<Response> validatePrivileges(Command command, View view) {
         return command instanceof Command.CreateService create
                         && view.services().find(create.id()).isEmpty()
@@ -105,6 +106,8 @@ final class ServiceControl {
                 : Optional.empty();
     }
 
+    /// Returns an error response if another service or the swarm's registry uses a published port, or if an HTTPS
+    /// route is invalid.
     private static Optional<Response> validatePortsAndRoutes(ServiceSpec spec, Id<Service> self, Turn turn) {
         for (PortConfig port : spec.ports()) {
             if (PublishedPorts.isRegistryPort(turn.view(), port)) {
@@ -126,6 +129,7 @@ final class ServiceControl {
         return RouteControl.validateService(spec, self, turn.view()).map(Responses::invalid);
     }
 
+    /// Validates and applies `docker service update` or a manual rollback. Rejects a command with a stale version.
     static Response update(Command.UpdateService command, Turn turn, UnclaimedVolumes unclaimed) {
         Optional<Service> found = turn.view().services().find(command.id());
         if (found.isEmpty()) {
@@ -191,6 +195,7 @@ final class ServiceControl {
                 isForced ? settled.withNextIteration(turn.now()) : isRunning ? settled : settled.withRunPending());
     }
 
+    /// Returns an error response if an update changes the service's name or mode.
     private static Optional<Response> validateImmutableFields(Service service, ServiceSpec spec) {
         if (!service.spec().name().equals(spec.name())) {
             return Optional.of(Responses.unimplementedError("renaming services is not supported"));
@@ -200,6 +205,8 @@ final class ServiceControl {
                 : Optional.of(Responses.unimplementedError("service mode change is not allowed"));
     }
 
+    /// Reverts a service to the previous spec at a user's request, after validating that spec against the current
+    /// cluster state.
     private static Response rollBack(
             Service service, Command.UpdateService command, Turn turn, UnclaimedVolumes unclaimed) {
         Optional<ServiceSpec> previous = service.previousSpec();
@@ -249,6 +256,7 @@ final class ServiceControl {
         return Responses.success(command.id());
     }
 
+    /// Starts redistributing the tasks of the requested services over the nodes.
     static Response rebalance(Command.RebalanceServices command, Turn turn) {
         Rebalancer.begin(command.ids(), turn);
         return Responses.success(turn.view().cluster().orElseThrow().id());

@@ -32,12 +32,14 @@ import java.util.function.Predicate;
 /// Only the changes of a request are validated, because a service must accept a new image even while the standby's
 /// node is down.
 final class StandbyChecks {
+    /// The number of managers that automatic volume failover needs, so that a quorum survives the loss of a
+    /// manager.
     private static final int AUTO_FAILOVER_MANAGERS_MIN = 3;
 
     private StandbyChecks() {}
 
-    /// Returns an error message if a volume's standby has too short an interval or no suitable node, or if the
-    /// swarm has too few managers for automatic failover.
+    /// Returns an error message if a volume's standby replica has too short a replication interval or no suitable
+    /// node, or if the swarm has too few managers for automatic failover.
     ///
     /// @param revision the service's revision, if the request creates a new revision
     static Optional<String> validate(Service service, Optional<Revision> revision, Turn turn, UnclaimedVolumes disks) {
@@ -77,11 +79,13 @@ final class StandbyChecks {
         return Optional.empty();
     }
 
+    /// Returns true if a mount's labels request a standby (a replica of the volume on another node).
     static boolean hasStandby(ServiceSpec spec) {
         return spec.mounts().stream().anyMatch(mount -> mount.volumeLabels().containsKey(Label.VOLUME_STANDBY.key()));
     }
 
-    /// Returns the service's mounts of pinned volumes that request a standby. The first slot represents all slots.
+    /// Returns the service's mounts of node-pinned volumes that request a standby replica on another node. Only
+    /// the mounts of task slot 1 are examined, as a sample for all slots.
     private static List<VolumeUse> mountsWithStandby(Service service) {
         return VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
                 .filter(use -> use.isPinned()
@@ -89,6 +93,7 @@ final class StandbyChecks {
                 .toList();
     }
 
+    /// Returns the service's constraints and resource reservations, for comparing two versions of the service.
     private static List<Object> placementRequirements(Service service) {
         TaskSpec spec = service.spec().taskTemplate();
         return List.of(
@@ -118,7 +123,7 @@ final class StandbyChecks {
     }
 
     /// Returns an error message if no second node suits the volume's services and has enough disk space for the
-    /// standby.
+    /// volume's standby replica.
     private static Optional<String> checkStandbyNodeExists(String name, View view, UnclaimedVolumes disks) {
         VolumeClaims.Group group = VolumeClaims.group(name, view);
         List<Volume> volumes = group.volumes(view);
@@ -149,6 +154,8 @@ final class StandbyChecks {
                                 .formatted(Sizes.decimal(bytes), Label.VOLUME_STANDBY));
     }
 
+    /// Returns an error message if the swarm has fewer than the three managers that automatic volume failover
+    /// needs.
     private static Optional<String> checkManagersForFailover(View view) {
         long managers = view.nodes().all().stream().filter(Node::isManager).count();
         return managers >= AUTO_FAILOVER_MANAGERS_MIN
@@ -162,7 +169,7 @@ final class StandbyChecks {
     }
 
     /// Returns a warning if [Label#VOLUME_COPY_NODES] allows no second node, so that the service's volumes get no
-    /// standby.
+    /// standby replica.
     static Optional<String> warnOfCopyNodes(Service service, View view) {
         List<VolumeUse> uses = mountsWithStandby(service);
         if (uses.isEmpty()) {
@@ -179,8 +186,8 @@ final class StandbyChecks {
                         .formatted(name, Label.VOLUME_COPY_NODES));
     }
 
-    /// Returns warnings about the limits of a service's standby: a data loss limit that would block automatic
-    /// failover, and written host paths that are not replicated.
+    /// Returns warnings about the replication of a service's volumes: a data loss limit that would block automatic
+    /// failover, and writable host paths that are not replicated.
     static List<String> warnings(Service service) {
         List<String> warnings = new ArrayList<>();
         List<VolumeUse> uses = mountsWithStandby(service);

@@ -127,8 +127,7 @@ final class UserControl {
         };
     }
 
-    /// Marks a secret that a deployer has just created as having deployer-chosen content. Returns `response`
-    /// unchanged.
+    /// Records on a newly created secret that a non-admin user chose the content. Returns `response` unchanged.
     static Response markDeployerSecret(Command.OfUser userCommand, Response response, Turn turn) {
         if (userCommand.command() instanceof Command.CreateSecret create && response instanceof Response.Done) {
             turn.view()
@@ -140,7 +139,7 @@ final class UserControl {
         return response;
     }
 
-    /// Returns true if a deployer may make this kind of volume request. The other kinds can import another
+    /// Returns true if a non-admin user may make this kind of volume request. The other kinds can import another
     /// volume's data, or export this volume's data.
     private static boolean isForDeployers(VolumeRequest request) {
         return switch (request) {
@@ -152,6 +151,7 @@ final class UserControl {
         };
     }
 
+    /// Returns the permission that a user needs for a volume request.
     private static Operation operationOf(VolumeRequest request) {
         return switch (request) {
             case VolumeRequest.Move _ -> Operation.VOLUME_MOVE;

@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 
 /// Validates the volume mounts and volume labels of a service, and produces warnings for the user.
 final class VolumeChecks {
-    /// Limits the name of a pinned volume. A directory name has at most 255 characters, and a copy that is set
-    /// aside gets a longer name.
+    /// The maximum length of a node-pinned volume's name. Leaves room within a directory name's 255 characters for
+    /// the longer name of a retained copy.
     static final int NAME_CHARACTERS_MAX = 200;
 
     /// Limits how many volumes an error lists as still needing to be carried over from Docker.
@@ -88,6 +88,8 @@ final class VolumeChecks {
                                 ::formatted);
     }
 
+    /// Returns an error message if a volume's name is too long, the backup repository is missing, or volume labels
+    /// conflict.
     private static Optional<String> validateNamesAndLabels(Service service, View view) {
         List<VolumeUse> uses = VolumeUse.of(service, service.spec().taskTemplate(), 1);
         if (uses.stream().anyMatch(use -> use.isPinned() && use.name().length() > NAME_CHARACTERS_MAX)) {
@@ -156,8 +158,8 @@ final class VolumeChecks {
         return warnings;
     }
 
-    /// Returns a warning if an administrator's service forces the volumes of a deployer's service onto the same
-    /// node as the volumes of another stack.
+    /// Returns a warning if an administrator's service forces a non-admin user's volumes onto the same node as
+    /// another stack's volumes. Volumes that one service mounts must share a node.
     private static Optional<String> warnOfTiedStacks(Service service, View view) {
         if (service.isConfined()) {
             return Optional.empty();
@@ -213,12 +215,14 @@ final class VolumeChecks {
         return warnings;
     }
 
+    /// Returns the volume driver options of each mount of the service, keyed by the mount's source.
     private static Map<String, Map<String, String>> driverOptionsBySource(Service service) {
         Map<String, Map<String, String>> options = new TreeMap<>();
         service.spec().mounts().forEach(mount -> options.put(mount.source(), VolumeUse.driverOptions(mount)));
         return options;
     }
 
+    /// Returns the names of the service's volumes, keyed by mount path in the container.
     private static Map<String, String> volumesByTargetPath(Service service) {
         Map<String, String> places = new TreeMap<>();
         service.spec().mounts().stream()

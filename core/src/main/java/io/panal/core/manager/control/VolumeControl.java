@@ -36,6 +36,8 @@ import java.util.stream.Stream;
 final class VolumeControl {
     private VolumeControl() {}
 
+    /// Validates a user's request for a node-pinned volume, and starts the requested move, backup, restore,
+    /// failover or removal.
     static Response apply(Command.ChangeVolume command, Turn turn, UnclaimedVolumes unclaimed) {
         Optional<Volume> found = turn.view().volumeNamed(command.name());
         if (found.isEmpty()
@@ -64,8 +66,8 @@ final class VolumeControl {
         };
     }
 
-    /// Returns an error message if the request would affect a volume or service that the deployer may not change;
-    /// empty if the request is permitted.
+    /// Returns an error message if the request would affect a volume or service that the non-admin user may not
+    /// change; empty if the request is permitted.
     static Optional<String> authorizeAffectedVolumes(String name, VolumeRequest request, Deployer deployer) {
         View view = deployer.view();
         var rights = new VolumeRights(deployer);
@@ -93,8 +95,8 @@ final class VolumeControl {
 
     /// Returns the labels for a volume that a restore creates.
     ///
-    /// A volume that only an earlier spec of a stack mounts gets that stack's label. Otherwise a deployer's task
-    /// that mounts the volume would be rejected after a rollback.
+    /// If only an earlier spec of a stack mounts the volume, the volume gets that stack's label. Without the
+    /// label, a non-admin user's task could not mount the volume after a rollback.
     private static Map<String, String> findLabels(String name, View view) {
         if (!view.mounts().usersOf(name).isEmpty()) {
             return VolumeClaims.labels(name, view);
@@ -124,10 +126,13 @@ final class VolumeControl {
                 .anyMatch(Optional.of(id)::equals);
     }
 
+    /// Returns a successful response with the ID of the started transfer or backup.
     private static Response startedResponse(String id) {
         return new Response.Done(id, 0, List.of());
     }
 
+    /// Starts moving a volume, and the volumes that must stay on the same node, to the target node. Returns a
+    /// conflict if the move is not possible.
     private static Response move(Volume volume, VolumeRequest.Move move, Turn turn) {
         View view = turn.view();
         Optional<Node> target = view.nodes().find(move.target());
@@ -154,8 +159,8 @@ final class VolumeControl {
         return startedResponse(move.id());
     }
 
-    /// Starts the restore of a volume and of the request's other volumes. Cancels all parts if any part is
-    /// rejected.
+    /// Starts restoring all volumes in the request from backups. If the restore of any volume is rejected, cancels
+    /// the restores of all these volumes.
     private static Response restore(Volume volume, VolumeRequest.Restore restore, Turn turn) {
         if (restore.others().isEmpty()) {
             return restore(volume, restore, List.of(), turn);
@@ -175,7 +180,7 @@ final class VolumeControl {
         return startedResponse(restore.id());
     }
 
-    /// Starts the restore of one volume and the companion volumes.
+    /// Starts restoring one volume, and the volumes that were backed up at the same moment.
     ///
     /// @param together the names of all backups that must be restored together
     private static Response restore(Volume volume, VolumeRequest.Restore restore, List<String> together, Turn turn) {
@@ -224,7 +229,8 @@ final class VolumeControl {
     /// @param sources the backup for each volume name; all these volumes change in one Raft log entry
     private record Replacement(String id, Optional<Id<Node>> target, Map<String, Volume.RestoreSource> sources) {}
 
-    /// Validates a restore or adoption, chooses the target node, and starts a transfer for each volume.
+    /// Starts replacing the data of volumes, for a restore or adopt request. Validates the request, chooses the
+    /// target node, and starts a transfer for each volume.
     private static Response startReplacement(Volume volume, Replacement replacement, Turn turn) {
         View view = turn.view();
         if (isAlreadyStarted(volume, replacement.id())) {
@@ -276,12 +282,14 @@ final class VolumeControl {
         return startedResponse(replacement.id());
     }
 
+    /// Starts a backup of the volume at a user's request.
     private static Response backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
         var request =
                 new BackupRuns.RunRequest(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
         return startBackupRun(volume, request, turn);
     }
 
+    /// Starts a test restore of the volume's last backup, with the request's check command.
     private static Response verifyBackup(Volume volume, VolumeRequest.Verify verify, Turn turn) {
         var request = new BackupRuns.RunRequest(verify.id(), verify.repository(), Optional.of(verify.command()), false);
         return startBackupRun(volume, request, turn);
@@ -301,6 +309,7 @@ final class VolumeControl {
                 .orElseGet(() -> startedResponse(request.id()));
     }
 
+    /// Aborts the volume's running move, restore or backup. Returns a conflict if nothing is running.
     private static Response cancel(Volume volume, Turn turn) {
         if (volume.transfer().isPresent()) {
             Volume.Transfer transfer = volume.transfer().get();
@@ -318,6 +327,7 @@ final class VolumeControl {
         return Responses.success(volume.id());
     }
 
+    /// Validates and starts a manual failover to the volume's standby replica on another node.
     private static Response requestFailover(Volume volume, VolumeRequest.TakeOver failover, Turn turn) {
         if (isAlreadyStarted(volume, failover.id())) {
             return startedResponse(failover.id());
@@ -333,13 +343,14 @@ final class VolumeControl {
         return startedResponse(failover.id());
     }
 
+    /// Returns the conflict response for a volume that has changed nodes since the user read the volume's state.
     private static Response staleEpochResponse(Volume volume) {
         return new Response.Conflict("volume %s has changed its node meanwhile: `panal volume ls` shows where it is"
                 .formatted(volume.name()));
     }
 
-    /// Abandons the volume's data so that tasks can start on another node, unless a transfer is running or `epoch`
-    /// is stale.
+    /// Unpins a volume from the owner node and abandons the data, so that tasks can start on another node. Fails
+    /// if a transfer is running, or if `epoch` is not the volume's current ownership epoch.
     private static Response forget(Volume volume, long epoch, Turn turn) {
         if (volume.transfer().isPresent() || volume.owner().isEmpty()) {
             return new Response.Conflict(Transfers.obstacle(volume, turn.view()).orElseThrow());
@@ -351,6 +362,8 @@ final class VolumeControl {
         return Responses.success(volume.id());
     }
 
+    /// Marks a volume for deletion by the owning node. Returns a conflict if the volume is in use or in transfer,
+    /// or if the node is down.
     private static Response remove(Volume volume, Turn turn) {
         View view = turn.view();
         String users = view.servicesMounting(volume.name()).stream()

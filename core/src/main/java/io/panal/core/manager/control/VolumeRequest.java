@@ -26,7 +26,8 @@ public sealed interface VolumeRequest {
     /// @param source the name under which the backup was saved
     /// @param snapshot the ID of the snapshot
     /// @param companions the snapshots from the same moment, by the name of each volume that is restored as well
-    /// @param isAlone the flag of the same name in [io.panal.core.model.Volume.RestoreSource]
+    /// @param isAlone whether the user has accepted that the service's other volumes stay unchanged; see
+    ///     [io.panal.core.model.Volume.RestoreSource]
     /// @param others the restores of further volumes, each into the volume named by `source`; either all succeed
     ///     or none
     record Restore(
@@ -48,7 +49,8 @@ public sealed interface VolumeRequest {
             return new Restore(id, target, repository, source, snapshot, companions, isAlone, next);
         }
 
-        /// Returns the backup names of the volume and of the companions, excluding the restores in `others`.
+        /// Returns the names under which the volumes to restore were backed up. Covers this volume and the
+        /// volumes restored to the same point in time, but not the restores in `others`.
         public Stream<String> sources() {
             return Stream.concat(Stream.of(source), companions.keySet().stream());
         }
@@ -69,7 +71,8 @@ public sealed interface VolumeRequest {
     ///
     /// @param id the ID of the backup
     /// @param repository the name of the repository's secret; if empty, the secret in the volume's labels
-    /// @param acceptsSize the flag of the same name in [io.panal.core.model.Volume.Run]
+    /// @param acceptsSize whether the user accepts the backup's size, however small; see
+    ///     [io.panal.core.model.Volume.Run]
     record BackUp(String id, String repository, boolean acceptsSize) implements VolumeRequest {}
 
     /// Cancels the volume's running move, restore or backup.
@@ -81,8 +84,8 @@ public sealed interface VolumeRequest {
     ///     since
     record Forget(long epoch) implements VolumeRequest {}
 
-    /// Requests a failover: promotes the standby of the volume, and of all volumes that share a task with the
-    /// volume.
+    /// Requests a failover: promotes the standby replicas of the volume and of all volumes that share a task with
+    /// the volume.
     ///
     /// @param id the ID under which the outcome is recorded
     /// @param epoch the ownership epoch that the user has seen; the request fails if the volume has changed nodes
@@ -90,8 +93,8 @@ public sealed interface VolumeRequest {
     @Since("0.3.0")
     record TakeOver(String id, long epoch) implements VolumeRequest {}
 
-    /// Checks that a node has reported taking the volume over from Docker, or handing the volume back. Changes
-    /// nothing, and fails until the leader has that report.
+    /// Asks whether the leader knows of a volume's migration between Docker and Panal. The request changes
+    /// nothing, and fails until the node has reported the migration.
     ///
     /// @param isBack whether the volume was handed back to Docker
     @Since("0.3.0")

@@ -13,32 +13,41 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The leader's state for one connection of a node's agent: the orders sent so far, the acknowledgements, and when
-/// the next orders are due.
+/// The leader's state for one connection of a node's agent: the desired state (orders) sent so far, the
+/// acknowledgements, and when the next update is due.
 final class AgentSession {
-    /// Limits how often in a row the computation of a node's orders may be interrupted.
+    /// Limits how often in a row the leader may interrupt computing a node's desired state to handle other events.
     private static final int POSTPONEMENTS_MAX = 3;
 
+    /// Limits how many unacknowledged network updates are tracked per node. Further updates are merged into the
+    /// last entry.
     private static final int UNACKNOWLEDGED_GENERATIONS_MAX = 64;
 
+    /// The event that opened this session, with the node's ID, description and address.
     private final ManagerEvent.SessionOpened opened;
+    /// The desired state last sent to the node; empty before the first message.
     private Optional<Assignments> lastSent = Optional.empty();
+    /// Caches the task assignments in the node's desired state.
     private final TaskOrders tasks;
+    /// Caches the volume instructions in the node's desired state.
     private final VolumeOrders volumes;
+    /// The number of times in a row that computing the node's desired state was interrupted for taking too long.
     private int postponements;
 
-    /// The earliest time at which the node may be sent further orders.
+    /// The earliest time at which the rate limit allows the next desired-state message to the node.
     private Instant throttledUntil = Instant.EPOCH;
 
-    /// The time at which the orders must be recomputed: the epoch for immediately, or empty if the orders are up
-    /// to date.
+    /// The time at which the node's desired state must be recomputed: [Instant#EPOCH] for immediately, or empty if
+    /// up to date.
     private Optional<Instant> staleAt = Optional.of(Instant.EPOCH);
-    /// The version of the cluster state that the node's last computed orders reflect; -1 before the first orders.
+    /// The cluster state version from which the node's desired state was last computed; -1 before the first
+    /// computation.
     private long version = -1;
-    /// Maps each unacknowledged generation of orders with network changes to the state version before that
-    /// generation.
+    /// The network updates that the node has not acknowledged. Maps each message's sequence number (generation) to
+    /// the cluster state version before that message.
     private final NavigableMap<Long, Long> unacknowledged = new TreeMap<>();
-    /// Maps each of the node's stopping tasks to the time since which no node sends new connections to the task.
+    /// The time at which connection draining took effect for each of the node's stopping tasks. Since that time,
+    /// no node has sent new connections to the task.
     private final NavigableMap<Id<Task>, Instant> drainedSince = new TreeMap<>();
 
     AgentSession(ManagerEvent.SessionOpened opened) {
@@ -47,22 +56,25 @@ final class AgentSession {
         this.volumes = new VolumeOrders(opened.node());
     }
 
-    /// Returns the session's opening event with a newer membership report.
+    /// Returns a copy of the node's registration event for this session, with the node's latest Raft membership
+    /// status.
     ManagerEvent.SessionOpened openedWith(Membership.Report report) {
         return new ManagerEvent.SessionOpened(
                 opened.node(), sessionId(), opened.description(), opened.address(), Optional.of(report));
     }
 
-    /// Counts one more postponement of the due orders to the next event. Returns false if the limit of
-    /// postponements is reached.
+    /// Returns whether computing the node's desired state may be postponed once more, and counts the postponement.
+    /// False means that the limit is reached, so that the computation must finish now.
     boolean tryPostpone() {
         return postponements++ < POSTPONEMENTS_MAX;
     }
 
+    /// Returns the cache of the volume instructions for this session's node.
     VolumeOrders volumes() {
         return volumes;
     }
 
+    /// Returns the cache of the task assignments for this session's node.
     TaskOrders tasks() {
         return tasks;
     }
@@ -71,7 +83,7 @@ final class AgentSession {
         return opened.session();
     }
 
-    /// Marks the node's orders for recomputation.
+    /// Marks the node's desired state for recomputation after a change.
     ///
     /// @param latest the version of the cluster state before the change
     void markStale(long latest) {
@@ -79,26 +91,28 @@ final class AgentSession {
         staleAt = Optional.of(Instant.EPOCH);
     }
 
-    /// Suspends sending orders until the next state change, because the node's registration is not committed yet.
+    /// Postpones sending the node's desired state, because Raft has not yet committed the node's registration. The
+    /// next change of the cluster state triggers another attempt.
     void awaitRegistration() {
         staleAt = Optional.empty();
     }
 
-    /// Returns the state version that the sent orders reflect. Orders that no change has marked as stale also
-    /// reflect the `latest` version.
+    /// Returns the newest cluster state version for which the node has been sent all relevant changes. Returns
+    /// `latest` if no change has affected the node since the last message.
     private long ordersVersion(long latest) {
         return lastSent.isPresent() && staleAt.filter(Instant.EPOCH::equals).isEmpty()
                 ? Math.max(version, latest)
                 : version;
     }
 
-    /// Records that the node has applied the network orders up to and including this generation.
+    /// Records that the node has applied the network configuration of all messages up to and including this
+    /// sequence number.
     void onAcknowledged(long generation) {
         unacknowledged.headMap(generation, true).clear();
     }
 
-    /// Returns the state version that the network configuration in the node's kernel is known to match. The kernel
-    /// may already contain later changes.
+    /// Returns the cluster state version up to which the node is known to have applied all network changes. The
+    /// node's kernel may already contain later changes.
     ///
     /// @param latest the version of the committed state
     long appliedVersion(long latest) {
@@ -120,22 +134,26 @@ final class AgentSession {
         return drainedSince.computeIfAbsent(task, _ -> now);
     }
 
+    /// Shifts the stored connection-draining times after a jump of the leader's clock.
     void onClockJumped(Duration offset) {
         drainedSince.replaceAll((_, since) -> since.plus(offset));
     }
 
-    /// Returns when to compute the node's orders next; empty if only another event can make the orders due.
+    /// Returns when to compute the node's desired state next, respecting the rate limit; empty if nothing is
+    /// pending until another event.
     Optional<Instant> dueAt() {
         return staleAt.map(at -> at.isAfter(throttledUntil) ? at : throttledUntil);
     }
 
+    /// Sets the earliest time for the next desired-state message to the node.
     void throttleUntil(Instant until) {
         throttledUntil = until;
     }
 
-    /// Compares the desired orders with the last sent orders, and records changed orders as sent.
+    /// Builds the next desired-state message for the node, and records the message as sent.
     ///
-    /// @return the orders to send, with the next generation; empty if nothing has changed
+    /// @return the message, with the next sequence number (generation); empty if nothing has changed since the
+    ///     last message
     Optional<Assignments> nextOrders(Assignments desired, long stateVersion) {
         version = ordersVersion(stateVersion);
         staleAt = tasks.nextStop();
@@ -172,8 +190,8 @@ final class AgentSession {
         return lastSent;
     }
 
-    /// Records a generation that the node must acknowledge. If too many generations are unacknowledged, the new
-    /// generation replaces the last entry, which keeps the map bounded.
+    /// Records the sequence number of a network update that the node must acknowledge. Replaces the last entry if
+    /// too many updates are unacknowledged, which keeps the map bounded.
     private void expectAcknowledgement(long generation) {
         long before = version;
         if (unacknowledged.size() >= UNACKNOWLEDGED_GENERATIONS_MAX) {
@@ -182,7 +200,7 @@ final class AgentSession {
         unacknowledged.put(generation, before);
     }
 
-    /// Returns true if two sets of orders have the same content, apart from the network.
+    /// Returns true if two desired states of a node are equal, apart from the network configuration.
     private static boolean equalsExceptNetwork(Assignments one, Assignments other) {
         return one.tasks().equals(other.tasks())
                 && one.volumes().equals(other.volumes())

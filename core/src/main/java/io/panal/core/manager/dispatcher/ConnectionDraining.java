@@ -14,17 +14,22 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Decides how long a task that should stop keeps running: until all nodes have acknowledged sending no new
-/// connections to the task, or until a timeout.
+/// Delays a task's stop until all nodes have confirmed that they send no new connections to the task, or until a
+/// timeout.
 ///
-/// Nodes that are down are ignored. A node that is up but has no session counts, because the kernel may still
-/// forward connections while the daemon is stopped.
+/// Nodes that are down are not awaited. A node that is up but disconnected from the leader is awaited, because the
+/// kernel may still forward connections while the daemon is stopped.
 final class ConnectionDraining {
+    /// The snapshot of the cluster state against which tasks are evaluated.
     private final View view;
+    /// Supplies the nodes that may send packets into each network.
     private final Endpoints endpoints;
+    /// The open session of each node, which records the acknowledged network updates.
     private final Map<Id<Node>, AgentSession> sessions;
+    /// Supplies the drain timeout and grace period.
     private final Limits limits;
-    /// Caches, per network, the state version that all nodes have applied.
+    /// Caches, per network, the cluster state version that all nodes have applied. The version shows whether a
+    /// node may still send new connections to a stopping task.
     private final NavigableMap<Id<Network>, Long> appliedVersions = new TreeMap<>();
 
     /// Creates an instance for one cluster state and the current acknowledgements. Results are cached, so each use
@@ -49,7 +54,8 @@ final class ConnectionDraining {
         return settled.isBefore(latest) ? settled : latest;
     }
 
-    /// Returns true if all nodes have acknowledged orders in which the task receives no new connections.
+    /// Returns true if all nodes have acknowledged a network configuration that sends no new connections to the
+    /// task.
     boolean isDrained(Task task) {
         return task.networksAttachments().stream()
                 .flatMap(attachment -> view.networks().find(attachment.network()).stream())
@@ -58,7 +64,8 @@ final class ConnectionDraining {
                         appliedVersion(network) >= task.meta().version().index());
     }
 
-    /// Returns the state version that the kernels of all ready nodes in a network have applied.
+    /// Returns the newest cluster state version whose network configuration is active on every ready node of a
+    /// network.
     private long appliedVersion(Network network) {
         return appliedVersions.computeIfAbsent(
                 network.id(),
@@ -69,6 +76,7 @@ final class ConnectionDraining {
                         .orElse(Long.MAX_VALUE));
     }
 
+    /// Returns true if the node exists and has the state `READY`.
     private boolean isReady(Id<Node> node) {
         return view.nodes()
                 .find(node)
@@ -76,7 +84,8 @@ final class ConnectionDraining {
                 .isPresent();
     }
 
-    /// Returns the state version that a node's kernel has applied; -1 if the node has no session.
+    /// Returns the latest cluster state version whose network configuration a node has applied; -1 if the node is
+    /// not connected.
     private long appliedVersion(Id<Node> node) {
         return Optional.ofNullable(sessions.get(node))
                 .map(session -> session.appliedVersion(view.version()))

@@ -36,7 +36,8 @@ final class DeadHosts {
                 .toList();
     }
 
-    /// Returns the nodes whose kernels have not responded for at least half of the timeout.
+    /// Returns the nodes whose hosts are suspected to be dead, because the host's kernel has not responded for at
+    /// least half of the timeout.
     static List<Id<Node>> findSuspected(Map<Id<Node>, Duration> sinceLastResponse, Duration timeout) {
         return sinceLastResponse.entrySet().stream()
                 .filter(entry -> entry.getValue().compareTo(timeout.dividedBy(2)) >= 0)

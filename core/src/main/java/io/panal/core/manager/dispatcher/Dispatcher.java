@@ -44,7 +44,8 @@ import java.util.function.BooleanSupplier;
 /// Manages the nodes' sessions on the leader: processes heartbeats and reports, marks unresponsive nodes as down,
 /// and sends orders (the desired state) to each node.
 public final class Dispatcher {
-    /// The parts of the nodes' orders that must be recomputed after a state change.
+    /// Identifies which parts of the nodes' desired state (orders) must be recomputed after a change of the
+    /// cluster state.
     ///
     /// @param nodes the affected nodes, each with the tasks whose orders may have changed
     /// @param volumes the volumes whose orders may have changed, for some of these nodes
@@ -55,62 +56,91 @@ public final class Dispatcher {
             Map<Id<Node>, Set<Id<Volume>>> volumes,
             boolean everyNode) {}
 
+    /// The status message of a node that is marked as down for missing heartbeats.
     private static final String HEARTBEAT_FAILURE_MESSAGE = "heartbeat failure";
+    /// The status message of a node that is marked as down after announcing a planned stop.
     private static final String DAEMON_STOPPED_MESSAGE = "its daemon was stopped";
 
-    /// The time that a new leader allows for each node's TLS handshake and reports, because all nodes connect at
-    /// once. From 500 nodes on, the total exceeds the default timeout of three heartbeats.
+    /// Scales the time that nodes get to reconnect to a new leader with the swarm's size. Each node adds this time
+    /// for a TLS handshake and reports, because all nodes connect at once. With more than 500 nodes, the total
+    /// exceeds the default timeout of three heartbeats.
     private static final Duration RECONNECT_TIME_PER_NODE = Duration.ofMillis(30);
 
     /// The factor by which a new leader may extend the reconnect timeout while nodes are still connecting.
     private static final int RECONNECT_EXTENSION_FACTOR = 4;
 
-    /// The CPU time after which computing one node's orders is interrupted until the next event.
+    /// The CPU time after which the leader interrupts computing one node's desired state, and resumes at the next
+    /// event.
     private static final Duration ORDERS_CPU_BUDGET = Duration.ofMillis(40);
-    /// The delay before a node's next orders, per task or volume in the last orders.
+    /// Throttles large desired-state messages to a node. The pause after a message is this duration times the
+    /// number of tasks and volumes in the message.
     private static final Duration SPACING_PER_ORDER = Duration.ofNanos(100_000);
-    /// Caps the number of tasks and volumes that count towards the delay between a node's orders.
+    /// Bounds the delay between two desired-state messages to a node. The delay grows with the node's number of
+    /// tasks and volumes, up to this number.
     private static final int SPACED_ORDERS_MAX = 3_000;
 
+    /// The configured timeouts and queue limits.
     private final Limits limits;
+    /// The open session of each connected node.
     private final Map<Id<Node>, AgentSession> sessions = new LinkedHashMap<>();
+    /// The nodes whose desired state must be recomputed and sent, ordered by due time.
     private final OrderQueue queue = new OrderQueue();
-    /// The nodes whose due orders were left over by the last dispatch, and which come first in the next dispatch.
+    /// The nodes that the last [#dispatchOrders] call had no time to update, and that the next call serves first.
     private final LinkedHashSet<Id<Node>> postponed = new LinkedHashSet<>();
 
-    /// The nodes with tasks that may stop only after other nodes have acknowledged new network orders.
+    /// The nodes with tasks that may stop only after other nodes have confirmed sending no new connections to
+    /// these tasks.
     private final NavigableSet<Id<Node>> nodesWithDrainingTasks = new TreeSet<>();
 
+    /// The time of each node's last message, from which the heartbeat timeout counts.
     private final Map<Id<Node>, Instant> lastContact = new LinkedHashMap<>();
-    /// The nodes whose hosts count as dead, according to the last probe of the kernels.
+    /// The nodes whose hosts count as dead, because even the host's kernel has stopped responding to the leader's
+    /// probes.
     private final NavigableSet<Id<Node>> dead = new TreeSet<>();
-    /// The nodes whose kernels have missed some probes, and which have sent no message since.
+    /// The nodes that may have failed: the host has missed some liveness probes, and the daemon has sent no
+    /// message since.
     private final NavigableSet<Id<Node>> suspected = new TreeSet<>();
 
+    /// The node reports that are not yet committed to the cluster state.
     private final Inbox inbox = new Inbox();
+    /// Grants and expires the time-limited permissions to run tasks that are protected against split brain.
     private final LeaseGrants leases;
+    /// Supplies the arrival times of heartbeats that are still queued in the manager's mailbox.
     private final Liveness liveness;
+    /// The nodes' latest reports about free disk space, and about local volumes that are not pinned to a node.
     private final UnclaimedVolumes unclaimed = new UnclaimedVolumes();
+    /// The requests to close node sessions, which the next [#dispatchOrders] call returns.
     private final List<ManagerEffect> pendingSessionEnds = new ArrayList<>();
+    /// Tracks the services that the leader skips because of an exception.
     private final Quarantine quarantine = new Quarantine();
+    /// Computes and caches each node's desired network configuration.
     private final Endpoints endpoints = new Endpoints(quarantine);
+    /// Computes and caches what each node must check on its host for the services, such as bind sources, devices
+    /// and free ports.
     private final HostChecklists checklists = new HostChecklists(quarantine);
+    /// The time of the last [#detectStall] call. A long gap means that the leader's process was stalled.
     private Instant lastStallCheck;
-    /// The start of the term, or the end of the leader's last stall. Heartbeat timeouts count from this time at
-    /// the earliest.
+    /// The earliest time from which nodes' heartbeat timeouts count: the start of the Raft term, or the end of the
+    /// leader's last stall.
     private Instant activeSince;
+    /// The time at which the leader last resumed after a stall, such as a suspended process; [Instant#EPOCH] if
+    /// never.
     private Instant stallEndedAt = Instant.EPOCH;
-    /// The last time at which a node connected for the first time in this term.
+    /// The time at which the latest node found this leader. Reconnections within the same Raft term do not count.
     private Instant lastArrival = Instant.EPOCH;
+    /// The recent jumps of the leader's clock, for correcting stored timestamps.
     private ClockJumps jumps = ClockJumps.NONE;
 
-    /// Is true if planned stops of managers left the swarm without a leader before this term; empty until the
-    /// first turn. Other nodes that stopped for the same maintenance had no leader to notify.
+    /// Records whether this leader's term follows a loss of leadership caused by planned manager shutdowns; empty
+    /// until the first reconciliation pass. In that case, missing nodes may have shut down for the same
+    /// maintenance, while there was no leader to notify.
     private Optional<Boolean> followsPlannedStop = Optional.empty();
 
-    /// The version of the last cluster state for which the affected nodes' orders were invalidated.
+    /// The latest cluster state version that was examined for changes to the nodes' desired state; see
+    /// [#invalidateOrders].
     private long version = -1;
-    /// The earliest time at which a node can time out or have tasks orphaned. No check is needed before.
+    /// The time of the next check for node timeouts: the earliest time at which a node could be marked as down, or
+    /// a node's tasks as orphaned.
     private Instant nextTimeoutCheck = Instant.EPOCH;
 
     /// Creates a dispatcher that receives heartbeats only as events.
@@ -158,8 +188,8 @@ public final class Dispatcher {
         nextTimeoutCheck = Instant.EPOCH;
     }
 
-    /// Starts a node's session, replacing any previous session, and queues the node's registration and first
-    /// orders.
+    /// Starts a node's session, replacing any previous session. Queues the node's registration and first
+    /// desired-state message.
     public void onSessionOpened(SessionOpened event, Instant now) {
         if (!lastContact.containsKey(event.node())) {
             lastArrival = now;
@@ -170,6 +200,7 @@ public final class Dispatcher {
         inbox.add(event);
     }
 
+    /// Restarts a node's heartbeat timeout, and clears any suspicion that the host is dead.
     private void recordContact(Id<Node> node, Instant now) {
         lastContact.put(node, now);
         dead.remove(node);
@@ -215,8 +246,8 @@ public final class Dispatcher {
         return isCurrent;
     }
 
-    /// Records that a node has applied the network orders of a generation. Draining tasks that waited for this
-    /// acknowledgement may now stop.
+    /// Records that a node has applied the network configuration with this sequence number. Draining tasks that
+    /// waited for this acknowledgement may now stop.
     public void onNetworkApplied(Id<Node> node, String session, long generation, View view, Instant now) {
         if (!isCurrent(node, session)) {
             return;
@@ -234,8 +265,8 @@ public final class Dispatcher {
         }
     }
 
-    /// Queues a node's task status reports for the next turn. If the queue is full, ends the session of the node
-    /// with the most queued reports.
+    /// Queues a node's task status reports for the next reconciliation pass. If the queue is full, ends the
+    /// session of the node with the most queued reports.
     public void onTasksReported(Reported event, Instant now) {
         if (!isCurrent(event.node(), event.session())) {
             return;
@@ -252,8 +283,8 @@ public final class Dispatcher {
         }
     }
 
-    /// Records a node's unclaimed volumes and free disk space, and queues the node's volume reports for the next
-    /// turn. Ignores a stale session.
+    /// Records a node's unpinned local volumes and free disk space, and queues the node's volume reports for the
+    /// next reconciliation pass. Ignores a stale session.
     public void onVolumesReported(ManagerEvent.VolumesReported event) {
         if (isCurrent(event.node(), event.session())) {
             unclaimed.recordVolumes(event.node(), event.reports().unclaimed());
@@ -263,7 +294,8 @@ public final class Dispatcher {
         }
     }
 
-    /// Queues a node's membership report for the next turn. Ignores a stale session.
+    /// Queues a node's report on the node's swarm membership for the next reconciliation pass. Ignores a stale
+    /// session.
     public void onMembershipReported(ManagerEvent.MembershipReported event) {
         Optional.ofNullable(sessions.get(event.node()))
                 .filter(session -> session.sessionId().equals(event.session()))
@@ -275,7 +307,8 @@ public final class Dispatcher {
         return unclaimed;
     }
 
-    /// Returns the component that grants and expires the leases of fenced tasks.
+    /// Returns the component that grants and expires leases: time-limited permissions to run tasks that are
+    /// protected against split brain.
     public LeaseGrants leases() {
         return leases;
     }
@@ -285,23 +318,24 @@ public final class Dispatcher {
         return quarantine;
     }
 
-    /// Ends the session, and drops the queued reports, of a node whose message or orders have caused an exception.
-    /// The node's next session starts afresh.
+    /// Ends a node's session and drops the node's queued reports, after the leader threw an exception on the
+    /// node's message or desired state. The next session starts afresh.
     public void endSessionAfterFailure(Id<Node> node, Throwable failure) {
         quarantine.recordFault("node=" + node, failure);
         inbox.drop(node);
         endSession(node, "the leader has failed on this node's data; its log says why");
     }
 
-    /// Ends the sessions of all nodes whose reports a failed turn has processed.
+    /// Ends the sessions of all nodes whose reports were processed by a failed reconciliation pass.
     ///
-    /// @return whether the turn had processed any report
+    /// @return whether the pass had processed any report
     public boolean endSessionsOfFailedTurn(Throwable failure) {
         NavigableSet<Id<Node>> senders = inbox.dropUncommitted();
         senders.forEach(node -> endSessionAfterFailure(node, failure));
         return !senders.isEmpty();
     }
 
+    /// Removes a node's session, if any, and queues a request to close the connection with this reason.
     private void endSession(Id<Node> node, String reason) {
         Optional.ofNullable(sessions.remove(node))
                 .map(session -> new ManagerEffect.EndSession(node, session.sessionId(), reason))
@@ -320,7 +354,8 @@ public final class Dispatcher {
         return inbox.isEmpty() && dead.isEmpty();
     }
 
-    /// Applies the queued reports and lease changes to the turn's draft, and marks unresponsive nodes as down.
+    /// Applies the queued node reports and task lease changes in one reconciliation pass, and marks unresponsive
+    /// nodes as down.
     public void reconcile(Turn turn) {
         turn.recordStallEnd(stallEndedAt);
         turn.setReachableNodes(node -> sessions.containsKey(node) && !suspected.contains(node));
@@ -346,8 +381,8 @@ public final class Dispatcher {
     /// Marks unresponsive nodes as down, ends expired grace periods, and orphans the tasks of nodes that have been
     /// down too long.
     ///
-    /// These changes have a separate quota of one batch size, because reports may fill every turn of a busy
-    /// leader. Remaining nodes are still overdue in the next turn.
+    /// These changes have a separate quota of one batch size, because reports may fill every Raft batch of a busy
+    /// leader. Remaining nodes are handled in the next reconciliation pass.
     ///
     /// @return whether all nodes were checked
     private boolean applyNodeTimeouts(Turn turn) {
@@ -388,8 +423,8 @@ public final class Dispatcher {
         return true;
     }
 
-    /// Counts a heartbeat that is still queued behind slow turns, and returns true if that heartbeat is recent
-    /// enough to prove the node alive.
+    /// Prevents a busy leader from marking a live node as down, by counting a heartbeat that is received but not
+    /// processed yet. Returns whether that heartbeat is recent enough.
     private boolean creditQueuedHeartbeat(Id<Node> node, Duration grace, Instant now) {
         Duration ageMax = dead.contains(node) ? limits.kernelTimeout() : grace;
         Optional<Duration> recent = liveness.heartbeatAge(node).filter(age -> age.compareTo(ageMax) < 0);
@@ -397,8 +432,9 @@ public final class Dispatcher {
         return recent.isPresent();
     }
 
-    /// Sets an expired certificate as the reason why a worker is down, because such a node cannot connect to
-    /// report the expiry. Removes the reason if the leader's clock was wrong.
+    /// Explains in a down worker's status that the worker's certificate has expired. The leader must infer this,
+    /// because such a node cannot connect to report the expiry. Removes the explanation if the leader's clock
+    /// turns out to have been wrong.
     private static void recordCertificateExpiry(Node node, Turn turn) {
         Optional<Instant> expiry = node.membership()
                 .report()
@@ -411,22 +447,25 @@ public final class Dispatcher {
         }
     }
 
-    /// Discards the reports that the last turn has processed, because the turn's batch is committed.
+    /// Discards the node reports of the last reconciliation pass, once Raft has committed the resulting changes.
     public void onReportsCommitted() {
         inbox.onCommitted();
     }
 
-    /// Requeues the reports that the last turn has processed, because the turn's batch may not be committed.
+    /// Requeues the node reports of the last reconciliation pass, because Raft may not have committed the
+    /// resulting changes.
     public void requeueReports() {
         inbox.requeueUncommitted();
         nextTimeoutCheck = Instant.EPOCH;
     }
 
-    /// Drops the last turn's reports, which are too large for a Raft log entry, and ends the senders' sessions.
+    /// Drops the node reports of the last reconciliation pass, which are too large for a Raft log entry, and ends
+    /// the senders' sessions.
     public void rejectOversizedReports() {
         inbox.dropUncommitted().forEach(node -> endSession(node, "this node's reports are too large for the log"));
     }
 
+    /// Returns how long a node may stay silent before being marked as down.
     private Duration heartbeatTimeout(View view) {
         return Orders.heartbeatPeriod(view).multipliedBy(limits.beatsMissed());
     }
@@ -456,8 +495,8 @@ public final class Dispatcher {
         return one.isAfter(other) ? one : other;
     }
 
-    /// Returns when a host's shutdown counts as complete. Until then, the host's tasks keep existing connections,
-    /// for as long as the tasks of an unresponsive daemon.
+    /// Returns when a host that has announced a shutdown counts as down. This is one heartbeat timeout after the
+    /// announcement, as for an unresponsive daemon. Until then, the host's tasks keep existing connections.
     private Instant shutDownAt(Node node, Duration grace) {
         return jumps.toCurrentClock(node.meta().updatedAt()).plus(grace);
     }
@@ -494,12 +533,13 @@ public final class Dispatcher {
         GuestControl.detachAll(node.id(), turn);
     }
 
+    /// Returns true if a task on a down node may be marked `ORPHANED`: the task is assigned, has not ended, and
+    /// has no lease whose expiry would end the task.
     private static boolean mayBeOrphaned(Task task) {
         return task.isAssigned() && !task.isEnded() && !task.isLeased();
     }
 
-    /// Returns the dispatcher's next deadline: the earliest possible node timeout, or the next call of
-    /// [#detectStall].
+    /// Returns when the dispatcher must next run: to check for node heartbeat timeouts, or to call [#detectStall].
     public Instant overdueAt(View view) {
         Instant nextStallCheck = lastStallCheck.plus(Orders.heartbeatPeriod(view));
         return nextTimeoutCheck.isBefore(nextStallCheck) ? nextTimeoutCheck : nextStallCheck;
@@ -526,12 +566,12 @@ public final class Dispatcher {
         return first;
     }
 
-    /// Returns when the next delayed orders are due; empty if no orders are pending.
+    /// Returns when the next delayed desired-state message to a node is due; empty if no message is pending.
     public Optional<Instant> ordersAt() {
         return queue.earliestDueAt();
     }
 
-    /// Marks the orders that a committed change affects for recomputation.
+    /// Schedules recomputing the desired state of the nodes that a committed change affects.
     public void invalidateOrders(Invalidation invalidation, View view) {
         markOrdersStale(endpoints.applyChanges(invalidation.networks(), view));
         invalidation
@@ -550,18 +590,21 @@ public final class Dispatcher {
         version = view.version();
     }
 
+    /// Schedules recomputing the desired state of each listed node that is connected.
     private void markOrdersStale(List<Id<Node>> nodes) {
         for (Id<Node> node : nodes) {
             Optional.ofNullable(sessions.get(node)).ifPresent(session -> markOrdersStale(node, session));
         }
     }
 
+    /// Schedules recomputing one node's desired state, as soon as the rate limit allows.
     private void markOrdersStale(Id<Node> node, AgentSession session) {
         session.markStale(version);
         queue.put(node, session.dueAt());
     }
 
-    /// Discards all cached orders and marks every node for recomputation, for use when the changes are unknown.
+    /// Forces the desired state of every node to be recomputed from scratch. Used when the leader does not know
+    /// which parts of the cluster state have changed.
     public void invalidateAllOrders() {
         endpoints.invalidateAll();
         sessions.values().forEach(session -> session.volumes().invalidateAll());
@@ -570,10 +613,10 @@ public final class Dispatcher {
         sessions.forEach(this::markOrdersStale);
     }
 
-    /// Returns the effects that send changed orders to the nodes, based on a committed state, and the effects that
-    /// end sessions.
+    /// Computes the desired state for each node that is due for an update, from a committed cluster state. Returns
+    /// the messages to send and the sessions to end.
     ///
-    /// After a node whose orders were expensive to compute, the remaining nodes wait for the next call.
+    /// If the computation takes too much CPU time, the remaining nodes wait for the next call.
     public List<ManagerEffect> dispatchOrders(View view, Instant now, CpuClock clock) {
         List<ManagerEffect> effects = new ArrayList<>(pendingSessionEnds);
         pendingSessionEnds.clear();
@@ -605,8 +648,8 @@ public final class Dispatcher {
         return effects;
     }
 
-    /// Computes one node's orders, and returns the effect to send the orders, or to end the session of a removed
-    /// node. Returns empty if the orders are unchanged or postponed.
+    /// Computes one node's desired state, and returns the message to send, or a request to end the session of a
+    /// removed node. Returns empty if the state is unchanged or the work is postponed.
     private Optional<ManagerEffect> dispatchTo(
             Id<Node> id,
             AgentSession session,
@@ -653,8 +696,8 @@ public final class Dispatcher {
         return next.map(orders -> new ManagerEffect.Assign(id, session.sessionId(), orders));
     }
 
-    /// Returns the minimum delay before a node's next orders. A node processes all orders at each change, and
-    /// lease grants would wait behind a backlog.
+    /// Returns the minimum delay before the next desired-state message to a node, which grows with the number of
+    /// tasks and volumes. A node reprocesses the whole state each time, and a backlog would delay lease grants.
     private Duration spacingAfter(Assignments orders) {
         long count = Math.min(
                 SPACED_ORDERS_MAX, orders.tasks().size() + orders.volumes().size());

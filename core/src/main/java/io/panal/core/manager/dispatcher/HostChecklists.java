@@ -19,24 +19,30 @@ import java.util.Set;
 /// Computes the list of services' host requirements that each node must check. Caches each list until the
 /// requirements or the node change.
 final class HostChecklists {
+    /// Isolates a service whose requirements throw an exception, so that other services are unaffected.
     private final Quarantine quarantine;
+    /// Caches the host requirements that each node must check.
     private final Map<Id<Node>, CachedChecklist> byNode = new LinkedHashMap<>();
+    /// The host requirements of each service, sorted by priority.
     private List<HostRequirements> services = List.of();
+    /// Is true if the services' host requirements must be read again from the cluster state.
     private boolean isStale = true;
 
-    /// A node's checklist, with the version of the node from which the checklist was computed.
+    /// The cached list of host requirements that a node must check. `nodeVersion` is the version of the node
+    /// object for which the list was computed.
     private record CachedChecklist(long nodeVersion, HostChecklist checklist) {}
 
     HostChecklists(Quarantine quarantine) {
         this.quarantine = quarantine;
     }
 
-    /// Marks the cache as stale, because a service's requirements may have changed, or a node may have been
-    /// removed.
+    /// Invalidates the cached lists of host requirements that the nodes must check. Needed when a service's
+    /// requirements may have changed, or a node may have been removed.
     void invalidate() {
         isStale = true;
     }
 
+    /// Returns the services' host requirements that this node must check, from the cache if possible.
     HostChecklist checklistFor(Node node, View view) {
         if (isStale) {
             refresh(view);
@@ -53,6 +59,8 @@ final class HostChecklists {
         return cached.checklist();
     }
 
+    /// Reads all services' host requirements again, and clears the per-node cache if the requirements have changed
+    /// or a node was removed.
     private void refresh(View view) {
         List<HostRequirements> next = view.services().all().stream()
                 .flatMap(service -> quarantine.attempt(service.id(), () -> HostRequirements.of(service, view)).stream())
@@ -65,6 +73,8 @@ final class HostChecklists {
         isStale = false;
     }
 
+    /// Lists what a node must check on its host before running services, such as bind mount paths and devices. The
+    /// list has no duplicates, is sorted by priority, and is capped at [HostCheckResults#REQUIREMENTS_MAX].
     private HostChecklist compute(Node node) {
         Set<HostRequirement> listed = new LinkedHashSet<>();
         List<HostRequirement> toConfirm = new ArrayList<>();

@@ -37,16 +37,23 @@ import java.util.function.Predicate;
 /// Queues the node reports that are not yet in the cluster state. Nodes send each report only once, so the inbox
 /// keeps a report until the commit.
 final class Inbox {
-    /// The size that counts as one report towards the queue limit. The strings of a typical report fit; a larger
-    /// report counts as several.
+    /// The unit in which task status reports count towards the queue limit. A typical report takes one unit, and a
+    /// larger report takes several.
     private static final int REPORT_BYTES = 256;
 
+    /// The newly connected nodes whose description and address are still to be stored.
     private final NavigableMap<Id<Node>, SessionOpened> registrations = new TreeMap<>();
+    /// The task status reports that are still to be applied, oldest first.
     private final Deque<Reported> reports = new ArrayDeque<>();
+    /// The applied node registrations, kept for a retry until the Raft commit.
     private final List<SessionOpened> uncommittedRegistrations = new ArrayList<>();
+    /// The applied task status reports, kept for a retry until the Raft commit.
     private final List<Reported> uncommittedReports = new ArrayList<>();
+    /// Each node's latest volume reports that are still to be applied.
     private final NavigableMap<Id<Node>, List<VolumeReports.Report>> volumeReports = new TreeMap<>();
+    /// Each node's applied volume reports, kept for a retry until the Raft commit.
     private final NavigableMap<Id<Node>, List<VolumeReports.Report>> uncommittedVolumeReports = new TreeMap<>();
+    /// The number of queued task reports, where a large report counts as several.
     private int queuedWeight;
 
     /// Queues a node's volume reports, replacing the node's previously queued volume reports.
@@ -54,10 +61,12 @@ final class Inbox {
         volumeReports.put(node, latest);
     }
 
+    /// Queues the registration of a connected node, replacing the node's previously queued registration.
     void add(SessionOpened arrival) {
         registrations.put(arrival.node(), arrival);
     }
 
+    /// Appends a node's task status reports to the queue.
     void add(Reported event) {
         if (!event.reports().isEmpty()) {
             reports.add(event);
@@ -77,11 +86,13 @@ final class Inbox {
         return queuedWeight;
     }
 
+    /// Returns true if no node registration, task report or volume report is waiting to be applied.
     boolean isEmpty() {
         return registrations.isEmpty() && reports.isEmpty() && volumeReports.isEmpty();
     }
 
-    /// Applies queued registrations, volume reports and task reports to the draft, until the turn's batch is full.
+    /// Writes the nodes' queued registrations, volume reports and task reports to the cluster state. Stops when
+    /// the pending Raft batch is full.
     void reconcile(Turn turn) {
         onCommitted();
         while (!registrations.isEmpty() && !turn.isFull()) {
@@ -115,18 +126,19 @@ final class Inbox {
         }
     }
 
+    /// Returns a copy of the event with only the task reports from index `from` to `to`, exclusive.
     private static Reported slice(Reported event, int from, int to) {
         return new Reported(event.node(), event.session(), event.reports().subList(from, to));
     }
 
-    /// Discards the reports that the last turn has applied, because the changes are committed.
+    /// Discards the node reports of the last reconciliation pass, because the changes are committed.
     void onCommitted() {
         uncommittedRegistrations.clear();
         uncommittedReports.clear();
         uncommittedVolumeReports.clear();
     }
 
-    /// Requeues the reports that the last turn has applied, because the changes may not be committed.
+    /// Requeues the node reports of the last reconciliation pass, because the changes may not be committed.
     void requeueUncommitted() {
         uncommittedRegistrations.forEach(arrival -> registrations.putIfAbsent(arrival.node(), arrival));
         uncommittedVolumeReports.forEach(volumeReports::putIfAbsent);
@@ -137,7 +149,8 @@ final class Inbox {
         onCommitted();
     }
 
-    /// Drops the last turn's reports, which cannot be stored.
+    /// Discards the node reports that the last reconciliation pass has applied, when the result of that pass
+    /// cannot be committed.
     ///
     /// @return the nodes that sent the reports
     NavigableSet<Id<Node>> dropUncommitted() {
@@ -189,8 +202,8 @@ final class Inbox {
         });
     }
 
-    /// Converts the moving-address part of a report to an older format, if a node runs a release that cannot read
-    /// the new format.
+    /// Converts the floating IP address part of a node's report to an older format, if any node runs a Panal
+    /// version that cannot read the new format.
     private static Membership.Report makeReadableByAll(Membership.Report report, View view) {
         return report.addresses()
                 .filter(addresses -> Release.neededBy(addresses)
@@ -201,8 +214,8 @@ final class Inbox {
                 .orElse(report);
     }
 
-    /// Removes arbitrary remedies and command markup from an untrusted worker's report, because an administrator
-    /// runs the commands that `panal doctor` prints.
+    /// Removes arbitrary suggested commands and command markup from an untrusted worker's problem reports, because
+    /// an administrator runs the commands that `panal doctor` prints.
     private static Membership.Report sanitizeWorkerReport(Membership.Report report, Node node, View view) {
         Predicate<String> isHosted = name -> view.serviceNamed(name).stream()
                 .anyMatch(service -> view.tasksOn(node.id()).stream()
@@ -218,9 +231,10 @@ final class Inbox {
                 .toList());
     }
 
-    /// Overlays a view with the task updates from the reports applied so far. Querying the draft after each report
-    /// would index each task separately.
+    /// Overlays the cluster state with the task updates from the reports applied so far. Avoids reindexing the
+    /// state after each report.
     private record UpdatedTasks(View before, Map<Id<Task>, Task> changed) {
+        /// Returns the task including the reports applied so far; empty if the task does not exist.
         Optional<Task> find(Id<Task> id) {
             Task known = changed.get(id);
             return known != null ? Optional.of(known) : before.tasks().find(id);
@@ -242,11 +256,10 @@ final class Inbox {
         });
     }
 
-    /// Converts a reported `SHUTDOWN` to `FAILED` if the task should be running and has the restart condition
-    /// `none`.
+    /// Marks a task as `FAILED` if a host shutdown has interrupted the task and the restart condition is `none`.
     ///
-    /// A desired task shuts down only with the host, so work that may not be repeated has failed. Without the
-    /// conversion, a global service or job would treat the node as having no task.
+    /// The node reports `SHUTDOWN` in this case; nothing else shuts down a task that should be running. Left
+    /// unchanged, that state would make a global service or job treat the node as having no task.
     static TaskStatus failIfNotRestartable(TaskStatus status, Task task, View view) {
         boolean isFinal = status.state() == TaskState.SHUTDOWN
                 && task.isDesired()
@@ -268,8 +281,8 @@ final class Inbox {
                 : status;
     }
 
-    /// Copies the stored image digest and local-data flag into a reported status, because a node reports both only
-    /// until the daemon restarts.
+    /// Completes a reported task status with facts that a node forgets when the daemon restarts. Copies the image
+    /// digest, and whether the task has data on the node, from the stored task.
     private static TaskStatus withKnownImage(TaskStatus status, Task stored) {
         String digest = stored.status().imageDigest();
         return status.containerStatus()

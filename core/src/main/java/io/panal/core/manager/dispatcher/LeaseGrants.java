@@ -24,37 +24,47 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Grants the leases without which fenced tasks may not run, and marks a task as ended once the lease has
-/// certainly expired on the task's host.
+/// Grants leases: time-limited permissions to run tasks that are protected against split brain (fenced). Marks a
+/// task as ended once the lease has certainly expired on the task's host.
 ///
-/// A grant is sent only after the turn that processed the request is committed, which proves that a quorum
-/// followed this leader after the request was sent. A new leader may therefore count each lease from the last
-/// append to the Raft log.
+/// A grant is sent only after the next Raft commit, which proves that a quorum followed this leader after the
+/// request was sent. A new leader may therefore count each lease from the last append to the Raft log.
 public final class LeaseGrants {
     /// The interval at which lease requests are batched, so that one Raft log entry serves all requests of the
     /// interval.
     private static final Duration GRANT_INTERVAL = Duration.ofMillis(500);
 
-    /// Limits how much leaderless time counts towards the expiry of leases, so that nodes have most of a lease
-    /// period to find the new leader after a long outage.
+    /// The most time without a leader that a new leader deducts from tasks' leases (time-limited permissions to
+    /// run). The cap leaves nodes most of a lease period to find the new leader after a long outage.
     private static final Duration ELECTION_CREDIT_MAX = Duration.ofSeconds(6);
 
+    /// Each node's latest request to renew task leases, waiting for the next batch of grants.
     private final NavigableMap<Id<Node>, ManagerEvent.LeasesRequested> requests = new TreeMap<>();
+    /// The expiry of each task's lease (permission to run), on the leader's clock.
     private final NavigableMap<Id<Task>, LeaseEnd> leaseEnds = new TreeMap<>();
+    /// The messages that grant tasks a time-limited permission to run (a lease), held back until the current Raft
+    /// batch is committed.
     private final List<ManagerEffect> uncommittedGrants = new ArrayList<>();
+    /// Tracks the task leases that were renewed outside the reconciliation loop while the loop was too slow. These
+    /// renewals postpone a lease's expiry.
     private final Liveness liveness;
+    /// The earliest time at which the leader grants the next batch of task leases, the time-limited permissions to
+    /// run that prevent split brain.
     private Instant nextGrantAt = Instant.EPOCH;
+    /// The time of the next search for expired leases, the time-limited permissions to run tasks.
     private Instant nextExpiryCheck = Instant.EPOCH;
-    /// The leaderless time before this term that counts towards the expiry of inherited leases.
+    /// Shortens a new leader's wait for the previous leader's task leases to expire. The value is the time that
+    /// has already passed without a leader.
     private Duration electionCredit = Duration.ZERO;
 
-    /// The expiry of a lease, without and with a safety margin.
+    /// The time at which a task's permission to run (lease) expires, both as expected and with a safety margin.
     ///
     /// @param expected the time at which the task stops if all clocks are right; lost writes are counted up to
     ///     this time
-    /// @param certain the time from which a successor may safely start
+    /// @param certain the earliest time at which a replacement task may safely start
     private record LeaseEnd(Instant expected, Instant certain) {
-        /// Computes the expiry of a task's lease from the estimated grant time and the latest possible grant
+        /// Computes when a task's lease (permission to run) probably expires, and when the lease has certainly
+        /// expired. `grantedAt` is the estimated time of the grant, and `grantedBefore` the latest possible
         /// time.
         static LeaseEnd of(Task task, Instant grantedAt, Instant grantedBefore) {
             Duration lease = task.hasExtendedLease() ? Fences.PLANNED_STOP_GRACE : Fences.LEASE;
@@ -62,14 +72,16 @@ public final class LeaseGrants {
             return new LeaseEnd(grantedAt.plus(lease), grantedBefore.plus(lease).plus(margin));
         }
 
-        /// Returns the expiry after an interim renewal, which happens outside a turn and always has the normal
-        /// lease length.
+        /// Returns the lease's expiry after a renewal at `at` for the normal lease length. Used for renewals
+        /// granted outside the reconciliation loop, which always have that length.
         LeaseEnd renewedAt(Instant at) {
             return new LeaseEnd(
                     Collections.max(List.of(expected, at.plus(Fences.LEASE))),
                     Collections.max(List.of(certain, at.plus(LivenessLedger.RENEWAL_VALIDITY))));
         }
 
+        /// Returns a copy with the lease's expected and certain expiry times shifted, to compensate for a
+        /// clock jump.
         LeaseEnd plus(Duration shift) {
             return new LeaseEnd(expected.plus(shift), certain.plus(shift));
         }
@@ -79,8 +91,8 @@ public final class LeaseGrants {
         this.liveness = liveness;
     }
 
-    /// Validates a node's lease request, and queues the request for a turn in place of the node's previous
-    /// request.
+    /// Validates and queues a node's request to renew task leases (time-limited permissions to run). The next
+    /// reconciliation pass handles only the node's latest request.
     public void onRequest(ManagerEvent.LeasesRequested event, View view) {
         validate(event, view).ifPresent(valid -> requests.put(event.node(), valid));
     }
@@ -107,17 +119,19 @@ public final class LeaseGrants {
         return Optional.of(new ManagerEvent.LeasesRequested(event.node(), event.session(), vetted));
     }
 
-    /// Counts the duration of the election towards the expiry of leases that earlier leaders granted. Must be
-    /// called before the first turn.
+    /// Shortens a new leader's wait for the expiry of earlier leaders' task leases, by the time that the election
+    /// took. Must be called before the first reconciliation pass.
     public void creditElection(Duration idleTime) {
         electionCredit = Collections.min(List.of(idleTime, ELECTION_CREDIT_MAX));
     }
 
+    /// Shifts all lease expiry times after a jump of the leader's clock.
     void onClockJumped(Duration offset) {
         leaseEnds.replaceAll((_, end) -> end.plus(offset));
     }
 
-    /// Returns when a turn must next grant or expire leases; empty if there are no requests and no fenced tasks.
+    /// Returns when the leader must next grant or expire task leases; empty if there is no request, and no task
+    /// needs a lease.
     public Optional<Instant> wakeAt(View view) {
         if (view.tasksFenced().isEmpty()) {
             return requests.isEmpty() ? Optional.empty() : Optional.of(nextGrantAt);
@@ -125,7 +139,8 @@ public final class LeaseGrants {
         return Optional.of(requests.isEmpty() || nextExpiryCheck.isBefore(nextGrantAt) ? nextExpiryCheck : nextGrantAt);
     }
 
-    /// Grants the queued lease requests, and ends the tasks whose leases have expired, as far as either is due.
+    /// Grants the nodes' queued requests for task leases (time-limited permissions to run), and marks tasks with
+    /// expired leases as ended. Each of the two steps runs only when due.
     void reconcile(Turn turn) {
         uncommittedGrants.clear();
         if (!requests.isEmpty() && !nextGrantAt.isAfter(turn.now())) {
@@ -141,7 +156,8 @@ public final class LeaseGrants {
         }
     }
 
-    /// Renews the leases in one node's request, and prepares the grant to send after the commit.
+    /// Renews the task leases (time-limited permissions to run) that a node has requested. Prepares the response,
+    /// which is sent after the Raft commit.
     private void grant(ManagerEvent.LeasesRequested event, Turn turn) {
         View view = turn.view();
         List<Id<Task>> renewed = new ArrayList<>();
@@ -178,8 +194,9 @@ public final class LeaseGrants {
                 event.session(), new LeaseGrant(event.request().sentAt(), renewed, released, extended)));
     }
 
-    /// Returns true if the task's lease must not be renewed, because a volume handover needs the task to end even
-    /// if the node cannot stop the task.
+    /// Returns whether the leader must force a task to end by no longer renewing the task's lease (permission to
+    /// run). Switching the task's volume to another node requires the task to end, even if the node cannot stop
+    /// the task.
     static boolean isEvicted(Task task, View view) {
         return !task.isDesired()
                 && VolumeClaims.of(task, view).stream()
@@ -188,11 +205,12 @@ public final class LeaseGrants {
                         .anyMatch(handover -> handover.cause() != Handover.Cause.DRAIN);
     }
 
-    /// Returns the next value of [Task.Fence#extendedAt]: the send time of the request for an extended lease, or
-    /// empty for a normal lease.
+    /// Decides whether a task gets the longer lease that covers a planned daemon stop.
     ///
-    /// Only a task with a pinned volume gets an extended lease, because any other task can start elsewhere without
-    /// data loss.
+    /// Only a task with a node-pinned volume qualifies, because any other task can start elsewhere without data
+    /// loss.
+    ///
+    /// @return the next value of [Task.Fence#extendedAt]: the request's send time, or empty for a normal lease
     private static Optional<Duration> findExtension(Task task, LeaseRequest request, View view) {
         Optional<Duration> stored = task.fence().flatMap(Task.Fence::extendedAt);
         if (stored.filter(at -> at.compareTo(request.sentAt()) >= 0).isPresent()) {
@@ -207,7 +225,8 @@ public final class LeaseGrants {
         return isExtended ? Optional.of(request.sentAt()) : Optional.empty();
     }
 
-    /// Ends each fenced task whose lease has certainly expired, and schedules the next check.
+    /// Marks each task as ended whose lease (permission to run) has certainly expired, and schedules the next
+    /// check.
     private void expireLeases(Turn turn) {
         View view = turn.view();
         leaseEnds
@@ -236,8 +255,9 @@ public final class LeaseGrants {
         }
     }
 
-    /// Returns the expiry of a task's lease. If the lease seems expired, either extends the expiry by a recent
-    /// interim renewal, or stops further interim renewals.
+    /// Returns the up-to-date expiry of a task's lease (time-limited permission to run). A lease that seems
+    /// expired may have been renewed outside the reconciliation loop. Such a renewal extends the expiry; otherwise
+    /// further renewals are blocked.
     private LeaseEnd updateEnd(Id<Task> task, Turn turn) {
         LeaseEnd known = Objects.requireNonNull(leaseEnds.get(task));
         if (known.certain().isAfter(turn.now())) {
@@ -251,8 +271,10 @@ public final class LeaseGrants {
         return end;
     }
 
-    /// Starts tracking a lease that a previous leader granted. Each grant follows a commit, so after a total
-    /// outage the last commit bounds how long the task can have written.
+    /// Starts tracking the expiry of a task's lease (permission to run) that a previous leader granted.
+    ///
+    /// The grant time is estimated from the last Raft commit, because each grant follows a commit. After a total
+    /// outage, this estimate bounds how long the task can have kept writing.
     private void trackInheritedLease(Task task, Turn turn) {
         Instant grantedAt =
                 turn.draft().base().committedAt().filter(turn.now()::isAfter).orElse(turn.now());
@@ -263,7 +285,7 @@ public final class LeaseGrants {
         }
     }
 
-    /// Marks a fenced task as ended, because the task's lease has certainly expired.
+    /// Marks a task as ended, because the task's lease (permission to run) has certainly expired.
     public static void endExpiredTask(Task task, View view, Turn turn) {
         TaskStatus lapsed = Fences.leaseExpiredStatus(turn.now());
         TaskStatus last =
@@ -273,12 +295,13 @@ public final class LeaseGrants {
         task.nodeId().flatMap(view.nodes()::find).ifPresent(turn::put);
     }
 
-    /// Returns true if grants await a commit, so that the turn must propose even an empty batch.
+    /// Returns true if lease grants are waiting for a Raft commit, so that the leader must propose even an empty
+    /// batch.
     public boolean needsCommit() {
         return !uncommittedGrants.isEmpty();
     }
 
-    /// Returns the effects that send the last turn's lease grants. Must be called only after that turn's batch is
+    /// Returns the lease grant messages of the last reconciliation pass. Must be called only after that pass is
     /// committed.
     public List<ManagerEffect> grantsToSend() {
         return List.copyOf(uncommittedGrants);

@@ -6,27 +6,28 @@ import io.panal.core.model.Task;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Gives the leader's turn access to the heartbeats and lease renewals that have bypassed the manager's mailbox.
+/// Supplies the latest node heartbeats and task lease renewals, even while the leader's event queue is backlogged.
 ///
-/// A turn checks here just before marking a node as down or a lease as expired, because the events in the mailbox
-/// may be minutes old.
+/// The reconciliation loop checks here just before marking a node as down or a lease as expired, because the
+/// queued events may be minutes old.
 public interface Liveness {
     /// Returns the time since the node's last heartbeat arrived; empty if no heartbeat has arrived.
     Optional<Duration> heartbeatAge(Id<Node> node);
 
-    /// Returns the time since the task's last interim lease renewal (a renewal outside a turn); empty if there was
-    /// none.
+    /// Atomically blocks further renewals of a task's expired fencing lease, so that the caller may end the task.
     ///
-    /// Unless the result is less than [LivenessLedger#RENEWAL_VALIDITY], atomically stops further interim
-    /// renewals, so that the caller may end the task.
+    /// Considers the renewals made outside the reconciliation loop. The lease counts as expired without such a
+    /// renewal within [LivenessLedger#RENEWAL_VALIDITY].
+    ///
+    /// @return the time since the last such renewal; empty if there was none
     Optional<Duration> stopRenewalsIfExpired(Id<Task> task);
 
-    /// Allows interim renewals of the task's lease again, because the batch that would have ended the task was not
-    /// committed.
+    /// Lets a task's lease be renewed again, undoing [#stopRenewalsIfExpired]. Called if the Raft entry that would
+    /// have marked the task as ended was not committed.
     void resumeRenewals(Id<Task> task);
 
-    /// Returns an instance without heartbeats or renewals, for a manager that receives everything through the
-    /// mailbox.
+    /// Returns an empty record of node heartbeats and lease renewals, for a manager that receives both through its
+    /// normal event queue.
     static Liveness none() {
         return new LivenessLedger(() -> Duration.ZERO);
     }

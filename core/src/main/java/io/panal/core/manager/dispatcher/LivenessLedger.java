@@ -20,28 +20,39 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Records heartbeats on arrival, and renews the leases of fenced tasks when the leader's turn is too slow to do
-/// so (interim renewals).
+/// Keeps nodes and tasks from timing out while the leader's reconciliation loop is slow. Records heartbeats on
+/// arrival, and renews task leases (permissions to run) in the loop's place.
 ///
-/// An interim renewal changes no stored object, and so never confirms, lifts or extends a fence. The ledger
-/// outlives terms, and is not thread-safe. Each view passed in must be committed, and no older than the previous
-/// view.
+/// Such a renewal changes no stored object, and so never confirms, lifts or extends a task's stored split-brain
+/// protection (fence). An instance outlives Raft terms, and is not thread-safe. Each cluster state passed in must
+/// be committed, and no older than the previous state.
 public final class LivenessLedger implements Liveness {
-    /// The time for which a task may still be running after an interim lease renewal, including the safety margin.
+    /// The longest time that a task may keep running on a lease (permission to run) that was renewed while the
+    /// leader's loop was stalled. Includes the safety margin.
     static final Duration RENEWAL_VALIDITY = Fences.LEASE.plus(Fences.MARGIN);
-    /// The time that a lease request waits for a regular turn before getting an interim renewal.
+    /// The longest time for which a node's request to renew task leases (permissions to run) waits for the
+    /// leader's reconciliation loop. Afterwards the leases are renewed outside the loop.
     private static final Duration TURN_TIMEOUT = Duration.ofSeconds(1);
 
+    /// The manager's monotonic clock.
     private final Supplier<Duration> uptime;
+    /// The manager's uptime at the arrival of each node's last heartbeat.
     private final Map<Id<Node>, Duration> heartbeats = new TreeMap<>();
+    /// The time of each task's last lease renewal outside the reconciliation loop, measured as the manager's
+    /// uptime.
     private final Map<Id<Task>, Duration> renewals = new TreeMap<>();
+    /// The tasks that the leader is marking as ended. Their leases (time-limited permissions to run) must not be
+    /// renewed.
     private final Set<Id<Task>> unrenewableTasks = new TreeSet<>();
+    /// The newest unanswered lease request, by session ID.
     private final Map<String, PendingRequest> pendingBySession = new TreeMap<>();
+    /// Detects out-of-order renewals of tasks' leases (time-limited permissions to run). Maps each node's session
+    /// ID to the send time of the newest request that was granted.
     private final Map<String, Duration> newestGrantBySession = new TreeMap<>();
 
-    /// A session's newest lease request.
+    /// A node's latest unanswered request to renew task leases (time-limited permissions to run).
     ///
-    /// @param since the uptime at which the session began to wait for a grant
+    /// @param since the uptime at which the node's session began to wait for a grant
     private record PendingRequest(LeasesRequested event, Duration since) {}
 
     /// Creates an empty ledger.
@@ -56,8 +67,8 @@ public final class LivenessLedger implements Liveness {
         heartbeats.put(node, uptime.get());
     }
 
-    /// Remembers a lease request, for an interim renewal in case no turn responds in time. Ignores requests for
-    /// extended leases.
+    /// Remembers a node's lease request, to renew the leases directly if the reconciliation loop does not respond
+    /// in time. Ignores requests for extended leases.
     public void onRequest(LeasesRequested event, View view) {
         PendingRequest previous = pendingBySession.remove(event.session());
         // A stopping daemon would interpret an interim grant as a rejection of the extended lease.
@@ -68,10 +79,14 @@ public final class LivenessLedger implements Liveness {
         }
     }
 
-    /// Renews the leases whose requests have waited too long for a turn.
+    /// Renews task leases (time-limited permissions to run) directly, if the requests have waited too long for the
+    /// leader's reconciliation loop.
     ///
-    /// @return the grants, which may be sent only once a Raft entry proposed after this call is committed in the
-    ///     view's term. That commit confirms the leadership, and makes the next leader count the leases from then
+    /// Before sending the grants, the caller must propose a new Raft entry, and that entry must commit in the
+    /// view's term. The commit confirms the leadership, and makes the next leader measure the leases from that
+    /// time.
+    ///
+    /// @return the grants to send to the nodes
     public List<Grant> renewOverdue(View view) {
         Duration now = uptime.get();
         List<Grant> grants = new ArrayList<>();
@@ -86,6 +101,8 @@ public final class LivenessLedger implements Liveness {
         return grants;
     }
 
+    /// Renews the leases (time-limited permissions to run) that a node has requested for tasks. Returns the
+    /// response for the node; empty if no lease may be renewed, or the node was removed.
     private Optional<Grant> renew(LeasesRequested event, View view, Duration now) {
         List<Id<Task>> tasks = event.request().holders().stream()
                 .map(LeaseRequest.Holder::task)
@@ -100,10 +117,11 @@ public final class LivenessLedger implements Liveness {
         return Optional.of(new Grant(event.session(), leases));
     }
 
-    /// Records a regular or interim grant, and returns the message to send.
+    /// Returns the message that renews a node's task leases (time-limited permissions to run), and records the
+    /// message as sent.
     ///
-    /// A node counts a lease from the last received grant. A grant that a newer grant has overtaken is therefore
-    /// sent without renewals: after a long turn, the stale renewals would expire the leases at once.
+    /// Strips the renewals if a newer grant was already sent. A node counts a lease from the last received grant,
+    /// so stale renewals could expire the leases at once.
     public LeaseGrant prepareToSend(Grant grant) {
         LeaseGrant leases = grant.leases();
         Duration newest = newestGrantBySession.getOrDefault(grant.session(), leases.sentAt());

@@ -11,23 +11,26 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// A priority queue of the nodes whose orders must be computed, sorted by due time. Also limits the rate at which
-/// orders are sent.
+/// A priority queue of the nodes whose desired state must be computed and sent, sorted by due time. Also limits
+/// the rate of these messages.
 final class OrderQueue {
-    /// Limits the leader to 1,000 order messages per second under constant load. Each message contains all changes
-    /// since the node's previous message.
+    /// Limits the leader to 1,000 desired-state messages per second under constant load. Each message contains all
+    /// changes since the node's previous message.
     private static final Duration SEND_INTERVAL = Duration.ofMillis(1);
 
-    /// A queued node, with the time at which the node's orders are due.
+    /// A queued node, with the time at which the node's desired state must be recomputed.
     private record Entry(Instant at, Id<Node> node) {}
 
+    /// The queued nodes, earliest due time first.
     private final NavigableSet<Entry> byTime =
             new TreeSet<>(Comparator.comparing(Entry::at).thenComparing(Entry::node));
+    /// The queue entry of each node, for rescheduling and removal.
     private final Map<Id<Node>, Entry> byNode = new LinkedHashMap<>();
-    /// The time until which recently sent orders have used up the rate limit.
+    /// The rate limiter's state for messages to nodes: the time at which all recent messages would have been sent
+    /// at the permitted rate.
     private Instant busyUntil = Instant.EPOCH;
 
-    /// Schedules or reschedules a node.
+    /// Sets when the leader next sends the desired state to a node.
     ///
     /// @param due the new due time; empty removes the node from the queue
     void put(Id<Node> node, Optional<Instant> due) {
@@ -43,11 +46,12 @@ final class OrderQueue {
         });
     }
 
+    /// Returns when the next desired-state message to any node is due; empty if no node is queued.
     Optional<Instant> earliestDueAt() {
         return byTime.isEmpty() ? Optional.empty() : Optional.of(byTime.first().at());
     }
 
-    /// Removes and returns the nodes whose orders are due at `now`.
+    /// Dequeues and returns the nodes to which the leader must send an updated desired state at `now`.
     NavigableSet<Id<Node>> takeDue(Instant now) {
         NavigableSet<Id<Node>> due = new TreeSet<>();
         while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
@@ -58,13 +62,13 @@ final class OrderQueue {
         return due;
     }
 
-    /// Counts a sent order message towards the rate limit. After an idle period all nodes get orders at once, and
-    /// only subsequent orders wait.
+    /// Counts a desired-state message towards the rate limit. After an idle period all nodes get a message at
+    /// once, and only subsequent messages wait.
     ///
     /// @param nodes the number of connected nodes, which caps the delay that a constantly reconnecting node can
     ///     cause
-    /// @return the earliest time for the same node's next orders: after `spacing`, or later if many nodes got
-    ///     orders recently
+    /// @return the earliest time for the same node's next message: after `spacing`, or later if many nodes got
+    ///     messages recently
     Instant recordSend(Instant now, Duration spacing, int nodes) {
         Instant next = (busyUntil.isAfter(now) ? busyUntil : now).plus(SEND_INTERVAL);
         Instant latest = now.plus(SEND_INTERVAL.multipliedBy(nodes));

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 
 /// Computes a node's orders, the complete desired state for that node, from the cluster state.
 final class Orders {
+    /// The interval between a node's heartbeats, unless the swarm's spec sets an interval.
     private static final Duration DEFAULT_HEARTBEAT = Duration.ofSeconds(5);
 
     /// The minimum heartbeat period, which overrides a user's setting. A shorter period would keep all nodes busy,
@@ -36,6 +37,7 @@ final class Orders {
 
     private Orders() {}
 
+    /// Returns the swarm's configured or default heartbeat interval, but at least [#HEARTBEAT_PERIOD_MIN].
     static Duration heartbeatPeriod(View view) {
         return view.cluster()
                 .map(Cluster::spec)
@@ -45,7 +47,7 @@ final class Orders {
                 .orElse(DEFAULT_HEARTBEAT);
     }
 
-    /// The values that the orders of all nodes share, computed once per cluster state.
+    /// The inputs that are the same for every node's desired state, computed once per cluster state.
     ///
     /// @param managers the addresses of the managers
     /// @param generation the newest generation of the Raft log
@@ -58,6 +60,8 @@ final class Orders {
             long generation,
             Quarantine quarantine,
             Optional<LogRetention> logs) {
+        /// Extracts the settings that all nodes receive, such as manager addresses and the CA, from the
+        /// cluster state.
         static SharedInputs of(View view, Quarantine quarantine) {
             return new SharedInputs(
                     view,
@@ -77,7 +81,8 @@ final class Orders {
         }
     }
 
-    /// Assembles a node's complete orders. The generation is 0, and is set on sending.
+    /// Assembles the complete desired state that the leader sends to a node. The sequence number (generation) is
+    /// 0, and is set on sending.
     static Assignments of(
             Node node,
             SharedInputs common,
@@ -107,12 +112,15 @@ final class Orders {
         return new Assignments.Trust(ca.caCertificate(), ca.desiredTlsInfo().certIssuerPublicKey());
     }
 
-    /// Returns the order for one task. After an exception, quarantines the task's service and returns empty.
+    /// Returns everything that a node needs to run one task. After an exception, marks the task's service to be
+    /// skipped (quarantined), and returns empty.
     static Optional<Assignment> assignment(Task task, TaskState desired, SharedInputs common) {
         return common.quarantine()
                 .attempt(task.serviceId(), () -> Optional.of(computeAssignment(task, desired, common)));
     }
 
+    /// Collects everything that a node needs to run a task: spec, networks, secrets, configs, registry credentials
+    /// and volumes.
     private static Assignment computeAssignment(Task task, TaskState desired, SharedInputs common) {
         View view = common.view();
         Revision revision = view.revisionOf(task);
@@ -151,6 +159,7 @@ final class Orders {
                 task.isEnded() ? 0 : task.fence().map(Task.Fence::number).orElse(0L));
     }
 
+    /// Returns the node-pinned volumes that a task mounts, each with whether the task needs exclusive access.
     private static List<Assignment.Claim> volumeClaims(Task task, View view) {
         return view.volumes().size() == 0
                 ? List.of()

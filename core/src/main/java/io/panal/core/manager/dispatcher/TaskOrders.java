@@ -25,29 +25,37 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// Caches the task assignments in one node's orders. Recomputes only the tasks that have changed, and the tasks
-/// that are draining connections before a stop.
+/// Caches the task assignments that the leader sends to one node. Recomputes only the tasks that have changed, and
+/// the tasks that are draining connections before a stop.
 final class TaskOrders {
+    /// Sorts assignments by task ID, for binary search.
     private static final Comparator<Assignment> BY_TASK = Comparator.comparing(Assignment::task);
 
+    /// The node whose task assignments are cached.
     private final Id<Node> node;
+    /// The tasks whose assignments the next [#update] must recompute.
     private final NavigableSet<Id<Task>> staleTasks = new TreeSet<>();
+    /// The tasks that should stop, but keep running until other tasks receive the new connections.
     private final NavigableSet<Id<Task>> drainingTasks = new TreeSet<>();
 
     /// The network attachments of the tasks that have networks and have not ended.
     private final NavigableMap<Id<Task>, List<Task.Attachment>> attachmentsByTask = new TreeMap<>();
 
+    /// The networks of the node's tasks that have not ended.
     private final NavigableSet<Id<Network>> networks = new TreeSet<>();
+    /// The node's cached task assignments, sorted by task ID.
     private List<Assignment> assignments = List.of();
+    /// The earliest time at which a task that is draining connections must stop; empty if there is no such task.
     private Optional<Instant> nextStop = Optional.empty();
+    /// Is true if the cached assignments can be updated incrementally; false forces a full recomputation.
     private boolean isCacheValid;
 
     TaskOrders(Id<Node> node) {
         this.node = node;
     }
 
-    /// Marks tasks for recomputation, because the task was deleted, or the task, service, revision or node has
-    /// changed.
+    /// Invalidates the cached assignments of these tasks. Called when a task is deleted, or when the task,
+    /// service, revision or node changes.
     void invalidate(Collection<Id<Task>> tasks) {
         if (isCacheValid) {
             staleTasks.addAll(tasks);
@@ -117,12 +125,13 @@ final class TaskOrders {
         return at >= 0 && assignments.get(at).equals(order);
     }
 
+    /// Returns true if the task must be sent to the task's node: the task is assigned and not orphaned.
     private static boolean belongsInOrders(Task task) {
         return task.isAssigned() && task.status().state() != TaskState.ORPHANED;
     }
 
-    /// Returns true if a task that should stop must first drain: other tasks of the service take over the new
-    /// connections.
+    /// Returns whether a task needs connection draining before being stopped, so that the service's other tasks
+    /// can take over new connections.
     private static boolean needsDraining(Task task, View view) {
         return !task.isDesired()
                 && task.status().state() == TaskState.RUNNING
@@ -139,7 +148,7 @@ final class TaskOrders {
                 && VolumeClaims.pinningUses(task, view).stream().noneMatch(VolumeUse::isOfSlot);
     }
 
-    /// Records a draining task that stops at `end`.
+    /// Schedules the stop of a task that may drain connections until `end`.
     ///
     /// @return whether the task keeps running for now
     private boolean trackDraining(Task task, Instant end, Instant now) {
@@ -155,7 +164,8 @@ final class TaskOrders {
         return assignments;
     }
 
-    /// Returns the tasks that should stop once other tasks have taken over the new connections.
+    /// Returns the node's tasks that are draining connections before a stop. Such a task stops once new
+    /// connections go to other tasks.
     Set<Id<Task>> drainingTasks() {
         return drainingTasks;
     }

@@ -22,20 +22,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Collects the orders for the partner services that run alongside a volume's own services during a backup check,
-/// and explains each omission.
+/// Collects the additional (partner) services that run alongside a volume's own services in the test restore of a
+/// backup. Records why any such service is left out.
 final class TrialPartners {
-    /// Limits the total size of the partners' secrets and configs in one backup check. A node's orders may contain
-    /// many checks, each with a separate copy of these files.
+    /// Limits the total size of the secrets and configs for the supporting services that run in a backup's test
+    /// restore. The limit is needed because one message to a node may contain many test restores, each with a
+    /// separate copy of these files.
     private static final long FILE_CHARACTERS_MAX = 1 << 20;
 
+    /// The backup check (test restore) for which additional services are collected.
     private final Volume.Run run;
+    /// The node that runs the backup check.
     private final Id<Node> node;
+    /// The cluster-wide inputs for building task assignments.
     private final Orders.SharedInputs common;
+    /// The snapshot of the cluster state from which services and volumes are read.
     private final View view;
+    /// The additional services accepted for the backup check, each with the backups to restore.
     private final List<VolumeOrder.Partner> partners = new ArrayList<>();
-    /// The messages that explain which partner services or data the check lacks.
+    /// The messages that explain which supporting services or data are missing when a backup is verified by a test
+    /// restore.
     private final List<String> gaps = new ArrayList<>();
+    /// The total length of the secrets and configs in a backup's test restore so far, for enforcing the size
+    /// limit.
     private long fileCharacters;
 
     TrialPartners(Volume.Run run, Id<Node> node, Orders.SharedInputs common) {
@@ -45,8 +54,8 @@ final class TrialPartners {
         view = common.view();
     }
 
-    /// Creates a task for a trial run, which is never stored. The task has the service's aliases in each overlay,
-    /// but no IP address.
+    /// Creates a temporary task that runs a service on restored backup data. The task is never stored, and has the
+    /// service's aliases in each overlay, but no IP address.
     static Task createTrialTask(Service service, int slot, Id<Node> node, View view) {
         List<Task.Attachment> networks = Attachments.namedBy(service.spec(), view).stream()
                 .map(view.networks()::require)
@@ -60,7 +69,8 @@ final class TrialPartners {
                 .withAllocation(networks, Instant.EPOCH);
     }
 
-    /// Adds a service to the check, or records why the service cannot run on this node.
+    /// Adds a supporting service to the test restore of a volume's backup, alongside the services that mount the
+    /// volume. If the service cannot run on this node, records the reason instead.
     void add(Service service) {
         String name = service.spec().name();
         if (!BackupRuns.mayRunPartnerOn(node, service, view)) {
@@ -100,6 +110,8 @@ final class TrialPartners {
         partners.add(new VolumeOrder.Partner(order.get(), copies));
     }
 
+    /// Selects the data for a volume that a supporting service mounts while a backup is tested. Returns the
+    /// instruction to restore that volume's last good backup; empty if there is no backup.
     private Optional<VolumeOrder.Copy> findBackupToRestore(VolumeUse use) {
         return view.volumeNamed(use.name())
                 .flatMap(volume -> volume.backups().lastGood().map(last -> {
@@ -115,11 +127,13 @@ final class TrialPartners {
                 }));
     }
 
+    /// Returns the additional services that run in the backup check, each with the backups to restore.
     List<VolumeOrder.Partner> partners() {
         return partners;
     }
 
-    /// Returns the messages that explain which partner services or data the check lacks.
+    /// Returns the messages that explain which supporting services or data are missing when a backup is verified
+    /// by a test restore.
     List<String> gaps() {
         return gaps;
     }

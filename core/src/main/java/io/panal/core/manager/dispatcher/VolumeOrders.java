@@ -35,34 +35,43 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Computes and caches one node's orders about pinned volumes: ownership, transfers, backups and standbys.
+/// Computes and caches the leader's instructions (orders) to one node about node-pinned volumes: ownership,
+/// transfers, backups and standby replicas.
 final class VolumeOrders {
+    /// The node that receives these volume instructions.
     private final Id<Node> node;
+    /// Caches the desired state of each volume that the leader sends to this node, sorted by [VolumeOrder#key].
     private final NavigableMap<String, VolumeOrder> byKey = new TreeMap<>();
+    /// The leader's cached instructions to this node, by volume, so that a changed volume's instructions can be
+    /// invalidated.
     private final Map<Id<Volume>, List<VolumeOrder>> byVolume = new LinkedHashMap<>();
-    /// The volumes whose orders must be recomputed: changed volumes, and volumes in a transfer or backup, whose
-    /// orders also depend on other objects.
+    /// The volumes whose cached instructions must be recomputed. Always includes volumes in a transfer or backup,
+    /// because these instructions also depend on other objects.
     private final Set<Id<Volume>> outdated = new LinkedHashSet<>();
 
+    /// The cached result of [#update]; empty forces a full recomputation.
     private Optional<List<VolumeOrder>> orders = Optional.empty();
 
-    /// The key under which a view caches the image of a service.
+    /// The cache key for a service's container image, which is computed once per snapshot of the cluster state.
     private record ServiceImageKey(Id<Service> service) implements Memo.Key<TaskImage> {}
 
     VolumeOrders(Id<Node> node) {
         this.node = node;
     }
 
-    /// Marks volumes for recomputation, because the volume, a mounting service or the owner's address has changed.
+    /// Invalidates the cached desired state of these volumes. Called when a volume, a service that mounts the
+    /// volume, or the owner node's address changes.
     void invalidate(Collection<Id<Volume>> volumes) {
         outdated.addAll(volumes);
     }
 
+    /// Makes the next [#update] recompute the instructions for all of the node's volumes.
     void invalidateAll() {
         orders = Optional.empty();
     }
 
-    /// Returns the node's volume orders, sorted by key. Recomputes only the orders that may have changed.
+    /// Returns the leader's volume instructions for the node, sorted by key. Recomputes only the instructions that
+    /// may have changed.
     List<VolumeOrder> update(Orders.SharedInputs common) {
         View view = common.view();
         if (orders.isEmpty()) {
@@ -91,6 +100,8 @@ final class VolumeOrders {
         return orders.get();
     }
 
+    /// Returns one instruction for each role that the node has for a volume: current or previous owner, transfer
+    /// target, or host of the standby replica.
     private static List<VolumeOrder> compute(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         return Stream.of(
                         ownerRole(volume, node, common).stream(),
@@ -106,8 +117,8 @@ final class VolumeOrders {
                 .toList();
     }
 
-    /// Returns the order for the volume's current owner, or the order for a previous owner to keep or release the
-    /// old copy. Returns empty for other nodes.
+    /// Returns the instruction for the volume's owning node, or the instruction for a previous owner to keep or
+    /// release the old copy. Returns empty for other nodes.
     private static Optional<VolumeOrder.Role> ownerRole(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         if (volume.isOwnedBy(node)) {
             return Optional.of(ownOrder(volume, common));
@@ -123,8 +134,8 @@ final class VolumeOrders {
                         : new VolumeOrder.Release(previous.isMoved()));
     }
 
-    /// Builds the order for the volume's owner, including any outgoing transfer, backup, backup check and standby
-    /// replication.
+    /// Builds a volume's desired state for the node that stores the volume. Includes any outgoing move, backup,
+    /// backup verification and replication.
     private static VolumeOrder.Own ownOrder(Volume volume, Orders.SharedInputs common) {
         View view = common.view();
         return new VolumeOrder.Own(
@@ -152,8 +163,8 @@ final class VolumeOrders {
                                 standby.id(), standby.node(), runningRoundNumber(volume), findHandoverRound(volume))));
     }
 
-    /// Returns the kind of replication round that a running handover to the standby needs; empty without such a
-    /// handover.
+    /// Returns the kind of replication pass needed while the volume switches over to the standby replica; empty if
+    /// no switchover is running.
     private static Optional<VolumeOrder.HandoverRound> findHandoverRound(Volume volume) {
         Optional<Volume.Transfer> transfer =
                 volume.transfer().filter(move -> move.handover().isPresent() && !move.isFailback());
@@ -171,7 +182,8 @@ final class VolumeOrders {
         return volume.runningRound().map(Standby.Round::number).orElse(0L);
     }
 
-    /// Returns the orders for a node to keep the volume's standby, or to delete a previous standby.
+    /// Returns the instructions for a node to maintain the volume's standby replica, or to delete a previous
+    /// replica.
     private static Stream<VolumeOrder.Role> standbyRoles(Volume volume, Id<Node> node, View view) {
         return Stream.concat(
                 volume.standby().stream()
@@ -190,6 +202,8 @@ final class VolumeOrders {
                         .map(standby -> new VolumeOrder.DeleteStandby(standby.id())));
     }
 
+    /// Builds the instruction to test-restore a backup: the snapshot, the services to run on the restored data,
+    /// and the check command.
     private static VolumeOrder.Check backupCheckOrder(
             Volume volume, Volume.Run run, Volume.Check check, Orders.SharedInputs common) {
         View view = common.view();
@@ -217,6 +231,8 @@ final class VolumeOrders {
                 Stream.concat(check.gaps().stream(), partners.gaps().stream()).toList());
     }
 
+    /// Builds the instruction for the owning node to back up a volume, with the repository settings and retention
+    /// policy.
     private static VolumeOrder.Backup backupOrder(Volume volume, Volume.Run run, View view) {
         Volume labelled = VolumeSettings.of(volume).repository().isEmpty()
                 ? view.volumeNamed(run.origin()).orElse(volume)
@@ -234,7 +250,7 @@ final class VolumeOrders {
                 run.awaitsBudget());
     }
 
-    /// Returns the order to receive the volume's data, if the node is the target of a move or restore.
+    /// Returns the instruction to receive the volume's data, if the node is the target of a move or restore.
     private static Optional<VolumeOrder.Role> receiverRole(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         return volume.transfer()
                 .filter(transfer ->
@@ -250,8 +266,8 @@ final class VolumeOrders {
                                         .flatMap(backup -> findLoadTrial(volume, backup, node, common)))));
     }
 
-    /// Returns the trial run that loads a restored dump into the volume, if a load command exists. A volume
-    /// without a load command, as with `restore --as`, uses the services of the volume that was backed up.
+    /// Returns the temporary tasks and the command that import a restored dump into the volume; empty if there is
+    /// no load command. Falls back to the services of the backed-up volume, as needed for `restore --as`.
     private static Optional<VolumeOrder.Trial> findLoadTrial(
             Volume volume, Volume.RestoreSource backup, Id<Node> node, Orders.SharedInputs common) {
         return Stream.of(volume.name(), backup.volume())
@@ -264,17 +280,20 @@ final class VolumeOrders {
                 .findFirst();
     }
 
+    /// Returns the command that imports a dump into the volume ([Label#BACKUP_LOAD]); empty if there is none.
     private static String loadCommand(String volume, View view) {
         return VolumeSettings.of(VolumeClaims.labels(volume, view)).stringValue(Label.BACKUP_LOAD);
     }
 
-    /// Returns true if the volume's command for loading a dump may run in this service.
+    /// Returns whether a service's container may run the command that loads a database dump when the volume's
+    /// backup is restored.
     private static boolean mayLoad(Service service, String volume, View view) {
         return !VolumeClaims.lacksCommand(service, volume, Label.BACKUP_LOAD, loadCommand(volume, view));
     }
 
-    /// Returns true if the service may run the load command of each mounted volume in the backup check, because
-    /// all volumes of a check share one trial run.
+    /// Returns true if the service is allowed to import the dumps during a test restore of a backup. The service
+    /// needs that permission for every tested volume that the service mounts, because all volumes of a test share
+    /// the same temporary tasks.
     private static boolean mayLoad(Service service, Volume.Run run, View view) {
         return view.mounts()
                 .namesOf(service.id())
@@ -283,8 +302,9 @@ final class VolumeOrders {
                 .allMatch(volume -> mayLoad(service, volume.name(), view));
     }
 
-    /// Returns a trial task for each service that writes to the volume, or else for each service that reads the
-    /// volume. In both groups jobs are the last choice, because a job would repeat work.
+    /// Returns the temporary tasks that verify a volume's backup by running on the restored data. Each service
+    /// that writes to the volume gets a task or, without writers, each service that reads the volume. In both
+    /// cases jobs are the last choice, because a job would repeat work.
     private static List<Assignment> trialAssignments(
             String volume, Predicate<Service> isAdmitted, Id<Node> node, Orders.SharedInputs common) {
         View view = common.view();
@@ -307,10 +327,13 @@ final class VolumeOrders {
                 .toList();
     }
 
+    /// Returns where a transfer's data comes from: a backup or local copy for a restore, or the owning node for a
+    /// move.
     private static Optional<VolumeOrder.Source> transferSource(Volume volume, Volume.Transfer transfer, View view) {
         return transfer.backup().map(backup -> restoreSource(backup, view)).or(() -> ownerAsSource(volume, view));
     }
 
+    /// Returns the address and transfer port of the node that owns the volume; empty if there is no such node.
     private static Optional<VolumeOrder.FromNode> ownerAsSource(Volume volume, View view) {
         return volume.owner()
                 .flatMap(view.nodes()::find)
@@ -318,6 +341,8 @@ final class VolumeOrders {
                         new VolumeOrder.FromNode(owner.id(), owner.status().addr(), owner.transferPort()));
     }
 
+    /// Returns where a restore reads from: a snapshot in a backup repository, or a local copy if no repository is
+    /// named.
     private static VolumeOrder.Source restoreSource(Volume.RestoreSource backup, View view) {
         return backup.repository().isEmpty()
                 ? new VolumeOrder.FromCopy(backup.volume())
@@ -327,6 +352,7 @@ final class VolumeOrders {
                         backup.snapshot());
     }
 
+    /// Returns the distinct container images of the services that mount the volume.
     private static List<TaskImage> imagesOfMountingServices(Volume volume, View view) {
         return VolumeClaims.users(volume.name(), view).stream()
                 .filter(service -> service.spec().taskTemplate().containerSpec().isPresent())

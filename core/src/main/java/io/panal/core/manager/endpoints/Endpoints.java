@@ -24,17 +24,20 @@ import java.util.TreeSet;
 
 /// Computes the desired network configuration of each node's kernel, and recomputes only the changed parts.
 public final class Endpoints {
+    /// The UDP port for VXLAN traffic, unless the swarm configures another port.
     private static final int DEFAULT_DATA_PATH_PORT = 4789;
 
+    /// Caches the peers, load-balanced services and DNS names of each overlay network.
     private final Map<Id<Network>, Mesh> meshes = new LinkedHashMap<>();
-    /// Caches the source addresses of all nodes. The orders of all nodes share this list, which makes comparisons
-    /// fast.
+    /// Caches the source IP addresses of all nodes. The messages to all nodes share this list, which makes
+    /// comparisons fast.
     private Optional<List<String>> senders = Optional.empty();
 
-    /// Caches the certificates and HTTPS settings. The orders of all nodes share this object, which makes
+    /// Caches the certificates and HTTPS settings. The messages to all nodes share this object, which makes
     /// comparisons fast.
     private Optional<NetworkOrders.Https> https = Optional.empty();
 
+    /// Caches each node's floating IP address configuration; empty until computed.
     private Optional<Map<Id<Node>, List<AddressOrder>>> movingAddressOrders = Optional.empty();
 
     private final Quarantine quarantine;
@@ -49,7 +52,7 @@ public final class Endpoints {
     /// Updates the cached configuration of the networks that a state change affects.
     ///
     /// @param view the cluster state after the change
-    /// @return the nodes whose orders may have changed, possibly with duplicates
+    /// @return the nodes whose configuration may have changed, possibly with duplicates
     public List<Id<Node>> applyChanges(Map<Id<Network>, NetworkChanges> networks, View view) {
         List<Id<Node>> affected = new ArrayList<>();
         networks.forEach((id, changes) -> {
@@ -66,20 +69,22 @@ public final class Endpoints {
         return affected;
     }
 
-    /// Clears all caches, so that the next orders are computed from scratch.
+    /// Clears all caches, so that each node's network configuration is computed from scratch.
     public void invalidateAll() {
         meshes.clear();
         invalidateShared();
     }
 
-    /// Clears the caches that all nodes share. Must be called when a node joins, leaves or changes addresses, or
-    /// when a route or certificate changes.
+    /// Discards the cached network configuration that is common to all nodes, such as HTTPS routes and floating IP
+    /// addresses. Must be called when a node joins, leaves or changes addresses, or when a route or certificate
+    /// changes.
     public void invalidateShared() {
         https = Optional.empty();
         senders = Optional.empty();
         movingAddressOrders = Optional.empty();
     }
 
+    /// Returns the sorted source IP addresses of all nodes, from the cache if possible.
     private List<String> senderAddresses(View view) {
         if (senders.isEmpty()) {
             NavigableSet<String> all = new TreeSet<>();
@@ -89,6 +94,8 @@ public final class Endpoints {
         return senders.get();
     }
 
+    /// Returns the certificates, ACME challenge tokens and settings for every node's HTTPS proxy, from the cache
+    /// if possible.
     private NetworkOrders.Https httpsOrders(View view) {
         if (https.isEmpty()) {
             List<NetworkOrders.ServedCertificate> served = Routes.hosts(view).keySet().stream()
@@ -119,6 +126,7 @@ public final class Endpoints {
         return mesh(network, view).nodes();
     }
 
+    /// Returns the cached peers, services and DNS names of an overlay network, computed on first use.
     private Mesh mesh(Network network, View view) {
         return meshes.computeIfAbsent(network.id(), _ -> new Mesh(network, view, quarantine));
     }
@@ -158,8 +166,8 @@ public final class Endpoints {
                 movingAddressOrders.get().getOrDefault(node.id(), List.of()));
     }
 
-    /// Returns false for an encrypted network that has no keys yet. Such a network is left out of all orders, so
-    /// that no node sends unencrypted packets.
+    /// Returns false for an encrypted network that has no keys yet. No node configures such a network, so no
+    /// packets are sent unencrypted.
     private static boolean hasKeysIfEncrypted(Network network) {
         return !network.isEncrypted() || network.sealing().isPresent();
     }

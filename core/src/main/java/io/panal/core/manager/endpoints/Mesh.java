@@ -48,7 +48,9 @@ import java.util.stream.Stream;
 /// Maintains the configuration of one overlay network that all attached nodes share: peers, load-balanced services
 /// and DNS names. The cost of an update depends on the size of the change, not of the network.
 final class Mesh {
+    /// The length of Docker's abbreviated container ID, which is also a DNS name.
     private static final int SHORT_ID_LENGTH = 12;
+    /// The key of Docker's network driver option that sets the MTU.
     private static final String MTU_OPTION = "com.docker.network.driver.mtu";
     /// The [SharedList] filter that keeps every service.
     private static final Function<BalancedService, Optional<BalancedService>> ALL_SERVICES = Optional::of;
@@ -57,8 +59,8 @@ final class Mesh {
 
     /// An overlay IP address, and the node that hosts the address.
     ///
-    /// @param succession the rank among the tasks of a slot that share the address; the successor has the highest
-    ///     value
+    /// @param succession the value that orders an old task and a replacement task with the same address; the
+    ///     replacement has the higher value
     private record AddressLocation(Id<Node> node, Peer peer, Instant succession) {}
 
     /// Selects a node's peers: the overlay addresses that are hosted on other nodes.
@@ -72,10 +74,15 @@ final class Mesh {
     /// The node and addresses of one participant in the network: a task, a standalone container or a node.
     private record Member(Id<Node> node, List<AddressLocation> places) {}
 
+    /// The version of the overlay network from which this configuration was computed.
     private final Network network;
+    /// The network without encryption keys, as one instance that the messages to all nodes share.
     private final Network networkWithoutKeys;
+    /// The MTU from the network's driver options, in bytes; 0 if not set.
     private final int mtu;
+    /// Isolates a service whose computation throws an exception, so that other services are unaffected.
     private final Quarantine quarantine;
+    /// The location of each task, standalone container and node in the network, by that object's ID.
     private final Map<Id<?>, Member> members = new LinkedHashMap<>();
 
     /// The number of network participants on each node.
@@ -84,13 +91,17 @@ final class Mesh {
     /// The assigned tasks of each service, with a load balancer backend for each task that accepts connections.
     private final Map<Id<Service>, Backends> backends = new LinkedHashMap<>();
 
+    /// The service of each task in the network, for removing the backend of a deleted task.
     private final Map<Id<Task>, Id<Service>> serviceByTask = new LinkedHashMap<>();
+    /// The hosting node of each overlay IP address, sorted by address.
     private PagedList<AddressLocation> locations =
             PagedList.empty(place -> place.peer().ip());
 
-    /// The competing locations of each IP address that several tasks of a slot may share.
+    /// Lists where each overlay IP address is in use. An address can have several locations, because a task and
+    /// the task's replacement may share the address.
     private final Map<String, List<AddressLocation>> claims = new LinkedHashMap<>();
 
+    /// The load balancing and DNS entries of the network's services, sorted by service ID.
     private PagedList<BalancedService> services =
             PagedList.empty(service -> service.id().value());
     /// The DNS names of standalone containers, and of tasks that are not load balancer backends.
@@ -98,13 +109,22 @@ final class Mesh {
     /// The DNS names of tasks that have started but are not ready yet, or are stopping.
     private final NavigableMap<Id<Task>, NamedAddress> unready = new TreeMap<>();
 
+    /// Is true if the DNS names of starting or stopping tasks have changed, so that the DNS records must be
+    /// rebuilt.
     private boolean hasUnreadyChanged;
+    /// Caches each node's configuration of this overlay network until the next change.
     private final Map<Id<Node>, Overlay> overlays = new LinkedHashMap<>();
 
-    /// The load balancer backends of one service, with the count of assigned tasks and the changes not yet merged.
+    /// Tracks the tasks that receive one service's load-balanced connections. Also counts the service's assigned
+    /// tasks, and buffers changes until the backend list is next read.
     private static final class Backends {
+        /// The number of the service's assigned tasks in the network, ready or not.
         int taskCount;
+        /// The pending changes to a service's list of load balancer backends, by task ID. An empty value
+        /// removes the backend.
         final NavigableMap<String, Optional<Backend>> changes = new TreeMap<>();
+        /// The service's tasks that accept load-balanced connections. Changes that are still pending are not
+        /// included.
         private PagedList<Backend> ready = PagedList.empty(Backend::task);
 
         /// Merges the pending changes, and returns the backends that accept connections.
@@ -137,8 +157,8 @@ final class Mesh {
         return network;
     }
 
-    /// Returns the network without encryption keys. All nodes share the same instance, which makes comparing
-    /// orders fast.
+    /// Returns the network without encryption keys. The messages to all nodes share the same instance, which makes
+    /// comparisons fast.
     Network networkWithoutKeys() {
         return networkWithoutKeys;
     }
@@ -149,12 +169,14 @@ final class Mesh {
         return memberCountByNode.navigableKeySet();
     }
 
-    /// Returns the overlay configuration for one node. The instance is cached until the network changes, so that
-    /// the orders of a node in many networks compare quickly.
+    /// Returns the overlay configuration for one node. Returns the same instance until the network changes, which
+    /// makes comparisons fast for a node in many networks.
     Overlay overlay(Node node) {
         return overlays.computeIfAbsent(node.id(), _ -> buildOverlay(node));
     }
 
+    /// Builds one node's configuration of this overlay network: VXLAN ID, subnets, remote peers, services and DNS
+    /// records.
     private Overlay buildOverlay(Node node) {
         Optional<Network.Allocation> allocation = network.allocation();
         Optional<Task.Attachment> ofNode = findAttachment(node.attachments());
@@ -175,10 +197,11 @@ final class Mesh {
                 dnsRecords);
     }
 
-    /// Updates the configuration for the changed nodes, tasks, standalone containers and services.
+    /// Updates the overlay network's peers, load balancing and DNS names after nodes, tasks, standalone containers
+    /// or services have changed.
     ///
     /// @param view the new cluster state, in which the network must still equal [#network]
-    /// @return the nodes whose orders may have changed, possibly with duplicates
+    /// @return the nodes whose desired state may have changed, possibly with duplicates
     @SuppressWarnings("ReferenceEquality") // unchanged pages are the same object
     List<Id<Node>> update(NetworkChanges touched, View view) {
         Map<Id<?>, Optional<Member>> next = new LinkedHashMap<>();
@@ -212,10 +235,10 @@ final class Mesh {
         return affectedNodes;
     }
 
-    /// Adds, replaces or removes network participants. Removals come first, because a participant may get another
-    /// participant's address.
+    /// Updates the tasks and other endpoints that are attached to the overlay network. Applies removals first,
+    /// because a new endpoint may reuse a removed endpoint's address.
     ///
-    /// @return the nodes of the changed participants
+    /// @return the nodes of the changed endpoints
     private List<Id<Node>> replaceMembers(Map<Id<?>, Optional<Member>> next) {
         next.entrySet().removeIf(entry -> entry.getValue().equals(Optional.ofNullable(members.get(entry.getKey()))));
         List<Id<Node>> affectedNodes = new ArrayList<>();
@@ -237,10 +260,13 @@ final class Mesh {
         return affectedNodes;
     }
 
+    /// Returns the entry that routes an overlay IP address to a node.
     private static AddressLocation locationOf(Node node, String address) {
         return new AddressLocation(node.id(), new Peer(address, node.status().addr()), Instant.EPOCH);
     }
 
+    /// Returns the entry that routes a task's overlay IP address to a node. A task with a named local volume may
+    /// share the address with a replacement, so that task's entry also gets a priority.
     private AddressLocation locationOf(Task task, Node node, String address, View view) {
         boolean mayShareAddress = !network.spec().ingress()
                 && view.revisionOf(task).spec().mounts().stream().anyMatch(VolumeUse::isNamedAndLocal);
@@ -252,7 +278,8 @@ final class Mesh {
                 node.id(), peer, task.isDesired() ? Instant.MAX : task.meta().createdAt());
     }
 
-    /// Adds a claim to an IP address, and returns the location that now owns the address.
+    /// Registers a user of an overlay IP address, and returns where the address's traffic must now go. Several
+    /// tasks may hold the same address, but only one gets the traffic.
     private Optional<AddressLocation> claim(AddressLocation place) {
         if (place.peer().task().isEmpty()) {
             return Optional.of(place);
@@ -262,8 +289,8 @@ final class Mesh {
         return chooseOwner(rivals);
     }
 
-    /// Removes a claim to an IP address, and returns the location that now owns the address; empty if no claim
-    /// remains.
+    /// Unregisters one location of an overlay IP address that several endpoints may claim at once. Returns the
+    /// location that now owns the address; empty if none remains.
     private Optional<AddressLocation> withdraw(AddressLocation place) {
         List<AddressLocation> rivals = claims.getOrDefault(place.peer().ip(), new ArrayList<>());
         rivals.remove(place);
@@ -273,8 +300,9 @@ final class Mesh {
         return chooseOwner(rivals);
     }
 
-    /// Chooses which of a slot's tasks owns a shared IP address. The successor's node wins; on that node, a
-    /// predecessor keeps the address until the predecessor has ended.
+    /// Decides which task receives the traffic for an IP address that an old task and its replacement share. If
+    /// the tasks are on different nodes, the replacement gets the address. On the same node, the old task keeps
+    /// the address until that task has ended.
     private static Optional<AddressLocation> chooseOwner(List<AddressLocation> rivals) {
         Comparator<AddressLocation> order = Comparator.comparing(AddressLocation::succession)
                 .thenComparing(place -> place.peer().task());
@@ -285,6 +313,7 @@ final class Mesh {
                         .min(order));
     }
 
+    /// Returns a node's own addresses in this network; empty if the node is not attached.
     private Optional<Member> member(Node node) {
         return findAttachment(node.attachments())
                 .map(attachment -> new Member(
@@ -294,6 +323,8 @@ final class Mesh {
                                 .toList()));
     }
 
+    /// Returns the node and address of a standalone container; empty if the container is in another network or the
+    /// node is gone.
     private Optional<Member> member(Guest guest, View view) {
         if (!guest.network().equals(network.id())) {
             return Optional.empty();
@@ -303,6 +334,7 @@ final class Mesh {
                 .map(node -> new Member(node.id(), List.of(locationOf(node, address(guest.attachment())))));
     }
 
+    /// Returns the DNS records of standalone containers, and of starting or stopping tasks.
     private List<NamedAddress> collectDnsRecords(View view) {
         Stream<NamedAddress> guests = view.guestsIn(network.id()).stream()
                 .filter(guest -> members.containsKey(guest.id()))
@@ -334,6 +366,7 @@ final class Mesh {
         }
     }
 
+    /// Returns true if the network has IPv6 enabled, but the attachment has only an IPv4 address.
     private boolean lacksIpv6(Task.Attachment attachment) {
         return network.spec().enableIpv6() && attachment.addresses().size() == 1;
     }
@@ -439,11 +472,14 @@ final class Mesh {
                         || isAttachedWithDnsRoundRobin(view.services().require(id), view));
     }
 
+    /// Returns true if the service uses this network in endpoint mode `dnsrr`, without a virtual IP.
     private boolean isAttachedWithDnsRoundRobin(Service service, View view) {
         return !Attachments.hasVirtualIps(service.spec())
                 && Attachments.namedBy(service.spec(), view).contains(network.id());
     }
 
+    /// Builds a service's load balancing and DNS entry for this network: virtual IP, ready backends, aliases,
+    /// published ports and routes.
     private BalancedService buildServiceEntry(Service service, List<Route> routes, View view) {
         String vip = service.endpoint().virtualIps().stream()
                 .filter(virtual -> virtual.networkId().equals(network.id()))
@@ -483,8 +519,8 @@ final class Mesh {
                 network.spec().ingress() ? List.of() : SlotNames.of(service, view));
     }
 
-    /// Returns the scope that restricts the DNS names of a deployer's service; empty for an administrator's
-    /// service.
+    /// Returns the stack scope that restricts the DNS names of a non-admin user's service; empty for an
+    /// administrator's service.
     private Optional<NameScope> nameScope(Service service) {
         String stack = service.spec().labels().getOrDefault(Deployment.STACK, "");
         boolean ownsNetwork = stack.equals(network.spec().labels().get(Deployment.STACK));
@@ -509,6 +545,8 @@ final class Mesh {
         return others;
     }
 
+    /// Returns the task's host name with templates such as `{{.Task.Slot}}` expanded; empty if the spec sets no
+    /// host name.
     private static Optional<String> expandHostname(Service service, Task task, View view) {
         Optional<Node> node = task.nodeId().flatMap(at -> view.nodes().find(at));
         return view.revisions()
@@ -521,6 +559,7 @@ final class Mesh {
                                 new TaskTemplate(service, task, at.id(), description).expandHostname(name))));
     }
 
+    /// Returns the attachment that belongs to this network, if any.
     private Optional<Task.Attachment> findAttachment(List<Task.Attachment> all) {
         for (Task.Attachment attachment : all) {
             if (attachment.network().equals(network.id())) {

@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Computes the per-slot host names, such as `db-1`, that belong to a service even while no task has the name.
+/// Computes the stable host names of a service's replicas, such as `db-1`. These names belong to the service even
+/// while a replica has no task.
 final class SlotNames {
-    /// Limits the slots that get a host name, because all nodes of a network receive the names with each change of
-    /// the service. The limit exceeds the size of a quorum-based cluster.
+    /// Limits how many replicas of a service get a stable host name such as `db-1`. The names are costly, because
+    /// each change of the service sends the names to all nodes of a network. The limit is high enough for any
+    /// quorum-based application.
     private static final int SLOTS_MAX = 32;
-    /// The number of slots assumed for a service with zero replicas, whose future replica count is unknown.
+    /// The number of per-replica host names, such as `db-1`, that stay reserved for a service with zero replicas.
+    /// The number is fixed because the future replica count is unknown.
     private static final int SLOTS_OF_STOPPED = 9;
 
     private SlotNames() {}
@@ -43,6 +46,8 @@ final class SlotNames {
                 .toList();
     }
 
+    /// Returns how many replicas get a reserved host name: the capped replica count, [#SLOTS_OF_STOPPED] for zero
+    /// replicas, or 0 for other service modes.
     private static int slotCount(ServiceSpec spec) {
         if (spec.mode() instanceof Mode.Replicated replicated) {
             long count = replicated.replicas().orElse(1L);

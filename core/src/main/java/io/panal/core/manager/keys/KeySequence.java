@@ -10,9 +10,11 @@ import java.util.Base64;
 public final class KeySequence {
     /// The domain separation byte for deriving a key from the state.
     private static final byte OUTPUT_TAG = 1;
-    /// The domain separation byte for deriving the next state.
+    /// The byte that is hashed with the key generator's state to derive the next state. The byte separates this
+    /// hash from the hash that yields a key.
     private static final byte STATE_TAG = 2;
 
+    /// The current secret value of the hash chain, from which the next key is derived.
     private byte[] state;
 
     /// Creates a key generator.
@@ -22,13 +24,14 @@ public final class KeySequence {
         state = digest(seed.getBytes(StandardCharsets.UTF_8), STATE_TAG);
     }
 
-    /// Returns the next key in Base64, and advances the state.
+    /// Generates the next 256-bit key of the hash chain, in Base64.
     String next() {
         byte[] key = digest(state, OUTPUT_TAG);
         state = digest(state, STATE_TAG);
         return Base64.getEncoder().encodeToString(key);
     }
 
+    /// Returns the SHA-256 hash of `content` followed by the domain separation byte `purpose`.
     private static byte[] digest(byte[] content, byte purpose) {
         MessageDigest digest = Hashes.sha256();
         digest.update(content);

@@ -13,8 +13,8 @@ import java.util.Optional;
 public final class NetworkKeys {
     private NetworkKeys() {}
 
-    /// Generates the first keys of each new encrypted network, and rotates keys whose period has ended. Nodes get
-    /// no orders for an encrypted network without keys.
+    /// Generates the first keys of each new encrypted network, and rotates keys whose period has ended. Nodes do
+    /// not configure an encrypted network without keys.
     public static void reconcile(Turn turn, KeySequence secrets) {
         for (Network network : List.copyOf(turn.view().networks().all())) {
             if (!network.isEncrypted()) {

@@ -27,10 +27,15 @@ public final class BudgetWaits {
 
     /// The kind of voluntary operation that would make a task unavailable.
     public enum DisruptionKind {
+        /// Moving a task off a node that is drained or no longer suitable.
         DRAIN,
+        /// Stopping a task to move the task's volume to another node.
         MOVE,
+        /// Pausing a task to back up the task's volume.
         BACKUP,
+        /// Moving a task to spread a service more evenly over the nodes.
         REBALANCE,
+        /// Replacing a task in a rolling update or rollback.
         UPDATE
     }
 
@@ -49,10 +54,11 @@ public final class BudgetWaits {
 
     private BudgetWaits() {}
 
-    /// Returns the operations that the service's budget blocks, for callers without a clock.
+    /// Returns the drains, updates and other operations that are blocked by the service's limit on unavailable
+    /// replicas.
     ///
-    /// Uses the last change of the service or a task as the current time. That time is late enough, because the
-    /// leader acts when a replica's waiting period ends.
+    /// Needs no clock: the time of the last change to the service or a task serves as the current time. That time
+    /// is recent enough, because the leader acts whenever a replica's waiting period ends.
     public static List<Wait> of(Service service, View view) {
         if (service.spec().maxUnavailable().isEmpty()) {
             return List.of();
@@ -66,7 +72,8 @@ public final class BudgetWaits {
         return at(latest, service, view);
     }
 
-    /// Returns the operations that the service's budget blocks at a given time, one entry per operation.
+    /// Returns one entry for each drain, update or other operation that the service's disruption budget (limit of
+    /// unavailable replicas) blocks.
     ///
     /// @param now the current time, on the clock of the state's timestamps
     public static List<Wait> at(Instant now, Service service, View view) {
@@ -96,8 +103,8 @@ public final class BudgetWaits {
         return List.copyOf(waits.values());
     }
 
-    /// Describes the replica for which a volume's move or backup is waiting; empty if no disruption budget blocks
-    /// the operation.
+    /// Explains why a disruption budget blocks a volume's move or backup, by naming the unavailable service
+    /// replica. Returns empty if nothing is blocked.
     public static Optional<String> of(Volume volume, View view) {
         if (!isReadyForCutover(volume) && waitingBackup(volume).isEmpty()) {
             return Optional.empty();
@@ -111,8 +118,8 @@ public final class BudgetWaits {
                 .findFirst();
     }
 
-    /// Returns true if a pending move or backup affects a volume that the task shares with the service's other
-    /// slots.
+    /// Returns whether a volume's pending move or backup would interrupt several replicas at once, because the
+    /// task shares the volume with the service's other replicas.
     private static boolean stopsSeveral(Volume volume, Task task, View view) {
         return (isReadyForCutover(volume) || waitingBackup(volume).isPresent())
                 && VolumeClaims.pinningUses(task, view).stream()
@@ -128,10 +135,13 @@ public final class BudgetWaits {
                         .isPresent();
     }
 
+    /// Returns the volume's backup if the backup must pause tasks, and is waiting for the disruption budget to
+    /// allow that.
     private static Optional<Volume.Run> waitingBackup(Volume volume) {
         return volume.pausingBackup().filter(Volume.Run::awaitsBudget);
     }
 
+    /// Returns the moves and backups of the task's volumes that are blocked until the `awaited` replica recovers.
     private static List<Wait> volumeWaits(Task task, UnavailableMember awaited, View view) {
         List<Wait> waits = new ArrayList<>();
         for (Volume volume : VolumeClaims.of(task, view)) {
@@ -150,6 +160,8 @@ public final class BudgetWaits {
         return waits;
     }
 
+    /// Reports that the disruption budget delays a task's eviction from a drained or unsuitable node, because the
+    /// replica `awaited` is unavailable. Returns empty if the task needs no eviction.
     private static Optional<Wait> drainWait(Task task, UnavailableMember awaited, Placement placement, View view) {
         if (!placement.isMisplaced(task)) {
             return Optional.empty();
@@ -160,6 +172,8 @@ public final class BudgetWaits {
         return Optional.of(new Wait(DisruptionKind.DRAIN, task, subject + node.hostname(), Instant.EPOCH, awaited));
     }
 
+    /// Returns a report that rebalancing cannot move this task until the unavailable replica `awaited` recovers;
+    /// empty if no running rebalance would move the task.
     private static Optional<Wait> rebalanceWait(Task task, UnavailableMember awaited, Service service, View view) {
         return service.rebalanceUnderWay()
                 .filter(rebalance -> VolumeClaims.of(task, view).isEmpty()
@@ -169,6 +183,7 @@ public final class BudgetWaits {
                         new Wait(DisruptionKind.REBALANCE, task, "the rebalance", rebalance.startedAt(), awaited));
     }
 
+    /// Describes a rolling update or rollback as blocked until the `awaited` replica recovers.
     private static Wait updateWait(Task task, UnavailableMember awaited, Service.UpdateStatus status) {
         String subject = status.state() == Service.UpdateState.UPDATING ? "the update" : "the rollback";
         return new Wait(DisruptionKind.UPDATE, task, subject, status.startedAt().orElse(Instant.EPOCH), awaited);

@@ -33,12 +33,14 @@ public final class Dependencies {
     ///
     /// @param missing the unmet condition in words, such as `to be created`
     public record UnmetDependency(String service, String missing) {
+        /// Returns the task's status message, such as "waits for service db to be created".
         String sentence() {
             return "waits for service " + service + " " + missing;
         }
     }
 
-    /// Compares task origins by revision and job iteration, ignoring the slot.
+    /// The comparator for grouping tasks that belong to the same service revision and job run, regardless of the
+    /// replica slot.
     static final Comparator<Task.Origin> BY_RUN =
             Comparator.comparing(Task.Origin::revision).thenComparingLong(Task.Origin::jobIteration);
 
@@ -88,6 +90,8 @@ public final class Dependencies {
         return findUnmet(new Task.Origin(service.id(), 0, service.revision(), Jobs.iteration(service)), view);
     }
 
+    /// Returns the first `depends_on` condition for which a task must wait. Dependencies delay only the first
+    /// start: the result is empty once any task of the same revision and job iteration has been assigned.
     private static Optional<UnmetDependency> findUnmet(Task.Origin origin, View view) {
         Map<String, Dependency> required = view.services()
                 .find(origin.serviceId())
@@ -110,8 +114,9 @@ public final class Dependencies {
                         .findFirst();
     }
 
-    /// Returns true if an autoscaled service has already run this revision. Scaling to zero (sleep) deletes the
-    /// tasks that would prove an earlier run.
+    /// Returns whether an autoscaled service has already run this revision of the task template, even if the
+    /// service was scaled to zero (put to sleep) since. Scaling to zero deletes the tasks that would otherwise
+    /// prove the earlier run.
     private static boolean hasRunBeforeSleep(Task.Origin origin, View view) {
         return view.services().require(origin.serviceId()).spec().scalePolicy().isPresent()
                 && view.revisions()
@@ -120,6 +125,8 @@ public final class Dependencies {
                         .isPresent();
     }
 
+    /// Checks one `depends_on` entry against the service `name`, and returns the unmet condition; empty if there
+    /// is no need to wait.
     private static Optional<UnmetDependency> checkDependency(
             Service dependent, String name, Dependency required, View view) {
         Optional<Service> service = ServiceBindings.find(dependent, name, view);
@@ -138,10 +145,11 @@ public final class Dependencies {
         return service.spec().extensions().dependsOn().values().stream().anyMatch(Dependency::restart);
     }
 
-    /// Returns when the last task of a completed update of a `restart: true` dependency began to run.
+    /// Determines which tasks must restart after a dependency's update (`depends_on` with `restart: true`). Tasks
+    /// that started before the returned time are replaced.
     ///
-    /// The service's tasks that began earlier are replaced. Tasks that waited for the updated dependency began
-    /// later.
+    /// That time is the start of the last task in a dependency's completed update. Tasks that waited for the
+    /// updated dependency started later.
     static Optional<Instant> findRestartCutoff(Service service, View view) {
         return service.spec().extensions().dependsOn().entrySet().stream()
                 .filter(entry -> entry.getValue().restart())
@@ -150,7 +158,10 @@ public final class Dependencies {
                 .max(Comparator.naturalOrder());
     }
 
-    /// Returns the latest start of a task of `other` up to the completion of the update.
+    /// Returns the latest start time among the tasks of a `depends_on` service, up to the end of that service's
+    /// update.
+    ///
+    /// @param completed the time at which the update of `other` completed; later starts are ignored
     private static Optional<Instant> findLastTaskStart(Service other, Optional<Instant> completed, View view) {
         return completed.flatMap(end -> view.tasksOf(other.id()).stream()
                 .flatMap(task -> task.pace().runningSince().stream())
@@ -158,6 +169,7 @@ public final class Dependencies {
                 .max(Comparator.naturalOrder()));
     }
 
+    /// Returns when the service's last update or rollback completed; empty if that update has not completed.
     private static Optional<Instant> updateCompletedAt(Service service) {
         return service.updateStatus()
                 .filter(status ->
@@ -165,7 +177,8 @@ public final class Dependencies {
                 .flatMap(Service.UpdateStatus::completedAt);
     }
 
-    /// Returns the services whose tasks must restart because this service's update has completed in this turn.
+    /// Returns the services that depend on this service with `restart: true`, if this service's update has
+    /// completed in the current reconciliation pass.
     static List<Id<Service>> dependentsToRestart(Service service, Turn turn) {
         if (updateCompletedAt(service).filter(turn.now()::equals).isEmpty()) {
             return List.of();

@@ -30,6 +30,8 @@ record DependencyProgress(
         long completed,
         Optional<String> failure,
         boolean isEndless) {
+    /// Counts the started, running and completed tasks of a service's current spec, for evaluating `depends_on`
+    /// conditions.
     static DependencyProgress of(Service service, View view) {
         OutdatedTasks outdated = new OutdatedTasks(view, service);
         List<Slot> slots = Slot.of(view.tasksOf(service.id()).stream()
@@ -69,18 +71,21 @@ record DependencyProgress(
                                 == RestartPolicy.Condition.ANY);
     }
 
+    /// Returns the number of slots whose newest task is in this state.
     private static long count(List<Slot> slots, TaskState state) {
         return slots.stream()
                 .filter(slot -> slot.newest().status().state() == state)
                 .count();
     }
 
+    /// Returns true if the task's process is running, healthy or not, or has completed successfully.
     private static boolean hasStarted(TaskStatus status) {
         return status.state() == TaskState.RUNNING
                 || status.state() == TaskState.COMPLETE
                 || (status.state() == TaskState.STARTING && status.hasProcess());
     }
 
+    /// Returns true if the task's state is `FAILED` or `REJECTED`.
     private static boolean hasFailed(Task task) {
         return task.status().state() == TaskState.FAILED || task.status().state() == TaskState.REJECTED;
     }
@@ -98,6 +103,7 @@ record DependencyProgress(
         };
     }
 
+    /// Returns a text such as "to start: 1 of 3 tasks", with the last failure; empty if `done` has reached `all`.
     private Optional<String> describeShortfall(String what, long done, long all) {
         if (done >= all) {
             return Optional.empty();

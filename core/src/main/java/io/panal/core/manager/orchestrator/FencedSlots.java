@@ -16,12 +16,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Ensures that at most one task runs in each slot of a fenced service. Attaches a fence (a lease requirement) to
-/// each task, and delays scheduling a slot's next task until the previous task has ended.
+/// Ensures that at most one task runs per replica slot of a service with split-brain protection (a fence).
+/// Requires a lease from the leader for each task, and delays a slot's next task until the previous task has
+/// ended.
 public final class FencedSlots {
     private FencedSlots() {}
 
-    /// Plans adding or removing the fences of assigned tasks after the service's fence label was added or removed.
+    /// Plans switching the split-brain protection (fence) of assigned tasks on or off, after the service's fence
+    /// label was added or removed.
     static Plan reconcile(Service service, List<Task> tasks, Turn turn) {
         View view = turn.view();
         boolean isFenced = service.spec().isFenced() && allManagersSupportLeases(view);
@@ -51,6 +53,8 @@ public final class FencedSlots {
         return view.managers().stream().allMatch(Fences::isSupportedBy);
     }
 
+    /// Creates the record that puts a task under split-brain protection, so that the task runs only with a
+    /// time-limited permission from the leader. The next version of the cluster state serves as the fencing token.
     private static Task.Fence createFence(Service service, boolean isEnforced, Turn turn) {
         return new Task.Fence(service.spec().name(), turn.draft().base().version() + 1, isEnforced);
     }
@@ -58,7 +62,7 @@ public final class FencedSlots {
     /// Adds to `held` the pending tasks that must wait for the slot's previous task to end, and writes the reason
     /// to each task's status.
     ///
-    /// @return the tasks of fenced services that may be scheduled now
+    /// @return the tasks with split-brain protection that may be scheduled now
     public static List<Task> hold(Turn turn, Set<Id<Task>> held) {
         View view = turn.view();
         if (view.servicesFenced().isEmpty() && view.tasksFenced().isEmpty()) {
@@ -88,8 +92,9 @@ public final class FencedSlots {
         return List.copyOf(free.values());
     }
 
-    /// Returns the status message for a task that waits for a lost predecessor. The message is empty while a node
-    /// stops the predecessor gracefully, as in every update, because clients would show the message as an error.
+    /// Returns the status message for a task that cannot start, because the replica's previous task may still run
+    /// on an unreachable node. Returns an empty string while the previous task stops gracefully, as in every
+    /// update, because clients would show a message as an error.
     private static String describeWait(Task predecessor, View view) {
         if (!new Placement(view).isLost(predecessor)) {
             return "";
@@ -104,8 +109,8 @@ public final class FencedSlots {
                 : "waits for %s, which was lost before it confirmed the fence of the previous task".formatted(node);
     }
 
-    /// Attaches a fence to each candidate task that the scheduler has just assigned. A node starts a fenced task
-    /// only with a lease.
+    /// Adds split-brain protection (a fence) to each candidate task that the scheduler has just assigned. A node
+    /// starts such a task only with a lease from the leader.
     public static void fenceAssigned(List<Task> candidates, Turn turn) {
         if (candidates.isEmpty() || !allManagersSupportLeases(turn.view())) {
             return;

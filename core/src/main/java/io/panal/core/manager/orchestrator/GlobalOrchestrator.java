@@ -40,6 +40,8 @@ final class GlobalOrchestrator {
         return plan.build();
     }
 
+    /// Plans stopping the tasks on nodes that no longer match the service's constraints or platforms, as far as
+    /// the disruption budget allows.
     private static void stopTasksOnExcludedNodes(
             Service service, Collection<Slot> slots, Turn turn, Plan.Builder plan) {
         View view = turn.view();
@@ -79,6 +81,7 @@ final class GlobalOrchestrator {
         return !slot.desired().isEmpty() || (endedByItself && !restarts.allowsRestart(slot.newest()));
     }
 
+    /// Returns the nodes that accept tasks, and match the service's constraints and platforms.
     static List<Node> eligibleNodes(Service service, Collection<Node> nodes, View view) {
         Revision revision = view.revisions().require(service.revision());
         List<Constraint> constraints = Constraint.of(revision.spec());

@@ -33,27 +33,32 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Writes a stack's release history to the turn's draft, and keeps the history within the count and size limits.
+/// Writes a stack's history of deployments (releases) to the leader's pending changes, and keeps the history
+/// within the count and size limits.
 public record HistoryWriter(String stack, Turn turn) {
+    /// The maximum number of recorded deployments kept per stack.
     private static final int RELEASES_MAX = 20;
+    /// The maximum serialized size of one stack's release history.
     private static final int HISTORY_BYTES_MAX = 8 << 20;
 
     /// Limits the history data that one request adds, because the data must fit in the same Raft log entry as the
     /// request.
     private static final int REQUEST_BYTES_MAX = 384 << 10;
 
+    /// Limits how many names of rejected services one recorded deployment lists.
     private static final int REJECTED_SERVICES_MAX = 20;
 
-    /// The time after which requests with the same deployment ID start a new release. A client may keep a
-    /// connection, and thus the deployment ID, for days.
+    /// Limits how long requests with the same deployment ID are grouped into one entry (release) of the stack's
+    /// history. The limit is needed because a client may keep a connection, and thus the ID, for days.
     private static final Duration DEPLOYMENT_TIMEOUT = Duration.ofMinutes(10);
 
+    /// Returns the stack's release history, including the uncommitted changes.
     private StackHistory history() {
         return new StackHistory(stack, turn.view());
     }
 
-    /// Records that a deployment has created, updated or removed a service. Starts a new release if this is the
-    /// deployment's first change.
+    /// Records in the stack's history that a deployment has created, updated or removed a service. The
+    /// deployment's first change starts a new history entry.
     public void recordServiceWrite(String service, Deployment deployment, View before) {
         Optional<StackRelease> release = findOpenRelease(deployment);
         if (release.isEmpty()) {
@@ -73,8 +78,8 @@ public record HistoryWriter(String stack, Turn turn) {
         trim();
     }
 
-    /// Records in the deployment's release that the change of a service was rejected. An aborted deployment counts
-    /// as failed, even if the first services run well.
+    /// Records in the stack's history that a deployment's change to a service was rejected. The aborted deployment
+    /// then counts as failed, even if the services deployed so far run well.
     public void recordRejection(String service, Deployment deployment) {
         findOpenRelease(deployment)
                 .ifPresent(release -> put(release.withServices(
@@ -85,8 +90,8 @@ public record HistoryWriter(String stack, Turn turn) {
                                 .toList())));
     }
 
-    /// Returns the release that a running deployment continues; empty if the deployment needs a new release.
-    /// Overlapping deployments all write to the newest release.
+    /// Returns the stack history entry (release) in which a running deployment records further changes; empty if
+    /// the deployment needs a new entry. Concurrent deployments all write to the newest entry.
     private Optional<StackRelease> findOpenRelease(Deployment deployment) {
         List<StackRelease> all = history().releases();
         boolean isKnown = all.stream()
@@ -98,7 +103,7 @@ public record HistoryWriter(String stack, Turn turn) {
         return isKnown ? Optional.of(all.getFirst()) : Optional.empty();
     }
 
-    /// Records the stack's current services as a new release, and closes the verdict of the previous release.
+    /// Records the stack's current services as a new release, and finalizes the outcome of the previous release.
     ///
     /// @param returnsTo the number of the release that a rollback restores; 0 for a normal deployment
     /// @param before the cluster state before the request
@@ -142,6 +147,8 @@ public record HistoryWriter(String stack, Turn turn) {
         return ids;
     }
 
+    /// Returns the history entry from which a rollback can restore a service: the spec, registry credentials, and
+    /// the needed secrets, configs and networks.
     private static Member snapshotService(Service service, View view) {
         ServiceSpec spec = service.spec();
         List<Need> needs = new ArrayList<>();
@@ -186,6 +193,7 @@ public record HistoryWriter(String stack, Turn turn) {
         history().entryRevisions().forEach(carrier -> turn.delete(Kind.REVISION, carrier.id()));
     }
 
+    /// Stores a release in the stack's history, replacing any release with the same number.
     void put(StackRelease release) {
         int _ = put(history().idOf(release.number()), release, HISTORY_BYTES_MAX);
     }
@@ -203,8 +211,9 @@ public record HistoryWriter(String stack, Turn turn) {
         return bytes;
     }
 
-    /// Deletes the oldest history entries that exceed the count and size limits. The last successful release ranks
-    /// right after the newest release, so that a series of failed releases cannot evict that release.
+    /// Deletes the oldest entries of a stack's deployment history until the count and size limits are met. The
+    /// last successful deployment is kept in preference to all but the newest, so that a series of failures cannot
+    /// evict that deployment.
     private void trim() {
         StackHistory history = history();
         List<StackRelease> releases = new ArrayList<>(history.releases());
@@ -241,10 +250,11 @@ public record HistoryWriter(String stack, Turn turn) {
         }
     }
 
-    /// Returns the IDs of the history entries that the releases need, in the order of the releases. Reads each
-    /// shared service entry once.
+    /// Returns the IDs of the stored records that make up the given deployments in a stack's history, in the
+    /// deployments' order. A service record that several deployments share is read once.
     ///
-    /// @param includesPruned whether to include the IDs that removed secrets, configs and networks would have
+    /// @param includesPruned whether to include the IDs under which removed secrets, configs and networks would be
+    ///     kept
     private Set<Id<Revision>> listEntries(List<StackRelease> releases, boolean includesPruned) {
         StackHistory history = history();
         Set<Id<Revision>> entries = new LinkedHashSet<>();

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 final class Jobs {
     private Jobs() {}
 
+    /// Returns true if the service's mode is `replicated-job` or `global-job`.
     static boolean isJob(Service service) {
         return switch (service.spec().mode()) {
             case Mode.Replicated _, Mode.Global _ -> false;
@@ -84,10 +85,11 @@ final class Jobs {
         return plan.build();
     }
 
-    /// Plans the next tasks of an unscheduled replicated job like [#reconcileReplicated], but from the view's
-    /// counters instead of all tasks.
+    /// Plans the next tasks of a replicated job without a cron schedule. Faster than [#reconcileReplicated],
+    /// because this method reads task counters instead of all tasks.
     ///
-    /// Tasks of a previous iteration count too, and so delay new tasks until stopped by [#reconcileReplicated].
+    /// The counters include tasks from the job's previous run. Such tasks delay new tasks until
+    /// [#reconcileReplicated] has stopped the old tasks.
     static Plan reconcileReplicatedByCounts(Service service, Mode.ReplicatedJob job, Turn turn) {
         Plan.Builder plan = turn.newPlan();
         Slots.Count count = turn.view().countOf(service.id());
@@ -105,10 +107,10 @@ final class Jobs {
         return plan.build();
     }
 
-    /// Returns true if a previous iteration should still get new tasks.
+    /// Returns whether an earlier run of a job, which overlaps the current run, should still get new tasks.
     ///
-    /// The iteration ends if any slot was abandoned or predates an update, or if the reaper has begun deleting the
-    /// iteration, which starts at the first slot.
+    /// False if any slot has no task that should run, or has an outdated spec. Also false if slot 0 is missing,
+    /// which means that the [Reaper] is deleting the run.
     private static boolean shouldContinueIteration(NavigableMap<Slot.Key, Slot> slots, Service service) {
         return !slots.isEmpty()
                 && slots.firstKey().number() == 0
@@ -116,6 +118,7 @@ final class Jobs {
                         .noneMatch(slot -> slot.desired().isEmpty() || !hasCurrentRevision(slot, service));
     }
 
+    /// Returns true if the slot's newest task was created from the service's current task template.
     private static boolean hasCurrentRevision(Slot slot, Service service) {
         return slot.newest().origin().revision().equals(service.revision());
     }
@@ -123,6 +126,7 @@ final class Jobs {
     /// One numbered run of a replicated job.
     private record Iteration(Service service, Mode.ReplicatedJob job, long number) {}
 
+    /// Plans tasks for the unfilled slots of one job run, up to the job's concurrency limit.
     private static void createMissingTasks(
             Iteration iteration, NavigableMap<Slot.Key, Slot> slots, Turn turn, Plan.Builder plan) {
         long total = totalCompletions(iteration.job());
@@ -165,8 +169,8 @@ final class Jobs {
         return plan.build();
     }
 
-    /// Returns the slots of the current iteration and of the iterations that may overlap, and plans the stop of
-    /// all other iterations' tasks.
+    /// Plans to stop the tasks of a job's superseded runs (iterations), and returns the task slots of the
+    /// remaining runs by run number. Earlier runs remain only if the schedule allows overlapping runs.
     private static NavigableMap<Long, NavigableMap<Slot.Key, Slot>> retainActiveIterations(
             Service service, Collection<Task> all, Plan.Builder plan) {
         Optional<Overlap> overlap = service.spec().extensions().schedule().map(Schedule::overlapPolicy);
@@ -191,7 +195,8 @@ final class Jobs {
         return slots;
     }
 
-    /// Plans the stop of a previous iteration's live tasks. Ended tasks remain as the history of a scheduled job.
+    /// Plans to stop the tasks that are still active from a job's previous run. Ended tasks remain as the history
+    /// of a scheduled job.
     private static void stopLiveTasks(List<Task> previous, Plan.Builder plan) {
         for (Task task : previous) {
             if (task.isLive() && plan.hasRoom()) {

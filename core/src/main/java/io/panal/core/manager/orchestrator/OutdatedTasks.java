@@ -25,19 +25,24 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Decides whether a task differs from the service's current spec, and therefore must be replaced.
 public final class OutdatedTasks {
+    /// The snapshot of the cluster state from which revisions and nodes are read.
     private final View view;
+    /// The service whose tasks are compared with the current spec.
     private final Service service;
+    /// The service's current task template, which up-to-date tasks must match.
     private final Revision current;
     /// Caches whether each earlier revision equals the current revision apart from placement. Many tasks share a
     /// revision.
     private final Map<Id<Revision>, Boolean> sameSpecs = new TreeMap<>();
 
+    /// The networks to which an up-to-date task must be attached.
     private final List<Id<Network>> networks;
     /// The time of a dependency's last update (`depends_on` with `restart`). Tasks that started earlier are
     /// outdated.
     private final Optional<Instant> restartCutoff;
 
-    /// The tasks that count as outdated because a rebalance moves the tasks.
+    /// The tasks that a rebalance moves to other nodes. These tasks count as outdated, so that the update logic
+    /// replaces each task.
     private final Set<Id<Task>> rebalancedTasks;
 
     /// The current placement constraints, parsed lazily because most checks need no constraints.
@@ -104,6 +109,7 @@ public final class OutdatedTasks {
                 && withoutImage(revision.spec()).equals(withoutImage(current.spec()));
     }
 
+    /// Returns the spec as JSON without the image and the placement, for comparing the other fields.
     private static JsonNode withoutImage(TaskSpec spec) {
         JsonNode tree = Codec.JSON.tree(withoutPlacement(spec));
         if (tree.path("ContainerSpec") instanceof ObjectNode container) {
@@ -112,6 +118,7 @@ public final class OutdatedTasks {
         return tree;
     }
 
+    /// Returns true if the task's network attachments no longer match the networks that the service needs.
     private boolean isOnOtherNetworks(Task task) {
         if (task.status().state() == TaskState.NEW
                 || task.status().isFailedPull()
@@ -130,6 +137,7 @@ public final class OutdatedTasks {
                 || attached.stream().anyMatch(id -> !networks.contains(id) && !Attachments.isIngress(id, view));
     }
 
+    /// Returns a copy of the spec without placement rules, for comparing the other fields.
     private static TaskSpec withoutPlacement(TaskSpec spec) {
         return new TaskSpec(
                 spec.containerSpec(),

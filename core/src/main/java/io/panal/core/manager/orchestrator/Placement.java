@@ -14,9 +14,11 @@ import java.util.TreeMap;
 
 /// Decides whether tasks may stay on their nodes after the nodes have changed.
 ///
-/// Each turn needs a new instance, because parsed constraints are cached.
+/// Each reconciliation pass needs a new instance, because parsed constraints are cached.
 final class Placement {
+    /// The snapshot of the cluster state from which nodes and volumes are read.
     private final View view;
+    /// Caches the parsed placement constraints of each task template revision.
     private final NavigableMap<Id<Revision>, List<Constraint>> constraints = new TreeMap<>();
 
     Placement(View view) {
@@ -44,13 +46,14 @@ final class Placement {
                 || !Constraint.allMatch(constraintsOf(task.origin().revision()), node.get());
     }
 
-    /// Returns true if a pinned volume of the task has left the task's node, or is about to leave.
+    /// Returns true if a volume that must be on the task's node has moved to another node, or is about to move.
     boolean mustFollowVolume(Task task) {
         return task.isAssigned()
                 && VolumeClaims.of(task, view).stream()
                         .anyMatch(volume -> volume.isHeld() || !volume.owner().equals(task.nodeId()));
     }
 
+    /// Returns true if a volume of the task is being moved or restored.
     private boolean hasVolumeInTransfer(Task task) {
         return VolumeClaims.of(task, view).stream()
                 .anyMatch(volume -> volume.transfer().isPresent());
@@ -66,6 +69,8 @@ final class Placement {
                 .isPresent();
     }
 
+    /// Returns the parsed and cached placement constraints of a task template; empty if the revision does not
+    /// exist.
     List<Constraint> constraintsOf(Id<Revision> revision) {
         return constraints.computeIfAbsent(
                 revision,

@@ -19,13 +19,17 @@ import java.util.TreeMap;
 /// Coordinates the `pre_start` commands that run once per service revision, before any task starts. The first task
 /// runs the commands, and the other tasks wait until the first task is running.
 public final class PreStartHooks {
+    /// The status message of a task that waits for another task to run the `pre_start` commands.
     private static final String WAIT_MESSAGE = "waits for the pre_start commands of its service";
 
+    /// The cluster state from which the progress of the `pre_start` commands is determined and cached.
     private final View view;
-    /// Caches the task that runs the commands, per revision and job iteration.
+    /// Caches which task runs the `pre_start` hooks on behalf of all tasks, for each service revision and job
+    /// iteration.
     private final NavigableMap<Task.Origin, Optional<Id<Task>>> firstTasks = new TreeMap<>(Dependencies.BY_RUN);
 
-    /// Caches when the first task began to run, per revision and job iteration.
+    /// Caches the start time of the first running task of each service revision and job iteration. That task runs
+    /// the `pre_start` commands, for which the other tasks wait.
     private final NavigableMap<Task.Origin, Instant> firstStartTimes = new TreeMap<>(Dependencies.BY_RUN);
 
     /// Creates an instance that caches results for one cluster state.
@@ -42,6 +46,7 @@ public final class PreStartHooks {
                 .map(_ -> WAIT_MESSAGE);
     }
 
+    /// Returns true if the revision has once-per-revision `pre_start` commands that are not yet recorded as done.
     private static boolean hasPendingHooks(Revision revision) {
         return !revision.isPrepared()
                 && revision.extensions().stream()
@@ -49,8 +54,8 @@ public final class PreStartHooks {
                         .anyMatch(hook -> !hook.perReplica());
     }
 
-    /// Records in the revision that the `pre_start` commands have run and the [Dependencies] were met, before the
-    /// tasks that prove this are deleted.
+    /// Records that a service revision's start conditions are fulfilled: the `pre_start` commands have run, and
+    /// the [Dependencies] were met. The record is needed because the tasks that prove this are eventually deleted.
     static void markRevisionPrepared(Service service, View view, Plan.Builder plan) {
         Revision revision = view.revisions().require(service.revision());
         boolean hasWaited = !revision.isPrepared()
@@ -64,8 +69,8 @@ public final class PreStartHooks {
         }
     }
 
-    /// Returns the only task that may start, in order to run the `pre_start` commands; empty if all tasks may
-    /// start.
+    /// Chooses the task that runs a service's `pre_start` commands while the other tasks wait. Returns empty if
+    /// all tasks may start.
     private Optional<Id<Task>> chooseFirstTask(Task.Origin run) {
         if (!hasPendingHooks(view.revisions().require(run.revision()))) {
             return Optional.empty();
@@ -85,8 +90,8 @@ public final class PreStartHooks {
                         .map(Task::id);
     }
 
-    /// Returns the hooks and host options to send to a task's node, without the once-per-revision commands that
-    /// another task has already run.
+    /// Returns the lifecycle hooks and host options to send to a task's node. Some `pre_start` commands run only
+    /// once per service revision, and are omitted if another task has already run them.
     public Optional<TaskExtensions> extensionsFor(Task task) {
         return view.revisionOf(task).extensions().map(extensions -> {
             boolean isAny = extensions.hooks().preStart().stream().anyMatch(hook -> !hook.perReplica());
@@ -96,7 +101,8 @@ public final class PreStartHooks {
         });
     }
 
-    /// Returns true if no task of the same revision and job iteration began to run before this task.
+    /// Returns whether a task is the first of its service revision and job run, and so is responsible for the
+    /// one-time `pre_start` commands. The order is the time at which tasks began to run.
     private boolean isFirst(Task task) {
         Instant earliest = firstStartTimes.computeIfAbsent(
                 task.origin(),
@@ -108,6 +114,7 @@ public final class PreStartHooks {
         return !earliest.isBefore(task.pace().runningSince().orElse(Instant.MAX));
     }
 
+    /// Returns the hooks without the `pre_start` commands that run only once per service revision.
     private static Hooks keepPerReplicaPreStart(Hooks hooks) {
         return hooks.withPreStart(
                 hooks.preStart().stream().filter(Hook::perReplica).toList());

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 
 /// Deletes old objects: tasks beyond a slot's history limit, removed tasks that have ended, and unused revisions.
 final class Reaper {
+    /// The number of tasks kept per slot, unless `--task-history-limit` is set.
     private static final long DEFAULT_TASK_HISTORY_LIMIT = 5;
 
     private Reaper() {}
@@ -72,8 +73,8 @@ final class Reaper {
                 .or(() -> service.rebalanceUnderWay().map(Rebalance::startedAt));
     }
 
-    /// Returns the finished iterations of a scheduled job that exceed the task history limit, which also limits
-    /// the number of iterations.
+    /// Returns the numbers of a cron job's finished runs that are old enough to delete. The task history limit
+    /// determines how many of the newest runs are kept.
     private static NavigableSet<Long> findExpiredIterations(Id<Service> service, long historyLimit, View view) {
         if (view.services()
                 .find(service)
@@ -97,6 +98,8 @@ final class Reaper {
         return iterations;
     }
 
+    /// Plans deleting a slot's oldest ended tasks beyond the history limit. Keeps the tasks from which a running
+    /// update measures progress.
     private static void pruneSlotHistory(
             Slot slot, long historyLimit, Optional<Instant> updateStart, Plan.Builder plan, View view) {
         if (slot.tasks().size() == 1 && slot.desired().size() == 1) {

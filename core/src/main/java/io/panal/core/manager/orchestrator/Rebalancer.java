@@ -38,20 +38,28 @@ import java.util.stream.Stream;
 
 /// Moves a service's tasks to other nodes as planned in a [Rebalance], following the service's update config.
 ///
-/// The rebalancer keeps no state between turns, and never changes the spec. If moved tasks fail, the failure
-/// actions `pause` and `rollback` both end the rebalance, and the remaining tasks stay in place.
+/// The rebalancer keeps no state between reconciliation passes, and never changes the spec. If moved tasks fail,
+/// the failure actions `pause` and `rollback` both end the rebalance, and the remaining tasks stay in place.
 public final class Rebalancer {
     /// The delay before an automatic rebalance retries a target node after a failed move, unless the node has
     /// changed.
     private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
 
+    /// The service whose tasks are being moved.
     private final Service service;
+    /// The stored record of the running rebalance, with the planned moves and the start time.
     private final Rebalance rebalance;
+    /// The snapshot of the cluster state at the start of this step.
     private final View view;
+    /// The current reconciliation pass, which supplies the time and new IDs.
     private final Turn turn;
+    /// Collects the cluster state changes that this pass of the rebalance plans.
     private final Plan.Builder plan;
+    /// Replaces the moved tasks by the rules of a rolling update.
     private final Updater updater;
+    /// The planned task moves, by slot number.
     private final Map<Integer, Rebalance.Move> moves = new TreeMap<>();
+    /// The original tasks that the rebalance replaces with tasks on other nodes.
     private final NavigableSet<Id<Task>> tasksToMove = new TreeSet<>();
 
     /// The preview of a rebalance: the task moves that would happen.
@@ -107,10 +115,10 @@ public final class Rebalancer {
                 .map(slot -> slot.desired().getFirst());
     }
 
-    /// Returns true if pinned volumes prevent moving the task.
+    /// Returns true if node-local volumes prevent moving the task to another node.
     ///
-    /// A replica of a service with a disruption budget can move together with the volumes, if no other task needs
-    /// the volumes and no files stay behind.
+    /// Volumes do not prevent the move if they can move with the task. For that, the service must have a
+    /// disruption budget, no other task may need the volumes, and no files may stay behind.
     private static boolean isPinned(Task task, View view) {
         List<Volume> volumes = VolumeClaims.of(task, view);
         if (volumes.isEmpty()
@@ -127,8 +135,9 @@ public final class Rebalancer {
                 || Transfers.checkWritableBindMounts(group, volumes.getFirst()).isPresent();
     }
 
-    /// Starts an automatic rebalance of a service with a disruption budget, when all replicas are healthy and some
-    /// needlessly share a node. Only volumes that may move at a drain are moved automatically.
+    /// Automatically moves apart replicas that needlessly share a node. Applies only to a service with a
+    /// disruption budget, and only while all replicas are healthy. Moves only volumes that a node drain may move
+    /// too.
     static Plan spreadMembers(Service service, Turn turn) {
         View view = turn.view();
         if (service.spec().maxUnavailable().isEmpty()
@@ -168,12 +177,14 @@ public final class Rebalancer {
                 && volumes.stream().allMatch(volume -> VolumeSettings.of(volume).movesAtDrain());
     }
 
+    /// Returns true if a volume of the task is being moved or restored.
     private static boolean hasVolumeInTransfer(Task task, View view) {
         return VolumeClaims.of(task, view).stream()
                 .anyMatch(volume -> volume.transfer().isPresent());
     }
 
-    /// Returns true if a recent rebalance has tried the same, unchanged target node, or has caused a task failure.
+    /// Returns whether an automatic rebalance must wait before moving a task to the target node. The wait applies
+    /// if a recent rebalance caused a task failure, or already tried this node and the node has not changed since.
     private static boolean isInRetryDelay(Id<Node> target, Service service, Turn turn) {
         Meta changed = turn.view().nodes().require(target).meta();
         return service.rebalance()
@@ -187,8 +198,11 @@ public final class Rebalancer {
                 .isPresent();
     }
 
-    /// Returns true if a task has failed since the start of an aborted rebalance. The retry delay then applies to
-    /// all nodes, changed or not; otherwise two nodes on which replicas fail would alternate without a pause.
+    /// Returns whether the last rebalance appears to have made a task fail: the rebalance was aborted, and a task
+    /// created since the rebalance began has failed.
+    ///
+    /// The next rebalance is then delayed for all target nodes. Otherwise a failing replica would move back and
+    /// forth between two nodes without a pause.
     private static boolean causedTaskFailure(Rebalance last, Service service, View view) {
         return !last.message().isEmpty()
                 && view.failuresOf(service.revision()).stream().anyMatch(last::isCreatedSinceStart);
@@ -286,6 +300,8 @@ public final class Rebalancer {
         }
     }
 
+    /// Starts moving one replica: replaces the task directly, or transfers the task's volumes so that the task
+    /// follows.
     private void move(Slot slot, ServiceSpec.Order order) {
         List<Volume> volumes = VolumeClaims.of(slot.desired().getFirst(), view);
         if (volumes.isEmpty()) {
@@ -315,17 +331,20 @@ public final class Rebalancer {
         }
     }
 
+    /// Returns true if the list is not empty, and every volume can start moving to another node now.
     private boolean canTransfer(List<Volume> volumes) {
         return !volumes.isEmpty()
                 && volumes.stream()
                         .allMatch(volume -> Transfers.obstacle(volume, view).isEmpty());
     }
 
+    /// Plans one joint move of the volumes to the target node.
     private void transfer(List<Volume> volumes, Id<Node> target) {
         var transfer = Volume.Transfer.start(turn.newId().value(), target, Optional.empty());
         volumes.forEach(volume -> plan.put(volume.withTransfer(transfer)));
     }
 
+    /// Returns an error message for each of the slot's volumes that has failed to move during this rebalance.
     private Stream<String> volumeMoveErrors(Slot slot) {
         return VolumeClaims.of(slot.newest(), view).stream()
                 .flatMap(volume -> volume
@@ -345,6 +364,7 @@ public final class Rebalancer {
                 && fitsOn(move.to());
     }
 
+    /// Returns true if the scheduler could place another task of the service on the node.
     private boolean fitsOn(Id<Node> node) {
         return Scheduler.fitsOn(
                 view.nodes().find(node).stream().toList(), view.revisions().require(service.revision()), view);
@@ -361,7 +381,8 @@ public final class Rebalancer {
         }
     }
 
-    /// Stops the slot's old task if the new task is ready, and otherwise stops the new task.
+    /// Stops the surplus task of a replica that has two tasks during a move between nodes: the old task if the new
+    /// task is ready, and otherwise the new task.
     private void stopSpareTask(Slot slot) {
         Task fresh = slot.desired().getLast();
         Task spare = fresh.status().isReady() ? slot.desired().getFirst() : fresh;

@@ -29,41 +29,49 @@ import java.util.stream.Collectors;
 /// Determines whether each release (recorded deployment) of a stack has succeeded or failed. Reads only the
 /// releases whose verdict is not final.
 public final class ReleaseVerdicts {
+    /// The minimum interval between evaluations of unfinished stack deployments.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    /// The number of evaluated tasks that lengthens the time to the next poll by one interval.
+    /// Slows polling for large stacks: each time this many tasks are evaluated, the next poll is delayed by
+    /// another [#POLL_INTERVAL].
     private static final int TASKS_PER_INTERVAL = 5_000;
+    /// The time after which a stack deployment counts as failed if a task has still not started.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
-    /// The time within which a failed release can still succeed. The tasks may, for example, have crashed only
-    /// until the database was running.
+    /// The time within which a stack deployment that counts as failed can still become successful. The tasks may,
+    /// for example, have crashed only until the database was running.
     private static final Duration RECOVERY_TIMEOUT = Duration.ofHours(1);
 
+    /// The number of consecutive crashes of a replica at which a stack deployment counts as failed.
     private static final int CRASH_LOOP_THRESHOLD = 3;
+    /// The final outcome of a slot, service or stack that was deployed successfully.
     private static final Outcome SUCCESS = new Outcome(Verdict.SUCCEEDED, "", "", false);
 
+    /// The time at which unfinished stack deployments are next evaluated; [Instant#MAX] disables polling.
     private Instant nextPollAt = Instant.EPOCH;
-    /// The queue of releases of deployers' stacks that are due for evaluation within the deployers' CPU budget.
+    /// Queues the evaluation of non-admin users' stack deployments, which runs within these users' share of the
+    /// leader's CPU time.
     private final DeferredWork<Id<Revision>> deferred = new DeferredWork<>();
 
-    /// Creates an instance that never polls, and evaluates a release only when an update of one of the services
-    /// ends.
+    /// Creates an instance that determines a stack deployment's outcome only when a service's update ends, and not
+    /// periodically.
     public static ReleaseVerdicts withoutPolling() {
         var verdicts = new ReleaseVerdicts();
         verdicts.nextPollAt = Instant.MAX;
         return verdicts;
     }
 
-    /// Returns when releases must next be evaluated; empty if all verdicts are final.
+    /// Returns when the leader must next check whether stack deployments have succeeded or failed; empty if all
+    /// outcomes are final.
     public Optional<Instant> wakeAt(View view) {
         return view.openReleases().isEmpty()
                 ? Optional.empty()
                 : Optional.of(nextPollAt.isBefore(deferred.wakeAt()) ? nextPollAt : deferred.wakeAt());
     }
 
-    /// Updates the verdicts of the open releases that are due for a poll, or in which a service's update has just
-    /// ended.
+    /// Updates the success or failure of unfinished stack deployments, when a poll is due or a service's update
+    /// has just ended.
     ///
-    /// @param examined the services reconciled in this turn; evaluated at once, because the next turn may
+    /// @param examined the services reconciled in this pass; evaluated at once, because the next pass may
     ///     overwrite the reason for a rollback
     public void reconcile(Turn turn, List<Id<Service>> examined) {
         View view = turn.view();
@@ -106,8 +114,8 @@ public final class ReleaseVerdicts {
         }
     }
 
-    /// Stores a release's changed verdict, or erases the history of a stack that has no services after the start
-    /// timeout.
+    /// Determines whether a stack's deployment has succeeded or failed, and stores a changed result in the
+    /// deployment history. Erases that history instead if the stack has no services after the start timeout.
     private static void updateVerdict(StackRelease release, View view, Turn turn) {
         var writer = new HistoryWriter(release.origin().stack(), turn);
         if (view.servicesOfStack(writer.stack()).isEmpty()
@@ -124,7 +132,8 @@ public final class ReleaseVerdicts {
         }
     }
 
-    /// Returns a release's current verdict, which is the worst verdict among the release's services.
+    /// Determines whether a stack deployment has succeeded, has failed or is pending. The worst outcome among the
+    /// services decides.
     static Outcome evaluate(StackRelease release, View view, Turn turn) {
         Optional<Turn.Suspect> suspect = turn.suspect();
         var history = new StackHistory(release.origin().stack(), view);
@@ -140,17 +149,17 @@ public final class ReleaseVerdicts {
         return all.stream().min(Comparator.comparing(Outcome::verdict)).orElse(Outcome.PENDING);
     }
 
-    /// Returns the final verdict for a release whose service was changed or removed afterwards. A failed release
-    /// stays failed, because a manual fix does not make the release good.
+    /// Returns the final outcome of a stack deployment whose service was later changed or removed. The outcome is
+    /// "superseded", except that a failed deployment stays failed despite a manual fix.
     private static Outcome supersededVerdict(StackRelease release, String service) {
         return release.judgement().verdict() == Verdict.FAILED
                 ? release.judgement().asFinal()
                 : new Outcome(Verdict.SUPERSEDED, service, "somebody has changed it meanwhile", false);
     }
 
-    /// Returns the verdict for one service of a release.
+    /// Determines whether a stack deployment has succeeded or failed for one service.
     ///
-    /// @return empty if the service's task template no longer matches the release
+    /// @return empty if the service's task template has changed since that deployment
     private static Optional<Outcome> evaluateService(
             Service service, Optional<Member> member, StackRelease release, View view, Turn turn) {
         String name = service.spec().name();
@@ -176,6 +185,7 @@ public final class ReleaseVerdicts {
                         : evaluateTasks(service, view, turn));
     }
 
+    /// Derives from a service's up-to-date tasks whether the deployment has succeeded, has failed or is pending.
     private static Outcome evaluateTasks(Service service, View view, Turn turn) {
         if (service.spec().extensions().schedule().isPresent()) {
             return SUCCESS;
@@ -204,6 +214,8 @@ public final class ReleaseVerdicts {
                 .orElse(isStuck ? failure(service.spec().name(), "it has no task") : Outcome.PENDING);
     }
 
+    /// Returns the deployment outcome for one replica: success if stable or completed, failure if crashing or not
+    /// started in time, and otherwise pending.
     private static Outcome evaluateSlot(Service service, Slot slot, Turn turn) {
         Task task = slot.newest();
         TaskState state = task.status().state();
@@ -243,6 +255,7 @@ public final class ReleaseVerdicts {
                 : Outcome.PENDING;
     }
 
+    /// Returns why an update paused or rolled back: the failed task's error, or else the update's status message.
     private static String updateFailureReason(Service service, View view) {
         return failureOfUpdate(service, view)
                 .orElse(service.updateStatus().orElseThrow().message());
@@ -262,14 +275,18 @@ public final class ReleaseVerdicts {
                 .map(task -> "a new task has failed" + errorSuffix(task));
     }
 
+    /// Returns ": " plus the task's error, for appending to a message; empty without an error.
     private static String errorSuffix(Task task) {
         return task.status().err().isEmpty() ? "" : ": " + task.status().err();
     }
 
+    /// Returns a failed deployment outcome that blames this service. The outcome is not final, because the service
+    /// may recover.
     private static Outcome failure(String service, String cause) {
         return new Outcome(Verdict.FAILED, service, cause, true);
     }
 
+    /// Returns true if at least `time` has passed since `stamp`, corrected for clock jumps.
     private static boolean hasElapsed(Instant stamp, Duration time, Turn turn) {
         return !turn.adjustForClockJumps(stamp).plus(time).isAfter(turn.now());
     }

@@ -23,14 +23,15 @@ final class ReplicatedOrchestrator {
     /// @param indexOnNode the slot's position among the service's slots on the same node, from 1
     private record RankedSlot(Slot slot, boolean idle, int indexOnNode) {}
 
-    /// Sorts the slots to keep in a scale-down first. Slots that are not running are removed first, then slots on
-    /// nodes with many tasks of the service.
+    /// Orders replica slots for a scale-down, which removes slots from the end of the list. Slots that are not
+    /// running are removed first, then slots on nodes with many tasks of the service.
     private static final Comparator<RankedSlot> KEEP_ORDER = Comparator.comparing(RankedSlot::idle)
             .thenComparingInt(RankedSlot::indexOnNode)
             .thenComparing(ranked -> ranked.slot().key());
 
     private ReplicatedOrchestrator() {}
 
+    /// Plans creating or removing tasks until the service has `replicas` slots.
     static Plan reconcile(Service service, long replicas, Turn turn) {
         Plan.Builder plan = turn.newPlan();
         UsedNumbers taken = turn.view().countOf(service.id()).taken();
@@ -58,6 +59,8 @@ final class ReplicatedOrchestrator {
         }
     }
 
+    /// Returns the surplus slots of a scale-down to `replicas`. Prefers slots that are not running, then slots on
+    /// nodes with many replicas.
     private static List<Slot> chooseSlotsToRemove(Collection<Slot> slots, long replicas) {
         NavigableMap<String, Integer> copies = new TreeMap<>();
         List<RankedSlot> ranked = new ArrayList<>();

@@ -28,22 +28,28 @@ import java.util.Optional;
 ///
 /// Restart attempts are counted from the tasks in the slot, so that a new leader continues the count.
 final class Restarts {
+    /// The delay before a restart, unless the restart policy sets a delay.
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
 
     /// The initial restart delay of a crash loop. The delay doubles up to [#LONGEST_BACKOFF], as for Docker's
     /// containers.
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
 
+    /// Caps the exponential restart delay of a crash loop.
     private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(1);
-    /// Caps the restart backoff of a quorum-based service's member at 6.4 seconds. The member may fail only
-    /// because peers are down, and returning peers need the member.
+    /// Limits the restart backoff of a quorum-based service such as etcd to 6.4 seconds, by capping the crash
+    /// count. The delay must stay short: a replica may fail only because peers are down, and returning peers need
+    /// that replica.
     private static final int MEMBER_CRASHES_MAX = 7;
-    /// Limits the tasks scanned to align the restarts of a quorum-based service. The limit exceeds a quorum with
-    /// task history, yet is cheap enough for each failure.
+    /// Bounds the cost of synchronizing the restart times of a quorum-based service such as etcd, by limiting the
+    /// tasks scanned at each failure. The limit is large enough for all members and past tasks.
     private static final int MEMBER_TASKS_MAX = 256;
 
+    /// The snapshot of the cluster state on which restart decisions are based.
     private final View view;
+    /// The current reconciliation pass, which supplies the time and records decisions.
     private final Turn turn;
+    /// Decides whether a task may stay on the assigned node.
     private final Placement placement;
 
     Restarts(View view, Turn turn) {
@@ -74,8 +80,9 @@ final class Restarts {
         }
     }
 
-    /// Returns true if a task is misplaced and the disruption budget allows stopping the task now. A task that
-    /// follows a volume always stops, because the volume move has already consulted the budget.
+    /// Returns whether to evict a task now from a node on which the task may no longer run. The eviction waits
+    /// while too many replicas are unavailable. A task whose volume moves away never waits, because the move has
+    /// already checked that limit.
     private boolean mustLeave(Task task, DisruptionBudget budget, Plan.Builder plan) {
         if (!placement.isMisplaced(task)) {
             return false;
@@ -88,9 +95,11 @@ final class Restarts {
         return mayGo;
     }
 
-    /// Returns true if another replica is about to leave the task's node together with a volume. That replica has
-    /// priority: a moved replica frees the disruption budget again, whereas a replica that waits for the node does
-    /// not.
+    /// Returns true if another replica of the service is about to move off the task's node, together with a
+    /// volume.
+    ///
+    /// The moving replica gets priority for the disruption budget, because that replica becomes available again
+    /// after the move. A replica that stops and waits for the node would keep using up the budget.
     private boolean isSiblingMoving(Task task) {
         return view.mounts()
                 .namesOf(task.serviceId())
@@ -133,6 +142,8 @@ final class Restarts {
                 && remaining.stream().noneMatch(task -> task.origin().revision().equals(current));
     }
 
+    /// Plans a replacement for an ended or evicted task, with the restart delay and backoff. Does nothing if the
+    /// restart policy forbids a restart.
     private void replace(Service service, Slot slot, Task lost, Plan.Builder plan) {
         boolean isGlobalSlotUnusable = slot.key().isGlobal() && placement.isMisplaced(lost);
         // A task that stops for its volume has not ended by itself, so the restart policy does not apply.
@@ -159,6 +170,7 @@ final class Restarts {
         turn.decide(explainReplacement(service, lost));
     }
 
+    /// Returns the record that explains to users why the leader replaces a task, with the task's error or node.
     private Decision explainReplacement(Service service, Task lost) {
         Optional<Node> node = lost.nodeId().flatMap(view.nodes()::find);
         ReplacementReason reason = findReason(lost, node);
@@ -168,6 +180,7 @@ final class Restarts {
                         service, 1, reason, node.map(Node::hostname).orElse(""), "");
     }
 
+    /// Classifies why a task is replaced, such as a failure, a down node or a drain.
     private ReplacementReason findReason(Task lost, Optional<Node> node) {
         if (hasExitedByItself(lost)) {
             return switch (lost.status().state()) {
@@ -200,8 +213,8 @@ final class Restarts {
                                 && container.healthcheck().isPresent());
     }
 
-    /// Returns the start time of the service's next waiting task, or `latest` if that is earlier. Members that
-    /// fail without each other could otherwise alternate forever.
+    /// Returns a restart time that coincides with the service's next waiting task, but is not after `latest`.
+    /// Cluster members that fail when alone could otherwise restart alternately forever.
     private Instant alignStartWithPeers(Service service, Instant latest) {
         return view.tasksOf(service.id()).stream()
                 .limit(MEMBER_TASKS_MAX)
@@ -256,8 +269,9 @@ final class Restarts {
                 && task.status().state() != TaskState.SHUTDOWN;
     }
 
-    /// Returns true if a task has failed on an unwritable disk, and the task's volume has a standby. Such a
-    /// failure neither uses up a restart attempt nor lengthens the backoff, because the service is not at fault.
+    /// Returns true if a task has failed on an unwritable disk, and the task's volume has a standby replica on
+    /// another node. Such a failure neither uses up a restart attempt nor lengthens the backoff, because the
+    /// service is not at fault.
     private boolean awaitsStandby(Task lost) {
         boolean hasFaultyDataRoot = lost.nodeId()
                 .flatMap(view.nodes()::find)
@@ -268,6 +282,7 @@ final class Restarts {
                         && (hasFaultyDataRoot || volume.condition().diskFault().isPresent()));
     }
 
+    /// Returns the restart policy of the spec from which the task was created.
     private RestartPolicy policyOf(Task task) {
         return view.revisionOf(task).spec().restart();
     }
@@ -339,8 +354,8 @@ final class Restarts {
                                 last.isGood() && last.at().isAfter(task.meta().createdAt()));
     }
 
-    /// Returns how long to wait for the slot's stopping tasks to end; empty if no task is stopping. Two running
-    /// tasks could write to the same volume.
+    /// Returns how long a replacement task must wait for the replica's previous tasks to stop; empty if no task is
+    /// stopping. The wait prevents two tasks from writing to the same volume.
     private Optional<Duration> predecessorStopGrace(Slot slot, Task successor) {
         return slot.tasks().stream()
                 .filter(task -> !task.id().equals(successor.id())

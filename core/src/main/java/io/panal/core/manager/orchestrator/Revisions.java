@@ -24,6 +24,7 @@ public final class Revisions {
     ///
     /// @param managerDigest the image's digest, as in [Revision]
     public record ImageAccess(String registryAuth, String managerDigest) {
+        /// Keeps the service's stored registry credentials and image digest.
         static final ImageAccess UNCHANGED = new ImageAccess("", "");
     }
 
@@ -61,6 +62,7 @@ public final class Revisions {
         return new Choice(chosen.id(), matching.equals(Optional.of(chosen)) ? Optional.empty() : Optional.of(chosen));
     }
 
+    /// Returns the request's value, or the stored value if the request's value is empty.
     private static String sentOrStored(String sent, Optional<String> stored) {
         return sent.isEmpty() ? stored.orElse("") : sent;
     }

@@ -9,29 +9,31 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Caches the state of each slot during one rolling update, so that a step of the [Updater] need not read all
-/// slots again.
+/// Caches the state of each slot during one rolling update, so that the [Updater] need not read all slots on every
+/// run.
 ///
-/// The cache never changes a decision. Each slot is either in the cache, or taken out by the current step, which
-/// adds the slot again afterwards.
+/// The cache is only an optimization, and never changes a decision. The updater removes a slot from the cache
+/// while examining the slot, and adds the slot again afterwards.
 final class Rollout {
     /// The outdated slots that the update has not started yet.
     private final NavigableSet<Slot.Key> pending = new TreeSet<>();
 
-    /// The slots that every step must examine, even if no task has changed.
+    /// The slots that every step of the rolling update must examine, even if no task has changed.
     private final NavigableSet<Slot.Key> watched = new TreeSet<>();
 
-    /// The start time of the new task, for each slot whose new task has started and whose update delay has
-    /// elapsed.
+    /// The replica slots that the rolling update has finished, each with the new task's start time. A slot is
+    /// finished once the new task has started and the update delay has elapsed.
     private final NavigableMap<Slot.Key, Instant> updated = new TreeMap<>();
 
     /// The updated slots that had no running task before the update.
     private final NavigableSet<Slot.Key> previouslyDown = new TreeSet<>();
 
-    /// The number of updated slots for each start time.
+    /// An index for quickly finding the latest task start of the rolling update. Maps each start time to the
+    /// number of updated replicas that started then.
     private final NavigableMap<Instant, Integer> slotCountByStart = new TreeMap<>();
 
-    /// Removes a slot from the cache, because the slot's tasks or node have changed.
+    /// Invalidates the cached rolling update progress of one replica slot, after the slot's tasks or node have
+    /// changed.
     void remove(Slot.Key slot) {
         pending.remove(slot);
         watched.remove(slot);
@@ -41,7 +43,8 @@ final class Rollout {
         previouslyDown.remove(slot);
     }
 
-    /// Removes and returns all watched slots, and up to `pendingMax` slots that the update has not started yet.
+    /// Dequeues the replica slots that the next step of a rolling update must examine. Returns all slots that are
+    /// being watched, and up to `pendingMax` slots whose update has not begun.
     List<Slot.Key> takeNext(long pendingMax) {
         List<Slot.Key> next = new ArrayList<>(watched);
         watched.clear();
@@ -51,10 +54,12 @@ final class Rollout {
         return next;
     }
 
+    /// Records an outdated slot that the rolling update has not started yet.
     void addPending(Slot.Key slot) {
         pending.add(slot);
     }
 
+    /// Records a slot that the next update step must examine, even if no task changes.
     void addWatched(Slot.Key slot) {
         watched.add(slot);
     }
@@ -71,7 +76,8 @@ final class Rollout {
         slotCountByStart.merge(since, 1, Integer::sum);
     }
 
-    /// Returns the number of cached slots that are pending or updated, excluding watched slots.
+    /// Returns the number of slots whose state in the rolling update is cached, as either waiting or finished.
+    /// Excludes the slots that the updater rereads at every step.
     int size() {
         return pending.size() + updated.size();
     }
@@ -81,7 +87,8 @@ final class Rollout {
         return previouslyDown.size();
     }
 
-    /// Returns the latest start of a new task among the updated slots; the epoch if there is none.
+    /// Returns when the rolling update most recently started a new task; `Instant.EPOCH` if no task has started
+    /// yet.
     Instant lastUpdatedAt() {
         return slotCountByStart.isEmpty() ? Instant.EPOCH : slotCountByStart.lastKey();
     }

@@ -8,19 +8,22 @@ import java.util.TreeMap;
 
 /// Holds the leader's [Rollout] cache for each service with a rolling update in progress.
 public final class Rollouts {
+    /// The cached slot states of each service's running rolling update.
     private final NavigableMap<Id<Service>, Rollout> byService = new TreeMap<>();
 
-    /// Drops all caches, so that the next reconciliation of each service reads all slots.
+    /// Discards the cached progress of all rolling updates. The next reconciliation of each service then reads all
+    /// slots again.
     public void clear() {
         byService.clear();
     }
 
-    /// Removes and returns a service's cache. The caller must either update the cache and call [#put], or discard
-    /// the cache.
+    /// Removes and returns the cached progress of a service's rolling update. The caller must either update the
+    /// progress and call [#put], or discard the progress.
     Optional<Rollout> take(Id<Service> service) {
         return Optional.ofNullable(byService.remove(service));
     }
 
+    /// Caches the per-replica progress of a service's rolling update, for the next reconciliation pass.
     void put(Id<Service> service, Rollout rollout) {
         byService.put(service, rollout);
     }

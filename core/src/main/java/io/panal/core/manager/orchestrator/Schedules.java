@@ -29,6 +29,8 @@ final class Schedules {
 
     private Schedules() {}
 
+    /// Plans a new run of a cron job if a scheduled time has passed, and requests a recheck at the next scheduled
+    /// time.
     static Plan reconcile(Service service, Turn turn) {
         Optional<Schedule> schedule = service.spec().extensions().schedule();
         Optional<Cron> times = service.spec().settings().jobSchedule();

@@ -19,25 +19,33 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Runs all orchestration steps for one service in a turn: restarts, scaling, updates and cleanup.
+/// Runs all orchestration steps for one service in a reconciliation pass: restarts, scaling, updates and cleanup.
 ///
 /// Only the changed slots are examined, plus the slots that the [Rollout] selects during an update. A rebalance
 /// and a scheduled job need all slots. Tasks are regrouped into slots only after a step has changed the state.
 public final class ServiceReconciler {
+    /// The ID of the service being reconciled.
     private final Id<Service> id;
+    /// The current reconciliation pass, which collects the state changes.
     private final Turn turn;
+    /// The leader's work queue, in which services and slots are scheduled for later passes.
     private final Agenda agenda;
+    /// The slot states of all running rolling updates, cached between reconciliation passes.
     private final Rollouts rollouts;
+    /// Is true if a rebalance is moving the service's tasks, so that all slots must be examined.
     private final boolean isRebalancing;
 
-    /// The cached slots of the running update; present only if this turn examines a subset of the slots.
+    /// The cached progress of each replica slot in the current rolling update. Present only if this reconciliation
+    /// pass examines a subset of the slots.
     private Optional<Rollout> rollout;
 
-    /// The slots and nodes of the service that this turn examines.
+    /// The slots and nodes of the service that this reconciliation pass examines.
     private Agenda.Scope scope;
-    /// The view from which `tasks` and `slots` were computed.
+    /// The cluster state from which `tasks` and `slots` were computed, for detecting when both are stale.
     private View groupedView;
+    /// The service's tasks that this reconciliation pass examines.
     private List<Task> tasks;
+    /// The examined tasks, grouped by replica slot.
     private NavigableMap<Slot.Key, Slot> slots;
 
     private ServiceReconciler(Agenda.Scope scope, Turn turn, Agenda agenda, Rollouts rollouts) {
@@ -63,8 +71,8 @@ public final class ServiceReconciler {
         this.slots = Slot.of(tasks);
     }
 
-    /// Reconciles the selected slots of a service in the turn's draft. For a deleted service, removes the
-    /// remaining tasks and revisions.
+    /// Reconciles the selected slots of a service, and adds the changes to the current pass. For a deleted
+    /// service, removes the remaining tasks and revisions.
     public static void reconcile(Agenda.Scope scope, Turn turn, Agenda agenda, Rollouts rollouts) {
         Id<Service> id = scope.service();
         if (turn.view().services().find(id).isEmpty()) {
@@ -90,6 +98,8 @@ public final class ServiceReconciler {
         Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots);
     }
 
+    /// Runs the service's orchestration steps in order, including restarts, scaling, rebalancing, the rolling
+    /// update and cleanup.
     private void runSteps() {
         runStep((_, _) -> retainScopeForRecheck(orphanTasksOfDeletedNodes(tasks, turn)));
         runStep((service, _) -> retainScopeForRecheck(FencedSlots.reconcile(service, tasks, turn)));
@@ -114,7 +124,8 @@ public final class ServiceReconciler {
         runStep((service, _) -> Reaper.deleteUnusedRevisions(service.id(), turn));
     }
 
-    /// Plans orphaning the tasks of deleted nodes that did not fit in the turn that deleted the node.
+    /// Plans marking the remaining tasks of deleted nodes as orphaned. The Raft batch that deletes a node may lack
+    /// room for all tasks.
     private static Plan orphanTasksOfDeletedNodes(List<Task> tasks, Turn turn) {
         Plan.Builder plan = turn.newPlan();
         Table<Node> nodes = turn.view().nodes();
@@ -129,6 +140,8 @@ public final class ServiceReconciler {
         return plan.build();
     }
 
+    /// Runs one part of the service's reconciliation, such as restarts or scaling, on the latest cluster state.
+    /// Applies the planned changes, and schedules any requested recheck.
     private void runStep(Step step) {
         if (groupedView != turn.view()) {
             regroupSlots();
@@ -141,8 +154,8 @@ public final class ServiceReconciler {
         plan.askAgain().ifPresent(at -> agenda.recheckAt(id, at));
     }
 
-    /// Adds a changed task's slot to the examined slots, so that later steps of an update see the change. A change
-    /// of the service, such as the update's end, adds all slots.
+    /// Widens the set of slots that this reconciliation examines, so that later steps see a planned change. A
+    /// task's change adds the task's slot. A change of the service, such as an update's end, adds all slots.
     private void extendScope(Change change) {
         if (change instanceof Change.Put(Task task)) {
             scope.add(task);
@@ -154,12 +167,14 @@ public final class ServiceReconciler {
         }
     }
 
+    /// Reloads the tasks being reconciled from the latest cluster state, and groups the tasks by replica slot.
     private void regroupSlots() {
         groupedView = turn.view();
         tasks = tasksInScope(scope, groupedView);
         slots = Slot.of(tasks);
     }
 
+    /// Returns the service's tasks in the slots and on the nodes that `scope` selects.
     private static List<Task> tasksInScope(Agenda.Scope scope, View view) {
         if (scope.whole()) {
             return List.copyOf(view.tasksOf(scope.service()));
@@ -169,6 +184,8 @@ public final class ServiceReconciler {
         return tasks;
     }
 
+    /// Returns the replica slots that `scope` selects for reconciliation. A slot is identified by number, or by
+    /// node for a global service.
     private static Stream<Slot.Key> slotKeysInScope(Agenda.Scope scope) {
         return Stream.concat(
                 scope.nodes().stream().map(node -> new Slot.Key(Task.Origin.GLOBAL, node.value(), 0)),
@@ -185,7 +202,8 @@ public final class ServiceReconciler {
                         .toList();
     }
 
-    /// Extends the examination to all slots if any slot is outdated, because starting an update needs all slots.
+    /// Includes all of the service's replica slots in this reconciliation if a rolling update must start, because
+    /// the start needs all slots.
     private void widenScopeIfUpdateDue() {
         Service service = turn.view().services().require(id);
         if (!scope.whole() && !Jobs.isJob(service) && Updater.isDue(service, updatableSlots(service, slots), turn)) {
@@ -194,7 +212,7 @@ public final class ServiceReconciler {
         }
     }
 
-    /// A restart-related action that runs for each examined slot.
+    /// A callback that plans task changes, such as a restart, for one replica slot of a service.
     private interface SlotAction {
         /// Adds the action's changes for one slot to `plan`.
         void apply(Restarts restarts, Slot slot, Plan.Builder plan);
@@ -215,7 +233,8 @@ public final class ServiceReconciler {
         return plan.build();
     }
 
-    /// Keeps all examined slots on the agenda if the plan must be computed again later. Returns `plan`.
+    /// Ensures that a recheck requested by the plan covers the same replica slots again, by keeping these slots in
+    /// the leader's work queue. Returns `plan`.
     private Plan retainScopeForRecheck(Plan plan) {
         if (plan.askAgain().isPresent()) {
             agenda.markDirty(scope);
@@ -223,6 +242,7 @@ public final class ServiceReconciler {
         return plan;
     }
 
+    /// Plans creating and removing tasks as the service's mode requires: replicated, global or job.
     private Plan reconcileTaskCount(Service service, NavigableMap<Slot.Key, Slot> present) {
         return switch (service.spec().mode()) {
             case Mode.Replicated replicated -> ReplicatedOrchestrator.reconcile(service, replicated.count(), turn);
@@ -237,6 +257,8 @@ public final class ServiceReconciler {
         };
     }
 
+    /// Plans the start or the next step of the service's rolling update, and maintains the cached slot states.
+    /// Does nothing for jobs.
     private Plan reconcileUpdate(Service service, NavigableMap<Slot.Key, Slot> present) {
         // Jobs are not updated; they run again.
         if (Jobs.isJob(service)) {
@@ -257,6 +279,7 @@ public final class ServiceReconciler {
         return plan;
     }
 
+    /// Includes another replica (task slot) of the service in the current reconciliation pass.
     private void extendScope(Slot.Key key) {
         if (key.isGlobal()) {
             scope.nodes().add(new Id<>(key.node()));
@@ -265,6 +288,8 @@ public final class ServiceReconciler {
         }
     }
 
+    /// Returns the replica slots in which a rolling update may start new tasks. For a global service, only the
+    /// slots on eligible nodes qualify.
     private Collection<Slot> updatableSlots(Service service, NavigableMap<Slot.Key, Slot> present) {
         return service.spec().mode() instanceof Mode.Global
                 ? GlobalOrchestrator.updatableSlots(service, present, nodesInScope(), turn.view())

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 /// @param desired the tasks that should run: normally 1, 2 during a start-first update, and none if the slot is
 ///     finished
 record Slot(Key key, List<Task> tasks, List<Task> desired) {
+    /// Sorts tasks oldest first, and then by ID.
     private static final Comparator<Task> BY_AGE = Comparator.<Task, java.time.Instant>comparing(
                     task -> task.meta().createdAt())
             .thenComparing(Task::id);
@@ -29,6 +30,7 @@ record Slot(Key key, List<Task> tasks, List<Task> desired) {
     /// @param node the node ID; empty for a replicated service
     /// @param iteration the iteration of a job; 0 for other services
     record Key(int number, String node, long iteration) implements Comparable<Key> {
+        /// Returns the key of the replica slot to which a task belongs.
         static Key of(Task task) {
             return task.isGlobal()
                     ? new Key(
@@ -48,10 +50,12 @@ record Slot(Key key, List<Task> tasks, List<Task> desired) {
             return new Key(number, "", 0);
         }
 
+        /// Returns the key of a global service's slot on this node.
         static Key on(Node node) {
             return on(node, 0);
         }
 
+        /// Returns the key of a global job's slot on this node, for one run of the job.
         static Key on(Node node, long iteration) {
             return new Key(Task.Origin.GLOBAL, node.id().value(), iteration);
         }
@@ -64,6 +68,7 @@ record Slot(Key key, List<Task> tasks, List<Task> desired) {
         }
     }
 
+    /// Creates a slot from the slot's tasks. Sorts `tasks` in place, oldest first.
     private static Slot of(Key key, List<Task> tasks) {
         if (tasks.size() == 1) {
             return new Slot(key, tasks, tasks.getFirst().isDesired() ? tasks : List.of());
@@ -87,10 +92,12 @@ record Slot(Key key, List<Task> tasks, List<Task> desired) {
         return slots;
     }
 
+    /// Returns the slot's most recently created task, even if that task has ended.
     Task newest() {
         return tasks.getLast();
     }
 
+    /// Returns true if a task of the slot both should run and has the state `RUNNING`.
     boolean isRunning() {
         return tasks.stream().anyMatch(task -> task.isDesired() && task.status().state() == TaskState.RUNNING);
     }

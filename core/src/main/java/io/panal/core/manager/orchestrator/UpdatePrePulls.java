@@ -20,11 +20,12 @@ import java.util.stream.Stream;
 
 /// Decides which old tasks of a rolling update keep running until their nodes have pulled the new images.
 ///
-/// The pull request is part of the old task's order, and the result is part of the old task's status. A pull
-/// therefore needs no port, volume or reservation, and the progress survives a leader change.
+/// The request to pull is part of the old task's assignment, and the result is part of the old task's status. A
+/// pull therefore needs no port, volume or reservation, and the progress survives a leader change.
 public final class UpdatePrePulls {
-    /// Limits pre-pulling to the first slots of a large service. These slots prove that the image is available,
-    /// and during later pulls the other replicas serve.
+    /// The maximum number of replica slots for which a rolling update pulls the new image before stopping the old
+    /// task. The first slots suffice to prove that the image is available. While later slots pull the image, the
+    /// other replicas keep serving.
     private static final int SLOTS_MAX = 32;
 
     private UpdatePrePulls() {}
@@ -69,11 +70,13 @@ public final class UpdatePrePulls {
                 : Optional.empty();
     }
 
+    /// Returns true if the node of this running task must pull new images before an update stops the task.
     private static boolean requiresPull(Task task, Service service, View view) {
         return task.status().state() == TaskState.RUNNING
                 && findRequiredPull(task, service, view).isPresent();
     }
 
+    /// Returns the image pull result that the task's node has reported for the service's current update, if any.
     private static Optional<TaskStatus.Pull> findReportedResult(Task task, Service service) {
         return task.status().pull().filter(pull -> pull.id().equals(service.updateId()));
     }
@@ -105,6 +108,8 @@ public final class UpdatePrePulls {
                 && Filters.supportsPlatform(spec, node);
     }
 
+    /// Returns the images that a task of the revision needs: the container's image, and the images of `pre_start`
+    /// hooks.
     private static List<TaskImage> images(Service service, Revision revision) {
         TaskImage image = TaskImage.of(service, revision);
         Stream<TaskImage> ofHooks = revision.extensions().stream()

@@ -39,14 +39,20 @@ final class Updater {
     /// The interval at which a blocked update rechecks the service's dependencies.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+    /// The service whose tasks are being replaced.
     private final Service service;
+    /// The snapshot of the cluster state at the start of this update step.
     private final View view;
+    /// The current reconciliation pass, which supplies the time and records decisions.
     private final Turn turn;
+    /// Decides which tasks must be replaced.
     private final OutdatedTasks outdated;
+    /// Collects the state changes of this update step.
     private final Plan.Builder plan;
+    /// Limits how many replicas may be unavailable at once.
     private final DisruptionBudget budget;
 
-    /// The cached state of the slots that this step does not read.
+    /// The cached update progress of the slots that this update step does not read again.
     private Rollout cachedSlots = new Rollout();
 
     /// The progress of a rolling update in one slot.
@@ -87,7 +93,8 @@ final class Updater {
         return updater.planStep(slots);
     }
 
-    /// Returns how many pending slots a step must read: one more than the step can replace.
+    /// Returns how many outdated replica slots to load for one step of a rolling update. The result is one more
+    /// than the update parallelism and the Raft batch size allow the step to replace.
     static long pendingSlotsToRead(Service service, Turn turn) {
         long atOnce =
                 effectiveConfig(service, updateState(service), turn.view()).parallelism();
@@ -103,8 +110,8 @@ final class Updater {
         };
     }
 
-    /// Returns true if the old task may have to stop before the new task starts. A fence, an exclusive volume or a
-    /// host port can override the order `start-first`.
+    /// Returns true if the old task may have to stop before the new task starts. Split-brain protection, an
+    /// exclusive volume or a host port can override the order `start-first`.
     static boolean mayStopFirst(Task old, Service service, View view) {
         return effectiveConfig(service, updateState(service), view).order() != Order.START_FIRST
                 || service.spec().isFenced()
@@ -124,6 +131,8 @@ final class Updater {
         };
     }
 
+    /// Stops the old tasks that start-first replacements have superseded, then starts or advances the rolling
+    /// update. Returns the planned changes.
     private Plan planStep(Collection<Slot> slots) {
         for (Slot slot : slots) {
             if (slot.desired().size() > 1) {
@@ -143,10 +152,12 @@ final class Updater {
         return plan.build();
     }
 
+    /// Returns the state of the service's last update; `COMPLETED` if the service was never updated.
     private static UpdateState updateState(Service service) {
         return service.updateStatus().map(UpdateStatus::state).orElse(UpdateState.COMPLETED);
     }
 
+    /// Sets the service's update state to `UPDATING`, and plans the first task replacements.
     private void beginUpdate(Collection<Slot> slots) {
         UpdateStatus status =
                 new UpdateStatus(UpdateState.UPDATING, Optional.of(turn.now()), Optional.empty(), "update in progress");
@@ -154,12 +165,15 @@ final class Updater {
         advance(slots, status);
     }
 
+    /// Returns the status of the service's update.
+    ///
+    /// @throws IllegalStateException if the service has no update
     private UpdateStatus requireUpdateStatus() {
         return service.updateStatus().orElseThrow(() -> new IllegalStateException("no update of " + service.id()));
     }
 
-    /// Returns the rollback config during a rollback, and otherwise the update config with the error gate's
-    /// minimum monitor time.
+    /// Returns the rollback config during a rollback, and otherwise the update config. Extends an update's monitor
+    /// period to the minimum that the error rate check ([ErrorGate]) needs.
     private static UpdateConfig effectiveConfig(Service service, UpdateState state, View view) {
         ServiceSpec spec = service.spec();
         boolean isRollback = state == UpdateState.ROLLBACK_STARTED;
@@ -201,6 +215,7 @@ final class Updater {
         }
     }
 
+    /// Plans stopping a task if the limit of unavailable replicas allows the stop; otherwise schedules a retry.
     private void stopWithinBudget(Task old) {
         if (budget.tryDisrupt(old)) {
             plan.put(old.withDesiredState(TaskState.SHUTDOWN));
@@ -209,15 +224,17 @@ final class Updater {
         }
     }
 
-    /// Returns true if the service has a disruption budget and the slot has no ready task. Such a slot ignores the
-    /// parallelism, because the other members may need this member to become ready.
+    /// Returns whether a slot is exempt from the update's parallelism limit because the slot has no ready task.
+    /// Applies only to services with a disruption budget, whose other replicas may need this replica to become
+    /// ready.
     private boolean isMissingMember(SlotProgress progress) {
         return service.spec().maxUnavailable().isPresent()
                 && progress.slot().desired().stream().noneMatch(budget::protects);
     }
 
-    /// Returns true if the task is fenced or has an exclusive pinned volume, so that the slot must be updated
-    /// stop-first. A pinned volume has one writer unless a label allows more.
+    /// Returns true if the task must stop before the replacement starts: the service has split-brain protection (a
+    /// fence), or the task has a single-writer volume. A node-pinned volume has one writer unless a label allows
+    /// more.
     private boolean requiresStopFirst(Task task) {
         return service.spec().isFenced()
                 || VolumeClaims.pinningUses(task, view).stream()
@@ -225,8 +242,8 @@ final class Updater {
                                 && view.volumeNamed(use.name()).isPresent());
     }
 
-    /// Returns true if the slot's desired task, or a finished slot's last task, is outdated and has no running
-    /// replacement.
+    /// Returns whether a rolling update must still replace this replica: the task is outdated, and no replacement
+    /// is running. If no task should run in the slot, checks the last task.
     private boolean needsUpdate(Slot slot) {
         List<Task> desired = slot.desired();
         if (desired.size() < 2) {
@@ -319,7 +336,8 @@ final class Updater {
         return isUnseen;
     }
 
-    /// Adds an examined slot to the [Rollout] cache as pending, watched or updated.
+    /// Caches a replica's progress in a rolling update, in [Rollout]. The replica is classified as not started,
+    /// finished, or in need of rechecking at every step of the update.
     private void cacheSlot(SlotProgress progress, UpdateConfig configuration) {
         Slot.Key key = progress.slot().key();
         if (progress.slot().desired().size() > 1) {
@@ -343,12 +361,13 @@ final class Updater {
         }
     }
 
+    /// Returns how long a new task is monitored for failure (`--update-monitor`); 5 seconds by default.
     static Duration monitorPeriod(UpdateConfig configuration) {
         return configuration.monitor().orElse(Duration.ofSeconds(5));
     }
 
-    /// Returns the last failed task if the failure ratio exceeds the maximum, and the failure action is not
-    /// `continue`.
+    /// Decides whether a rolling update has failed, and if so returns the last failed task. The update fails if
+    /// the failure ratio exceeds the maximum, unless the failure action is `continue`.
     ///
     /// @param total the number of slots that have been or will be attempted
     Optional<Task> decisiveFailure(UpdateConfig configuration, List<SlotProgress> tried, int total) {
@@ -363,7 +382,8 @@ final class Updater {
                 : Optional.empty();
     }
 
-    /// Returns true if a task has exited or was rejected before running, or has exited within the monitor period.
+    /// Returns whether a task counts as a failure of the rolling update. A task counts if the task exited or was
+    /// rejected before running, or exited within the update's monitor period.
     private boolean hasFailed(Task task, Duration monitor) {
         boolean endedByItself = switch (task.status().state()) {
             case COMPLETE, FAILED, REJECTED -> true;
@@ -378,6 +398,9 @@ final class Updater {
                         .isEmpty();
     }
 
+    /// Advances a rolling update by replacing as many outdated tasks as the update parallelism allows. `remaining`
+    /// lists the replica slots still to update. The slots in `tried` were started earlier, and count against the
+    /// parallelism until finished.
     private void replaceNextSlots(
             UpdateConfig configuration, UpdateStatus status, List<SlotProgress> tried, List<SlotProgress> remaining) {
         long atOnce = configuration.parallelism() == 0 ? Long.MAX_VALUE : configuration.parallelism();
@@ -406,8 +429,9 @@ final class Updater {
         }
     }
 
-    /// Returns true if the slot's old task must keep running, because the pull of the new image is pending or has
-    /// failed. Records a failed pull as the slot's attempt.
+    /// Returns whether a replica's update must wait, because the pull of the new image is pending or has failed.
+    /// The old task keeps running meanwhile. A failed pull is recorded as a rejected task, which counts as the
+    /// replica's update attempt.
     private boolean lacksImages(Slot slot, Service updating) {
         for (Task old : slot.desired()) {
             Optional<TaskStatus.Pull> failure = UpdatePrePulls.findFailure(old, updating, view);
@@ -420,8 +444,8 @@ final class Updater {
         return slot.desired().stream().anyMatch(old -> UpdatePrePulls.isPending(old, updating, view));
     }
 
-    /// Returns true if new tasks would have to wait for other services. The old tasks then keep running, and the
-    /// update's status message gets the reason.
+    /// Returns whether the rolling update must wait for other services on which the new tasks depend. If so, the
+    /// old tasks keep running, and the reason is written to the update's status message.
     private boolean holdForDependencies(UpdateStatus status) {
         Optional<String> awaited = Dependencies.findUnmet(service, view).map(Dependencies.UnmetDependency::sentence);
         String message = awaited.orElse(status.isHeld() ? "update in progress" : status.message());
@@ -433,8 +457,10 @@ final class Updater {
         return awaited.isPresent();
     }
 
-    /// Returns how many slots count against the update parallelism. If the cluster has no room for all replicas,
-    /// as many tasks may wait for a node as before the update without counting.
+    /// Returns how many replicas are still being updated, and so count against `--update-parallelism`.
+    ///
+    /// Of the new tasks that wait for a node, ignores as many as there were replicas down before the update,
+    /// because the cluster may lack room for all replicas.
     long countBusySlots(List<SlotProgress> tried, Duration delay) {
         long waiting = 0;
         long waitedBefore = cachedSlots.countPreviouslyDown();
@@ -451,12 +477,13 @@ final class Updater {
         return starting + Math.max(0, waiting - waitedBefore);
     }
 
+    /// Returns true if a new task should run, but the scheduler has not assigned a node.
     private static boolean isWaitingForNode(Task attempt) {
         return attempt.isDesired() && !attempt.isAssigned();
     }
 
-    /// Returns true if a slot counts against the parallelism: the new task is not running yet, or the delay after
-    /// the start has not elapsed.
+    /// Returns whether a replica is still being updated, and so counts against `--update-parallelism`. True until
+    /// the new task has run for the update delay.
     private boolean isBusy(Task attempt, Duration delay) {
         if (!attempt.isEnded() && attempt.status().state() != TaskState.RUNNING) {
             return attempt.isDesired();
@@ -528,8 +555,9 @@ final class Updater {
                 isRollback ? "rollback completed" : "update completed")));
     }
 
-    /// Returns true if a new task is waiting for resources that other tasks may still release. Always false with
-    /// host ports, because a port that replicas use on every suitable node never becomes free.
+    /// Returns whether a rolling update should keep waiting for a new task that has no node yet, because other
+    /// tasks may still release resources. Always false with host ports: a port that replicas use on every suitable
+    /// node never becomes free.
     private boolean isRoomAwaited(List<SlotProgress> tried) {
         return service.spec().hostPorts().isEmpty()
                 && tried.stream()
@@ -537,7 +565,8 @@ final class Updater {
                                 progress -> isWaitingForNode(progress.attempt().orElseThrow()));
     }
 
-    /// Returns true if an attempted slot has a pull that the node retries, or a desired task of the new spec.
+    /// Returns true if a slot's update can still succeed: the node retries a failed image pull, or a task of the
+    /// new spec should be running.
     private boolean mayStillBeUpdated(SlotProgress progress) {
         return progress.attempt().orElseThrow().status().isFailedPull()
                 || progress.slot().desired().stream().anyMatch(task -> !outdated.isOutdated(task));
@@ -593,6 +622,7 @@ final class Updater {
         turn.decide(new Decision.UpdatePause(service, isRollback, reason, error));
     }
 
+    /// Returns the warnings about rolling back to `target`, as a suffix for the update's status message.
     private String rollbackWarnings(Service target) {
         Turn trial = turn.trial();
         trial.put(target);
@@ -601,6 +631,7 @@ final class Updater {
                 .collect(Collectors.joining());
     }
 
+    /// Returns the task's ID for a status message, plus the error if an image pull has failed.
     private static String describeFailedTask(Task failed) {
         return failed.id()
                 + (failed.status().isFailedPull() ? ": " + failed.status().err() : "");

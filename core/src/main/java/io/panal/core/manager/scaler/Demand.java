@@ -14,8 +14,9 @@ import java.util.Optional;
 /// @param idleTime the time since the last request, or since this leader began observing
 /// @param mayShrink whether scaling down is allowed; false while the real load may be higher than reported
 record Demand(double load, Optional<Double> peak, Duration idleTime, boolean mayShrink) {
-    /// The share of the target load that the remaining tasks may reach for a scale-down. Without this headroom, a
-    /// borderline load would scale up again at once.
+    /// The autoscaler's scale-down threshold, as a fraction of the target load per task. A service is scaled down
+    /// only if the remaining tasks would stay within the threshold. Without this headroom, a borderline load would
+    /// scale up again at once.
     private static final double SCALE_DOWN_UTILIZATION_MAX = 0.9;
 
     /// Returns the new replica count that the load calls for, with the reason.

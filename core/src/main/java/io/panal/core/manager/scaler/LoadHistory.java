@@ -15,16 +15,20 @@ import java.util.List;
 public record LoadHistory(long step, List<Point> points, double load, String hold) {
     /// The time span that one point of the history covers.
     public static final Duration STEP = Duration.ofSeconds(15);
+    /// The empty history of a service that has not been measured yet.
     public static final LoadHistory NONE = new LoadHistory(0, List.of(), 0, "");
+    /// The number of points kept, which covers one hour.
     private static final int POINTS_MAX = 240;
 
-    /// The highest load and the highest replica count within one step of the history.
+    /// One data point of an autoscaled service's history: the peak load and the peak replica count within one time
+    /// interval.
     public record Point(double load, long count) {
+        /// The load history point of a service that is scaled to zero.
         static final Point ASLEEP = new Point(0, 0);
     }
 
-    /// Returns the history with a new measurement. Skipped steps count as asleep (scaled to zero), because a
-    /// sleeping service is not measured.
+    /// Returns the history with a new load measurement. Intervals without a measurement are recorded as scaled to
+    /// zero, because such a service is not measured.
     LoadHistory withSample(Point point, String reason, Instant now) {
         long next = Math.max(step, now.getEpochSecond() / STEP.toSeconds());
         List<Point> all = new ArrayList<>(points);

@@ -26,14 +26,17 @@ import java.util.stream.Stream;
 ///
 /// A request wakes a sleeping (scaled to zero) service at once. A sleeping service causes no work.
 public final class Scaler {
+    /// The interval at which the autoscaler samples the load and adjusts replica counts.
     private static final Duration TICK = Duration.ofSeconds(1);
     /// The number of reporting periods after which a node's last load report is stale.
     private static final int PERIODS_MISSED = 3;
+    /// Explains to users why a service with files in an anonymous volume is not scaled to zero.
     private static final String ANONYMOUS_VOLUME_MESSAGE =
             "sleep would delete the files of its anonymous volume; mount a named volume or a tmpfs there";
 
     /// A node's load report, with the time of arrival.
     private record ReceivedReport(LoadReport report, Instant at) {
+        /// Returns true if the load report arrived within the last three reporting periods.
         boolean isFresh(View view, Instant now) {
             return at.plus(LoadReport.period(view.nodes().size()).multipliedBy(PERIODS_MISSED))
                     .isAfter(now);
@@ -43,12 +46,15 @@ public final class Scaler {
     /// The last load report of each node. The report of an unresponsive node counts until the node is marked as
     /// down.
     private final Map<Id<Node>, ReceivedReport> lastReports = new LinkedHashMap<>();
+    /// The moving average and recent peak load of each running autoscaled service.
     private final Map<Id<Service>, LoadWindow> windows = new LinkedHashMap<>();
+    /// The last hour's load and replica counts of each autoscaled service.
     private final Map<Id<Service>, LoadHistory> histories = new LinkedHashMap<>();
 
-    /// The sleeping services for which requests are waiting. Nodes repeat these reports, so a discarded turn loses
-    /// nothing.
+    /// The services that are scaled to zero, and for which requests are waiting. Nodes repeat these reports, so a
+    /// discarded reconciliation pass loses nothing.
     private final Set<Id<Service>> servicesToWake = new TreeSet<>();
+    /// The time of the next load sample and scaling decision.
     private Instant tickAt = Instant.EPOCH;
 
     /// Discards all measurements after a clock jump, and starts over like a new leader.
@@ -59,7 +65,7 @@ public final class Scaler {
         tickAt = Instant.EPOCH;
     }
 
-    /// Stores a node's load report, and marks each sleeping service with waiting requests for waking.
+    /// Stores a node's load report, and marks each scaled-to-zero service with waiting requests to be started.
     public void onLoadReported(Id<Node> node, LoadReport report, View view, Instant now) {
         lastReports.put(node, new ReceivedReport(report, now));
         for (String name : report.requests().keySet()) {
@@ -71,7 +77,7 @@ public final class Scaler {
         }
     }
 
-    /// Returns when the autoscaler needs the next turn; empty if there is nothing to measure or wake.
+    /// Returns when the autoscaler must run next; empty if there is no service to measure or to start.
     public Optional<Instant> wakeAt(View view) {
         if (!servicesToWake.isEmpty()) {
             return Optional.of(Instant.EPOCH);
@@ -79,9 +85,10 @@ public final class Scaler {
         return windows.isEmpty() && view.activeAutoscaledServices().isEmpty() ? Optional.empty() : Optional.of(tickAt);
     }
 
-    /// Wakes the sleeping services that have requests, and adjusts all replica counts if the next tick is due.
+    /// Starts the scaled-to-zero services that have waiting requests, and once a second adjusts all replica counts
+    /// to the load.
     ///
-    /// @return the load histories of all services; empty if no tick has run
+    /// @return the load histories of all services; empty if no adjustment was due
     public Optional<Map<Id<Service>, LoadHistory>> reconcile(Turn turn) {
         if (wakeAt(turn.draft().base()).filter(at -> !at.isAfter(turn.now())).isEmpty()) {
             return Optional.empty();
@@ -173,6 +180,7 @@ public final class Scaler {
         }
     }
 
+    /// Returns one metric of the nodes' last load reports, keyed by service ID and then by node.
     private Map<String, Map<Id<Node>, Integer>> byService(Function<LoadReport, Map<String, Integer>> measure) {
         Map<String, Map<Id<Node>, Integer>> loads = new LinkedHashMap<>();
         lastReports.forEach((node, latest) -> measure.apply(latest.report())
@@ -187,10 +195,10 @@ public final class Scaler {
         return sumTrustedLoads(millicores, service, view) / 1000;
     }
 
-    /// Returns the number of open requests to the service.
+    /// Returns the number of in-flight requests to the service, as input for autoscaling.
     ///
-    /// Any node's proxy may receive all requests. Reports of untrusted workers, which do not run the service,
-    /// count only up to the number of connections that the tasks have.
+    /// Any node's proxy may receive all requests, so the reports of all nodes are summed. Workers that do not run
+    /// the service are not trusted. Their reports count only up to the number of connections that the tasks have.
     private double requestLoad(Map<Id<Node>, Integer> open, Service service, View view) {
         double all = open.values().stream().mapToDouble(Integer::doubleValue).sum();
         double trusted = sumTrustedLoads(open, service, view);
@@ -207,7 +215,8 @@ public final class Scaler {
         return Math.clamp(Math.max(1, connections), trusted, all);
     }
 
-    /// Sums the loads reported by managers, and by the nodes that run a task of the service.
+    /// Returns a service's total load for autoscaling, from trusted reports only. Reports count as trusted if sent
+    /// by a manager, or by a node that runs a task of the service.
     private static double sumTrustedLoads(Map<Id<Node>, Integer> loads, Service service, View view) {
         if (loads.isEmpty()) {
             return 0;
@@ -221,8 +230,8 @@ public final class Scaler {
                 .sum();
     }
 
-    /// Returns why the service must not scale down: an update is unfinished, or no task is running. A service that
-    /// cannot start stays awake, because a sleeping service would look healthy.
+    /// Returns why the service must not scale down: an update is unfinished, or no task is running. Scaling a
+    /// broken service to zero would make the service look healthy.
     private static Optional<String> findScaleDownBlocker(Service service, View view) {
         return switch (service.updateStatus().map(Service.UpdateStatus::state).orElse(Service.UpdateState.COMPLETED)) {
             case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> Optional.of("an update has not ended");
@@ -239,12 +248,15 @@ public final class Scaler {
                         last.report().withAnonymousFiles().contains(service.id().value()));
     }
 
+    /// Returns the node of each running task of the service, possibly with duplicates.
     private static Stream<Node> nodesRunning(Service service, View view) {
         return view.tasksOf(service.id()).stream()
                 .filter(task -> task.isDesired() && task.status().state() == TaskState.RUNNING)
                 .flatMap(task -> task.nodeId().flatMap(view.nodes()::find).stream());
     }
 
+    /// Returns a message that names the first node that is up but has no recent load report; empty if all nodes
+    /// report.
     private Optional<String> describeUnreportingNode(Stream<Node> nodes, View view, Instant now) {
 
         return nodes.filter(node -> !node.isDown()
@@ -255,6 +267,8 @@ public final class Scaler {
                 .map(node -> "node %s does not report its load".formatted(node.hostname()));
     }
 
+    /// Scales the service to the replica count that the load calls for. If the count stays the same, updates the
+    /// overload status.
     private static void applyDemand(Service service, LoadWindow window, Demand demand, Turn turn) {
         Scaling current = service.scaling().orElse(Scaling.NONE);
         long count = service.spec().replicas();
@@ -269,12 +283,14 @@ public final class Scaler {
                                 turn));
     }
 
+    /// Sets the service's replica count, and records the change in the service's scaling history.
     private static void applyStep(Scaling.Step step, Service service, Turn turn) {
         store(service, step.count(), service.scaling().orElse(Scaling.NONE).withStep(step), turn);
     }
 
-    /// Stores a service's changed replica count and scaling state. Skips a service that a user has changed in this
-    /// turn until the next tick, because the service has no final version yet.
+    /// Stores an autoscaled service's new replica count and scaling history. If the service has already changed in
+    /// this reconciliation pass, leaves the update to the next autoscaler run, because the service's version is
+    /// not final yet.
     private static void store(Service service, long count, Scaling next, Turn turn) {
         if (!next.equals(service.scaling().orElse(Scaling.NONE))
                 && !turn.isFull()

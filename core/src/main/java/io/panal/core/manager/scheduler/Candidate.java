@@ -10,8 +10,8 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 
-/// A node that the scheduler considers for the tasks of a revision, with a load that includes the tasks placed in
-/// this turn.
+/// A node that the scheduler considers for a service's tasks, with a load that includes the tasks placed in the
+/// current scheduling pass.
 final class Candidate {
     /// Sorts the best node first: by the service's recent failures, then the service's replicas, then all tasks,
     /// then the node ID.
@@ -22,9 +22,13 @@ final class Candidate {
         return order != 0 ? order : one.id().compareTo(other.id());
     };
 
+    /// The node on which the scheduler considers placing tasks.
     private final Node node;
+    /// The number of recent failures of the service's tasks on this node; 0 if too few to count.
     private final int failures;
+    /// The number of the service's tasks on this node, including the tasks just placed.
     private int replicas;
+    /// The task count and reserved resources of this node, including the tasks just placed.
     private Load load;
 
     /// Creates a candidate from a node's current load.
@@ -38,14 +42,17 @@ final class Candidate {
         this.replicas = replicas;
     }
 
+    /// Creates a scheduling candidate from a node's current load, ignoring past task failures.
     static Candidate of(Node node, PlacementRequirements need, View view) {
         return new Candidate(node, view.loads().of(node.id()), 0, view.loads().taskCount(need.service(), node.id()));
     }
 
+    /// Returns the ID of the node that the scheduler considers.
     Id<Node> id() {
         return node.id();
     }
 
+    /// Returns the number of the service's tasks on this node, including the tasks just placed.
     int replicas() {
         return replicas;
     }

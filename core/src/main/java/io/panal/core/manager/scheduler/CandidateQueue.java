@@ -7,9 +7,13 @@ import java.util.PriorityQueue;
 /// A priority queue of the candidate nodes for a revision's tasks, best first. The order changes with each placed
 /// task.
 final class CandidateQueue {
+    /// The resources and constraints that each task to be placed requires.
     private final PlacementRequirements need;
+    /// The candidate nodes that were added explicitly or have already received a task, best first.
     private final PriorityQueue<Candidate> heap = new PriorityQueue<>(Candidate.BEST_FIRST);
+    /// The candidate nodes not yet read, best first.
     private final Iterator<Candidate> remaining;
+    /// The next node from the sorted iterator, read ahead for comparison with the heap; empty at the end.
     private Optional<Candidate> lookahead = Optional.empty();
 
     /// Creates a queue that reads candidates lazily.
@@ -21,10 +25,13 @@ final class CandidateQueue {
         advanceLookahead();
     }
 
+    /// Reads the next candidate node from the sorted iterator into [#lookahead].
     private void advanceLookahead() {
         lookahead = remaining.hasNext() ? Optional.of(remaining.next()) : Optional.empty();
     }
 
+    /// Adds a node to the candidates for the next task, beyond the presorted nodes with which this queue was
+    /// created.
     void add(Candidate candidate) {
         heap.add(candidate);
     }
@@ -42,6 +49,7 @@ final class CandidateQueue {
         return Optional.empty();
     }
 
+    /// Removes and returns the best node from either the heap or the sorted iterator; empty if no node remains.
     private Optional<Candidate> pollBest() {
         Optional<Candidate> betterLookahead =
                 lookahead.filter(other -> heap.isEmpty() || Candidate.BEST_FIRST.compare(other, heap.element()) < 0);

@@ -16,9 +16,13 @@ import java.util.regex.Pattern;
 ///
 /// @param equal whether the operator is `==` rather than `!=`
 public record Constraint(String key, boolean equal, String value) {
+    /// Matches a valid left side of a placement constraint, such as `node.role`.
     private static final Pattern KEY = Pattern.compile("(?i)^[a-z_][a-z0-9\\-_.]+$");
+    /// Matches a valid right side of a placement constraint.
     private static final Pattern VALUE = Pattern.compile("(?i)^[a-z0-9:\\-_\\s.*()?+\\[\\]\\\\^$|/]+$");
+    /// The prefix of constraint keys that refer to a node label.
     private static final String NODE_LABEL = "node.labels.";
+    /// The prefix of constraint keys that refer to a label of the node's daemon.
     private static final String ENGINE_LABEL = "engine.labels.";
 
     /// Signals that an expression is not a valid constraint. The message has Docker's wording.
@@ -109,6 +113,8 @@ public record Constraint(String key, boolean equal, String value) {
         };
     }
 
+    /// Returns the value of the label that this constraint's key names after `prefix`; empty if the label is
+    /// missing.
     private String label(Map<String, String> labels, String prefix) {
         return labels.getOrDefault(key.substring(prefix.length()), "");
     }
@@ -120,6 +126,7 @@ public record Constraint(String key, boolean equal, String value) {
                 .orElse(false);
     }
 
+    /// Returns true if `actual` satisfies this constraint's `==` or `!=` comparison, ignoring case.
     private boolean matchesValue(String actual) {
         return value.equalsIgnoreCase(actual) == equal;
     }

@@ -21,12 +21,14 @@ public record CopyNodes(List<Constraint> constraints) {
     /// The first Panal release whose leader enforces [Label#VOLUME_COPY_NODES].
     public static final String RELEASE = "0.3.1";
 
-    /// Combines the swarm's restriction on copy nodes with the restrictions of these volumes.
+    /// Returns the constraints on which nodes may receive copies of these volumes, combined from the labels of the
+    /// swarm and of each volume.
     public static CopyNodes of(Collection<Volume> volumes, View view) {
         return ofLabels(volumes.stream().map(Volume::labels), view);
     }
 
-    /// Returns the restriction for volumes with these labels. The volumes need not be pinned yet.
+    /// Returns the constraints on which nodes may receive copies of volumes with these labels. The volumes need
+    /// not be assigned to a node yet.
     public static CopyNodes ofLabels(Stream<Map<String, String>> volumeLabels, View view) {
         Stream<Settings> settings = Stream.concat(
                 view.cluster().stream().map(swarm -> Settings.of(swarm.spec().labels(), LabelPlace.SWARM)),

@@ -26,16 +26,22 @@ import java.util.stream.Stream;
 /// An instance covers one cluster state, plus the disruptions that [#tryDisrupt] has granted since. Each step
 /// needs a new instance.
 public final class DisruptionBudget {
+    /// The delay before retrying a task stop that the budget has denied.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+    /// The service whose unavailable replicas are limited.
     private final Service service;
+    /// The snapshot of the cluster state in which unavailable replicas are counted.
     private final View view;
+    /// Tests whether the leader can reach a node. Replicas on unreachable nodes count as unavailable.
     private final Predicate<Id<Node>> isNodeResponsive;
+    /// Tests whether a task's start time is too recent for the task to count as available.
     private final Predicate<Instant> isInMonitorPeriod;
-    /// The unavailable members, by [Task#slotName]. Computed lazily, because the computation reads all tasks of
-    /// the service.
+    /// The service's unavailable replicas, by [Task#slotName]. Computed lazily, because the computation reads all
+    /// tasks of the service.
     private final Map<String, UnavailableMember> unavailable = new TreeMap<>();
 
+    /// Is true once the unavailable replicas have been computed, which happens on first use.
     private boolean isCounted;
 
     /// A replica (member) that counts as unavailable for the disruption budget.
@@ -53,8 +59,8 @@ public final class DisruptionBudget {
         this.isInMonitorPeriod = isInMonitorPeriod;
     }
 
-    /// Creates a service's budget for the turn's current draft. Members on unresponsive nodes count as
-    /// unavailable.
+    /// Creates a service's disruption budget for the current reconciliation pass, including uncommitted changes.
+    /// Replicas on unresponsive nodes count as unavailable.
     public static DisruptionBudget of(Service service, Turn turn) {
         return new DisruptionBudget(
                 service,
@@ -65,7 +71,8 @@ public final class DisruptionBudget {
                         .isAfter(turn.now()));
     }
 
-    /// Creates a service's budget from the cluster state alone, for callers outside a turn.
+    /// Creates a service's disruption budget from the cluster state alone, for callers outside the reconciliation
+    /// loop.
     ///
     /// @param now the current time, on the clock of the state's timestamps
     public static DisruptionBudget at(Instant now, Service service, View view) {
@@ -76,13 +83,15 @@ public final class DisruptionBudget {
                 start -> start.plus(monitorPeriod(service)).isAfter(now));
     }
 
-    /// Returns when to retry after the budget has denied a disruption.
+    /// Returns when to try again to stop a task, after the service's limit on unavailable replicas has prevented
+    /// the stop.
     public static Instant retryAt(Turn turn) {
         return turn.now().plus(POLL_INTERVAL);
     }
 
-    /// Returns how long a new task must have been ready to count as available. The rollback config can only
-    /// lengthen the period, because Docker's clients fill in a default there.
+    /// Returns how long a new task must have been ready to count as available: the monitor period of the update
+    /// config. During a rollback, the rollback config's period applies only if longer, because Docker's clients
+    /// fill in a default there.
     public static Duration monitorPeriod(Service service) {
         boolean isRollback = service.updateStatus()
                 .filter(status -> status.state() == Service.UpdateState.ROLLBACK_STARTED)
@@ -95,8 +104,8 @@ public final class DisruptionBudget {
                 .orElseThrow();
     }
 
-    /// Returns true if stopping the task counts against a budget: the service has a budget, and the task is
-    /// desired, ready and on a node that is up.
+    /// Returns whether stopping the task would count against the service's limit of unavailable replicas. True if
+    /// the service has such a limit, and the task should run, is ready, and is on a node that is up.
     public boolean protects(Task task) {
         return service.spec().maxUnavailable().isPresent()
                 && task.isDesired()
@@ -135,11 +144,12 @@ public final class DisruptionBudget {
         return true;
     }
 
-    /// Returns true if no member of the service is unavailable.
+    /// Returns whether all replicas of the service are available.
     public boolean areAllAvailable() {
         return unavailableMembers().isEmpty();
     }
 
+    /// Returns the unavailable replicas by slot name, including replicas not yet created. Computed on first use.
     private Map<String, UnavailableMember> unavailableMembers() {
         if (!isCounted) {
             isCounted = true;
@@ -158,6 +168,7 @@ public final class DisruptionBudget {
         return unavailable;
     }
 
+    /// Returns why the task's replica counts as unavailable; empty if the replica is available.
     private Optional<UnavailableMember> findUnavailability(Task task) {
         if (!protects(task)) {
             return Optional.of(explainUnready(task));
@@ -182,8 +193,8 @@ public final class DisruptionBudget {
                         true));
     }
 
-    /// Returns the member as unavailable if a move of the volume stops the task, or a backup or replication round
-    /// may pause the task.
+    /// Returns why a volume makes the task's replica unavailable: a move stops the task, or a backup or
+    /// replication may pause the task. Returns empty otherwise.
     private Optional<UnavailableMember> findVolumeDisruption(Task task, Volume volume) {
         boolean isHere = volume.owner().equals(task.nodeId());
         if ((volume.isHeld() || !isHere) && VolumeClaims.of(task, view).contains(volume)) {
@@ -199,6 +210,8 @@ public final class DisruptionBudget {
                 .map(since -> new UnavailableMember(paused.phrase(), since, true, paused.node()));
     }
 
+    /// Describes why a replica is not ready, such as a down node or a crash, and whether the replica should
+    /// recover unaided.
     private UnavailableMember explainUnready(Task task) {
         Optional<Node> away = nodeOf(task).filter(node -> !Filters.acceptsTasks(node));
         if (away.isPresent()) {
@@ -221,17 +234,20 @@ public final class DisruptionBudget {
                 : unavailableMember(task, "which has no node", false);
     }
 
+    /// Describes a replica as unavailable since the task's last change, with `clause` as the reason after the
+    /// replica's name.
     private UnavailableMember unavailableMember(Task task, String clause, boolean isTransient) {
         return new UnavailableMember(
                 memberName(task) + ", " + clause, task.meta().updatedAt(), isTransient, nodeOf(task));
     }
 
-    /// Returns a member's display name, such as `etcd.3`, or `etcd.server-2` for a global service.
+    /// Returns the display name of a task's replica, such as `etcd.3`, or `etcd.server-2` for a global service.
     public String memberName(Task task) {
         return service.spec().name() + "."
                 + (task.isGlobal() ? nodeOf(task).map(Node::hostname).orElse("") : task.slotName());
     }
 
+    /// Returns the task's node, or for an unassigned task the node that holds the task's volume.
     private Optional<Node> nodeOf(Task task) {
         return Members.homeNode(task, view).flatMap(view.nodes()::find);
     }

@@ -43,6 +43,7 @@ public final class Filters {
         });
     }
 
+    /// Returns the volume and log drivers that the spec names.
     private static Stream<Node.Plugin> requiredPlugins(TaskSpec spec) {
         Stream<Node.Plugin> volumes = spec.mounts().stream()
                 .flatMap(mount -> mount.volumeOptions().stream())
@@ -55,6 +56,8 @@ public final class Filters {
         return Stream.concat(volumes, logs).filter(plugin -> !plugin.name().isEmpty());
     }
 
+    /// Returns true if a node's OS and CPU architecture match the requested platform. Empty requested fields match
+    /// anything.
     private static boolean fits(TaskSpec.Platform requested, TaskSpec.Platform actual) {
         return fits(requested.os(), actual.os())
                 && fits(
@@ -62,6 +65,7 @@ public final class Filters {
                         Architectures.toGoName(actual.architecture()));
     }
 
+    /// Returns true if the requested OS or architecture name is empty, or equals the actual name ignoring case.
     private static boolean fits(String requested, String actual) {
         return requested.isEmpty() || requested.equalsIgnoreCase(actual);
     }

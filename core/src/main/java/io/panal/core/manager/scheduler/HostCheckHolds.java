@@ -16,17 +16,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// Delays scheduling a task that would pin a new volume, until the nodes have checked the task's host
-/// requirements.
+/// Delays scheduling a task that will pin a new volume to its node, until the nodes have checked the task's host
+/// requirements, such as paths and devices.
 ///
-/// Any other task is simply retried on the next node after a rejection.
+/// Other tasks need no delay, because they can be retried on another node after a rejection.
 public final class HostCheckHolds {
-    /// Limits the wait for the host check results of a node that is slow, or whose file system hangs.
+    /// The longest time for which scheduling waits for nodes to check a task's host requirements, such as bind
+    /// mount paths. A node may be slow, or have a hung file system.
     private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
 
     private HostCheckHolds() {}
 
-    /// Returns the tasks that must not be scheduled in this turn, because host checks are pending.
+    /// Returns the tasks that must not be scheduled yet, because nodes are still checking the required host paths,
+    /// devices or ports.
     ///
     /// @param askAgain the callback that schedules a service's reconciliation for the end of the wait
     public static List<Id<Task>> findHeldTasks(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
@@ -49,6 +51,8 @@ public final class HostCheckHolds {
         return held;
     }
 
+    /// Returns true if scheduling the task would decide which node holds the task's volumes, because no such
+    /// volume has an owner yet.
     private static boolean pinsVolume(Task task, View view) {
         List<VolumeUse> uses = VolumeClaims.pinningUses(task, view);
         return !uses.isEmpty()
@@ -58,6 +62,7 @@ public final class HostCheckHolds {
                                 .isEmpty());
     }
 
+    /// Returns true if an active node has not yet reported whether the host meets the service's requirements.
     private static boolean awaitsResults(Service service, View view) {
         NodeSuitability suitability = NodeSuitability.forService(service, view);
         return HostRequirements.of(service, view).isPresent()

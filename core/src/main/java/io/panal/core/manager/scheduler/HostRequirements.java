@@ -33,15 +33,19 @@ public record HostRequirements(
         List<Constraint> constraints,
         Priority priority,
         Optional<Service> templated) {
-    /// Limits the length of a checked host path, and thus the size of a node's orders. A longer path is not
-    /// checked.
+    /// Limits the length of a host path that nodes are asked to check, and thus the message size. A longer path is
+    /// not checked.
     private static final int PATH_CHARACTERS_MAX = 1024;
 
-    /// The order in which the requirements of services are admitted to a node's size-limited checklist, most
-    /// important first.
+    /// Decides which services' host requirements a node checks if there are too many to check all. The constants
+    /// are ordered from most to least important.
     public enum Priority {
+        /// Highest priority for host checks: the service has a volume that is replicated to another node.
         WITH_STANDBY,
+        /// Medium priority for host checks: the service has a volume that is bound to one node, without a
+        /// replica.
         WITH_PINNED_VOLUME,
+        /// Lowest priority for host checks: the service has no volume that is bound to a node.
         OTHER
     }
 
@@ -66,6 +70,7 @@ public record HostRequirements(
                 hasPlaceholders ? Optional.of(service) : Optional.empty()));
     }
 
+    /// Collects the paths, devices, host ports and config-only networks that the spec needs on a host.
     private static List<HostRequirement> list(ServiceSpec spec, View view) {
         List<HostRequirement> requirements = new ArrayList<>();
         for (ContainerSpec.Mount mount : spec.mounts()) {
@@ -106,6 +111,8 @@ public record HostRequirements(
         return isCreated ? Optional.empty() : Optional.of(mount.source());
     }
 
+    /// Returns the priority with which nodes check a service's host requirements, such as paths and devices.
+    /// Services with replicated volumes come first, then services with volumes bound to a node.
     private static Priority priorityOf(Service service) {
         return VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
                 .filter(use -> use.isPinned() || use.mayFollow())
@@ -116,8 +123,9 @@ public record HostRequirements(
                 .orElse(Priority.OTHER);
     }
 
-    /// Returns true if nodes must also report the requirements that are met. This applies to services with pinned
-    /// volumes, for which a wrong choice of node persists.
+    /// Returns whether nodes must explicitly confirm meeting these host requirements, instead of reporting only
+    /// the unmet requirements. Applies to services whose volumes stay on the chosen node, where a wrong placement
+    /// would persist.
     public boolean needsConfirmation() {
         return priority != Priority.OTHER;
     }
@@ -132,6 +140,8 @@ public record HostRequirements(
                 : List.of();
     }
 
+    /// Returns the requirement with the path's template placeholders filled in for a node; empty if the path
+    /// cannot be checked.
     private Optional<HostRequirement> expand(HostRequirement requirement, Node node) {
         return switch (requirement) {
             case HostRequirement.BindSource(String path) -> expand(path, node).map(HostRequirement.BindSource::new);
@@ -144,6 +154,8 @@ public record HostRequirements(
         };
     }
 
+    /// Fills in a host path's template placeholders for a node. Returns empty if the path differs between tasks or
+    /// is too long.
     private Optional<String> expand(String path, Node node) {
         Optional<String> expanded = templated.isEmpty()
                 ? Optional.of(path)

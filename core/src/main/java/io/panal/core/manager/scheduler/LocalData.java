@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /// Keeps a service's only task on the node whose local disk holds the task's `o: bind` volume.
 ///
-/// Only a node can determine whether such a directory is on shared storage, so the status of the slot's earlier
-/// tasks decides.
+/// Only a node can tell whether such a directory is local or on shared storage. The scheduler therefore relies on
+/// what nodes have reported for the replica's earlier tasks.
 ///
 /// @param paths the volumes' directories on the host
 record LocalData(Node node, List<String> paths) {
@@ -39,12 +39,15 @@ record LocalData(Node node, List<String> paths) {
                 .map(node -> new LocalData(node, paths));
     }
 
+    /// Returns the host directories of the task's writable `o: bind` volumes.
     private static List<String> paths(Task task, View view) {
         return view.revisionOf(task).spec().mounts().stream()
                 .flatMap(mount -> VolumeUse.writableBindDirectory(mount).stream())
                 .toList();
     }
 
+    /// Returns the error for a task that stays pending, because the node with the task's data cannot accept the
+    /// task.
     String unschedulableMessage() {
         return "its data in %s is on the disk of %s, which cannot take it now; the volume's label %s=false lets it start without"
                 .formatted(String.join(", ", paths), node.hostname(), Label.VOLUME_PIN);

@@ -18,15 +18,17 @@ import java.util.function.BinaryOperator;
 
 /// Lists the members (replica slots) of a service with a [DisruptionBudget], and the members' nodes.
 public final class Members {
-    /// Orders a slot's tasks so that the newest desired task is the maximum.
+    /// Selects the task that represents a replica slot: the maximum in this order is the newest task that should
+    /// run.
     private static final Comparator<Task> BY_RELEVANCE = Comparator.comparing(Task::isDesired)
             .thenComparing(task -> task.meta().equals(Meta.UNSTAMPED))
             .thenComparing(task -> task.meta().createdAt());
 
     private Members() {}
 
-    /// Returns the newest task of each slot, by [Task#slotName]. A down or drained node remains a member of a
-    /// global service until removed, or excluded by the constraints.
+    /// Returns the current task of each replica of a service: the newest task of each slot, by [Task#slotName]. In
+    /// a global service, a down or drained node still counts as a replica, until the node is removed or excluded
+    /// by the constraints.
     public static Map<String, Task> of(Service service, View view) {
         List<Constraint> constraints = Constraint.of(service.spec().taskTemplate());
         Map<String, Task> members = new TreeMap<>();
@@ -52,7 +54,7 @@ public final class Members {
                         .findFirst());
     }
 
-    /// Returns how many members each node will have once the running volume moves have ended.
+    /// Returns how many of the service's replicas each node will have once the running volume moves have ended.
     public static Map<Id<Node>, Integer> countByNode(Service service, View view) {
         Map<Id<Node>, Integer> counts = new TreeMap<>();
         for (Task task : of(service, view).values()) {
@@ -66,8 +68,9 @@ public final class Members {
         return counts;
     }
 
-    /// Returns true if another member on `target` would exceed both the disruption budget and the node's fair
-    /// share. The share counts the nodes that suit the service, including unavailable nodes with members.
+    /// Returns whether another replica would concentrate too much of a service on `target`. The node's replica
+    /// count would have to exceed both the service's limit of unavailable replicas and an even share. The share is
+    /// computed over the suitable nodes, including unavailable nodes with replicas.
     public static boolean wouldCrowd(Service service, Node target, View view) {
         if (service.spec().maxUnavailable().isEmpty()) {
             return false;

@@ -21,14 +21,17 @@ import java.util.stream.Collectors;
 /// Explains whether each node would accept another task of a service, giving the first reason for a rejection with
 /// figures.
 ///
-/// A node with an unmet host requirement gets no volume and no standby, and gets a task only if no other node
+/// A node with an unmet host requirement gets no volume or volume replica, and gets a task only if no other node
 /// fits. The node then rejects the task as Docker does, so that the user sees the error and an update fails.
 public final class NodeSuitability {
     private static final long GIB = 1L << 30;
     private static final long MIB = 1L << 20;
 
+    /// The snapshot of the cluster state from which the nodes' loads are read.
     private final View view;
+    /// The reservations and constraints of the task to be placed.
     private final PlacementRequirements need;
+    /// The paths, devices, ports and networks that the service needs on a host; empty if nothing is checked.
     private final Optional<HostRequirements> requirements;
 
     NodeSuitability(View view, PlacementRequirements placementRequirements) {
@@ -46,6 +49,7 @@ public final class NodeSuitability {
     /// @param reason the reason for rejecting the task; empty if the node would accept the task
     public record NodeVerdict(Id<Node> node, Optional<String> reason) {}
 
+    /// Creates a checker for placing a task of the service's current spec.
     static NodeSuitability forService(Service service, View view) {
         return new NodeSuitability(
                 view, PlacementRequirements.of(view.revisions().require(service.revision())));
@@ -129,6 +133,8 @@ public final class NodeSuitability {
                 : Optional.empty();
     }
 
+    /// Describes the first host requirement for which the node's reported results match `condition`, such as
+    /// missing or not yet checked.
     private Optional<String> findRequirement(Node node, BiPredicate<HostCheckResults, HostRequirement> condition) {
         if (requirements.isEmpty() || node.hostChecks().isEmpty()) {
             return Optional.empty();
@@ -140,8 +146,8 @@ public final class NodeSuitability {
                 .map(HostRequirement::describe);
     }
 
-    /// Describes a host IP address that a published port needs and the node lacks. A moving address that may fail
-    /// over to the node counts as available.
+    /// Describes a host IP address that a published port needs and the node lacks. A floating IP address that may
+    /// fail over to the node counts as available.
     private Optional<String> missingAddress(Node node) {
         for (PortConfig port : need.revision().hostPorts()) {
             String address = port.address();
@@ -164,6 +170,7 @@ public final class NodeSuitability {
         return node.spec().availability() == Node.Availability.DRAIN ? "is drained" : "is paused";
     }
 
+    /// Returns why the node cannot run another task of the service; empty if the node is suitable.
     private Optional<String> findRejectionReason(Node node) {
         Candidate candidate = Candidate.of(node, need, view);
         return candidate
@@ -172,6 +179,8 @@ public final class NodeSuitability {
                 .or(() -> hostObstacle(node));
     }
 
+    /// Expands the scheduler's reason for rejecting a node into a detailed phrase, such as "does not meet
+    /// node.role==manager".
     private String describeRejection(NodeRejection refusal, Node node, Candidate candidate) {
         return switch (refusal) {
             case NOT_AVAILABLE -> describeAvailability(node);
@@ -190,6 +199,7 @@ public final class NodeSuitability {
         };
     }
 
+    /// Returns a phrase that explains why a down, drained or paused node takes no tasks.
     private static String describeAvailability(Node node) {
         if (node.status().state() != Node.State.READY) {
             String message = node.status().message();
@@ -199,6 +209,7 @@ public final class NodeSuitability {
                 + node.spec().availability().word();
     }
 
+    /// Returns a phrase such as "needs 2 CPU, has 0.5 of 4 free".
     private static String describeShortage(ResourceShortage shortage) {
         long free = Math.max(0, shortage.free());
         return switch (shortage.kind()) {
@@ -220,6 +231,7 @@ public final class NodeSuitability {
         return formatQuotient(nanoCpus, 1_000_000_000L);
     }
 
+    /// Formats a size in GiB, or in MiB below 1 GiB.
     private static String formatMemory(long bytes) {
         return bytes >= GIB ? formatQuotient(bytes, GIB) + " GiB" : formatQuotient(bytes, MIB) + " MiB";
     }
@@ -233,6 +245,7 @@ public final class NodeSuitability {
                 .toPlainString();
     }
 
+    /// Returns a phrase that names the first placement constraint that the node fails.
     private String describeUnmetConstraint(Node node) {
         return need.constraints().stream()
                 .filter(constraint -> !constraint.isMetBy(node))
@@ -242,6 +255,7 @@ public final class NodeSuitability {
                 .orElse("does not meet the constraints");
     }
 
+    /// Returns a phrase such as "is linux/arm64, and the image is for linux/amd64".
     private String describePlatformMismatch(Node node) {
         String platform = node.description()
                 .map(description -> formatPlatform(description.platform()))
@@ -257,6 +271,7 @@ public final class NodeSuitability {
         return platform.os() + "/" + platform.architecture();
     }
 
+    /// Returns a phrase that names the occupied host port on the node, and the service that uses the port.
     private String describePortConflict(Node node) {
         for (Task task : view.tasksOn(node.id())) {
             Optional<PortConfig> taken =
@@ -275,10 +290,12 @@ public final class NodeSuitability {
         return "a port is taken";
     }
 
+    /// Returns the ports that the task publishes in host mode.
     private List<PortConfig> hostPorts(Task task) {
         return view.revisions().require(task.origin().revision()).hostPorts();
     }
 
+    /// Returns the first of `ports` that overlaps a host port of the task to be placed.
     private Optional<PortConfig> findConflictingPort(List<PortConfig> ports) {
         return ports.stream()
                 .filter(port -> need.revision().hostPorts().stream().anyMatch(port::overlaps))

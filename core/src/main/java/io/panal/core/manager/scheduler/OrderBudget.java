@@ -16,23 +16,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Limits the total size of the specs, secrets and configs of deployers' tasks on one node.
+/// Limits the total size of the specs, secrets and configs of non-admin users' tasks on one node.
 ///
-/// A connecting node receives all orders in one message, and keeps the orders in the heap. Without this limit,
-/// stacks that are each within quota could together exhaust a node's memory.
+/// A connecting node receives the whole desired state (orders) in one message, and keeps that state in the heap.
+/// Without this limit, stacks that are each within quota could together exhaust a node's memory.
 final class OrderBudget implements Predicate<Node> {
-    /// Limits a node's orders to the daemon's heap size divided by this number.
+    /// Limits the specs, secrets and configs of non-admin users' tasks on a node to a twelfth of the daemon's
+    /// heap.
     private static final int HEAP_DIVISOR = 12;
-    /// Limits a node's orders regardless of the heap size, because the leader ends a session with more than 32 MiB
-    /// queued.
+    /// The maximum total size of the task specs, secrets and configs that non-admin users may have on one node,
+    /// regardless of the heap size. Stays below 32 MiB, because the leader disconnects a node with more queued
+    /// data than that.
     private static final long BYTES_MAX = 28 << 20;
-    /// The size up to which a task is exempt from the budget, so that large tasks cannot keep an ordinary task off
-    /// a node.
+    /// The largest task size that is exempt from the per-node memory limit, counting the task's spec, secrets and
+    /// configs. The exemption prevents large tasks from keeping ordinary tasks off a node.
     private static final int EXEMPT_BYTES = 16 << 10;
 
+    /// The non-admin user's service whose tasks are being scheduled.
     private final Service service;
+    /// The task template of the tasks being scheduled.
     private final Id<Revision> revision;
+    /// The snapshot of the cluster state from which the nodes' tasks and sizes are read.
     private final View view;
+    /// Caches whether each node's daemon has memory for the service's spec, secrets and configs.
     private final Map<Id<Node>, Boolean> hasRoomByNode = new LinkedHashMap<>();
 
     private OrderBudget(Service service, Id<Revision> revision, View view) {
@@ -41,8 +47,8 @@ final class OrderBudget implements Predicate<Node> {
         this.view = view;
     }
 
-    /// Returns a filter for the nodes whose orders have room for the revision's tasks. Accepts all nodes for small
-    /// tasks and for an administrator's service.
+    /// Returns a filter for the nodes whose daemons have memory for the revision's spec, secrets and configs.
+    /// Accepts all nodes for small tasks and for an administrator's service.
     static Predicate<Node> of(Revision revision, View view) {
         Optional<Service> service = view.services().find(revision.serviceId()).filter(Service::isConfined);
         TaskFileSizes files = view.footprints().filesOf(revision.id());
@@ -59,8 +65,8 @@ final class OrderBudget implements Predicate<Node> {
                 || hasRoomByNode.computeIfAbsent(node.id(), id -> measureOrders(id) <= bytesMax);
     }
 
-    /// Returns the size in bytes of the deployers' part of a node's orders, if the node ran all tasks of the
-    /// service.
+    /// Estimates how many bytes non-admin users' specs, secrets and configs would occupy on a node, for enforcing
+    /// the per-node limit. Assumes that the node also runs all tasks of the service being scheduled.
     private long measureOrders(Id<Node> node) {
         Footprints footprints = view.footprints();
         long bytes = footprints.of(service).templateBytesOn(1);

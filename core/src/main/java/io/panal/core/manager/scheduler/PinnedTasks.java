@@ -23,7 +23,9 @@ import java.util.stream.Stream;
 /// Schedules tasks with named local volumes: assigns each task to the node that owns the volumes, and pins new
 /// volumes to the chosen node.
 final class PinnedTasks {
+    /// The current reconciliation pass, which collects the state changes.
     private final Turn turn;
+    /// The nodes' reports about existing local volumes that the swarm has not assigned to a node.
     private final UnclaimedVolumes unclaimed;
 
     PinnedTasks(Turn turn, UnclaimedVolumes unclaimed) {
@@ -62,14 +64,17 @@ final class PinnedTasks {
                 && view.tasksIn(task.serviceId(), task.origin().slot(), "").size() == 1;
     }
 
+    /// Returns whether a volume is mounted only by this task's replica (slot).
+    ///
+    /// @param users the services and slots that mount the volume
     private static boolean isOnlyUser(Task task, List<Mounts.User> users) {
         return users.size() == 1
                 && users.getFirst().service().equals(task.serviceId())
                 && users.getFirst().slots().equals(List.of(task.origin().slot()));
     }
 
-    /// Pins the new volumes of a task that passed [#isUnbound] to the chosen node. Avoids reading the draft, which
-    /// would index each change separately.
+    /// Records the chosen node as the owner of a task's new, unshared volumes (see [#isUnbound]). Reads `view`
+    /// instead of the pending changes, to avoid reindexing after each change.
     void pinUnbound(Task task, Id<Node> node, View view) {
         for (String name : bindingVolumeNames(task, view)) {
             turn.put(Volume.create(turn.newId(), name, VolumeClaims.labels(name, view))
@@ -114,6 +119,7 @@ final class PinnedTasks {
         return true;
     }
 
+    /// Writes to a pending task's status why a volume is unavailable, if the message has changed.
     private void recordWaitReason(Task task, String reason) {
         if (!task.status().err().equals(reason)) {
             turn.put(task.withWaitReason(Reason.VOLUME_UNAVAILABLE, reason, turn.now()));
@@ -128,8 +134,8 @@ final class PinnedTasks {
                 .findFirst();
     }
 
-    /// Returns an error message if several nodes have data under the same unpinned volume name. Only a user can
-    /// decide which copy is right.
+    /// Returns an error message if a volume cannot be assigned to a node, because several nodes have data under
+    /// the volume's name. Only a user can decide which copy to use.
     private Optional<String> checkAmbiguousCopies(List<String> names) {
         return names.stream()
                 .flatMap(name -> Stream.of(unclaimed.holders(List.of(name), Volume.Content.FILLED, turn.view()))
@@ -138,10 +144,13 @@ final class PinnedTasks {
                 .findFirst();
     }
 
+    /// Returns true if the volume's node is already decided: a node owns the volume, or a move or restore is
+    /// running.
     private static boolean hasOwnerOrTransfer(Volume volume) {
         return volume.owner().isPresent() || volume.transfer().isPresent();
     }
 
+    /// Looks up volumes by name, skipping the names that are not in the cluster state.
     private List<Volume> volumes(List<String> names) {
         return names.stream()
                 .flatMap(name -> turn.view().volumeNamed(name).stream())
@@ -171,8 +180,8 @@ final class PinnedTasks {
                         .map(reason -> VolumeWaits.explainUnsuitableOwner(first, reason, view)));
     }
 
-    /// Returns a message suffix that names a node with unpinned data of the same volume name, or an empty string.
-    /// A host that has left and rejoined the swarm is a new node with the old node's volumes.
+    /// Returns a message suffix that names another node with data under the same volume name, or an empty string.
+    /// Such data exists when a host has left the swarm and rejoined as a new node.
     private String hintAtOtherCopy(Volume volume, View view) {
         return unclaimed.holders(List.of(volume.name()), Volume.Content.FILLED, view).stream()
                 .findFirst()
@@ -180,7 +189,7 @@ final class PinnedTasks {
                 .orElse("");
     }
 
-    /// Chooses the node for volumes that are not pinned yet. Prefers a node with existing data of that name, or
+    /// Chooses the node for volumes that have no owner yet. Prefers a node with existing data of that name, or
     /// with other volumes of the same services, even if the task cannot run there. Otherwise chooses a node that
     /// suits all services that mount the volumes.
     private Optional<Node> chooseInitialNode(List<String> names, Supplier<Optional<Id<Node>>> chooseNode) {

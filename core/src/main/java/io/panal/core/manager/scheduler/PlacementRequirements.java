@@ -13,23 +13,27 @@ import java.util.function.Predicate;
 /// The requirements that a node must meet to run a task of a revision.
 ///
 /// @param maxReplicas the maximum number of the service's tasks on one node; 0 for no limit
-/// @param orderBudget the filter for nodes whose orders have room for such a task's spec, secrets and configs
+/// @param orderBudget the filter for nodes whose daemons have memory for such a task's spec, secrets and configs
 record PlacementRequirements(
         Revision revision,
         Reservation reserved,
         List<Constraint> constraints,
         long maxReplicas,
         Predicate<Node> orderBudget) {
-    /// Returns the requirements that the revision's spec states, without the [OrderBudget].
+    /// Returns what a node must satisfy to run a task of this spec revision: reservations, constraints and the
+    /// replica limit. Omits the check that the node's daemon has enough memory ([OrderBudget]).
     static PlacementRequirements of(Revision revision) {
         return of(revision, _ -> true);
     }
 
-    /// Returns the revision's requirements including the [OrderBudget], for assigning tasks to nodes.
+    /// Returns the requirements that a node must meet to be assigned a task of the service revision. The node's
+    /// daemon must also have enough memory for the task's assignment ([OrderBudget]).
     static PlacementRequirements forScheduling(Revision revision, View view) {
         return of(revision, OrderBudget.of(revision, view));
     }
 
+    /// Builds the requirements for a node to run a task of the service revision: reservations, constraints and
+    /// replica limit. `orderBudget` tests whether a node's daemon has enough memory.
     private static PlacementRequirements of(Revision revision, Predicate<Node> orderBudget) {
         TaskSpec spec = revision.spec();
         return new PlacementRequirements(
@@ -40,6 +44,7 @@ record PlacementRequirements(
                 orderBudget);
     }
 
+    /// Returns the ID of the service whose tasks have these requirements.
     Id<Service> service() {
         return revision.serviceId();
     }

@@ -14,8 +14,8 @@ import java.util.Optional;
 public final class PredecessorPlacement {
     private PredecessorPlacement() {}
 
-    /// Returns true if an unschedulable task needs the predecessor's host port, and would fit on that node once
-    /// the predecessor has stopped.
+    /// Returns whether an old task must stop to free a host port for the unschedulable replacement task. The
+    /// replacement must also fit on that node afterwards.
     ///
     /// Only ports count, because two tasks can never share a host port. Other resources may become free later, and
     /// the old task serves until then.
@@ -45,8 +45,8 @@ public final class PredecessorPlacement {
                 .isEmpty();
     }
 
-    /// Returns the stopping or stopped predecessor of a service's only task, if the predecessor's node has
-    /// pre-pulled the new images.
+    /// Finds the old task whose node a replacement task should prefer, because that node has already pulled the
+    /// new images. Applies only to a service with one replica, whose old task is stopping or stopped.
     static Optional<Task> findPrePullingPredecessor(Task waiting, View view) {
         Optional<Service> service = view.services()
                 .find(waiting.serviceId())

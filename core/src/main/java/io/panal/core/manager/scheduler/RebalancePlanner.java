@@ -34,11 +34,16 @@ public final class RebalancePlanner {
     /// Limits the task moves of one rebalance, because the moves of all services form one Raft log entry.
     private static final int MOVES_MAX = 1_000;
 
+    /// Limits the number of services whose tasks one rebalance moves.
     private static final int SERVICES_MAX = 100;
 
+    /// The snapshot of the cluster state before any planned move.
     private final View view;
+    /// Each node's task count and reservations after the moves planned so far.
     private final Map<Id<Node>, Load> loads = new TreeMap<>();
+    /// The task moves planned so far, by service.
     private final NavigableMap<Id<Service>, List<Rebalance.Move>> moves = new TreeMap<>();
+    /// The number of task moves planned so far, over all services.
     private int moveCount;
 
     /// The planned task moves of a rebalance, by service.
@@ -48,13 +53,18 @@ public final class RebalancePlanner {
 
     /// The distribution of one service's tasks over the nodes, after the moves planned so far.
     private final class ServiceLayout {
+        /// The reservations and constraints that a target node must meet for one task.
         private final PlacementRequirements need;
+        /// Checks whether a target node has the host paths, devices and ports that the service needs.
         private final NodeSuitability suitability;
+        /// The labels of the service's `spread` placement preferences, in order of precedence.
         private final List<String> spreadLabels;
+        /// Restricts which nodes may receive the volumes of the moving tasks.
         private final CopyNodes copyNodes;
-        /// Is true if the movable tasks have pinned volumes. Evening out the nodes' task counts does not
-        /// justify copying a volume.
+        /// Is true if the movable tasks have node-local volumes that would have to move too. Evening out the
+        /// nodes' task counts does not justify copying a volume.
         private final boolean hasVolumes;
+        /// The service's tasks that may still be moved, by current node.
         private final Map<Id<Node>, Deque<Task>> movable = new TreeMap<>();
 
         /// The number of the service's tasks in each group of nodes, keyed by [#branchKey].
@@ -76,8 +86,9 @@ public final class RebalancePlanner {
                     .forEach(share -> view.nodes().find(share.node()).ifPresent(node -> add(node, share.tasks())));
         }
 
-        /// Returns the key of the node's branch in the spread tree: the nodes with equal values for the spread
-        /// labels up to `level`. Below the last label, each node is a separate branch.
+        /// Identifies the group of nodes, such as a zone or rack, to which a node belongs for `spread`
+        /// placement preferences. Nodes share a key if their spread labels up to `level` are equal. Beyond the
+        /// last label, each node has its own key.
         String branchKey(Node node, int level) {
             return level == spreadLabels.size()
                     ? node.id().value()
@@ -86,21 +97,28 @@ public final class RebalancePlanner {
                             .collect(Collectors.joining());
         }
 
+        /// Counts the service's tasks in the node's placement group, such as a zone or a rack. The group has
+        /// the nodes with equal label values for the `spread` preferences up to `level`.
         int replicasInBranch(Node node, int level) {
             return replicas.getOrDefault(branchKey(node, level), 0);
         }
 
+        /// Adjusts the service's task count by `delta` for the node, and for each spread label group that
+        /// contains the node.
         void add(Node node, int delta) {
             for (int level = 0; level <= spreadLabels.size(); level++) {
                 replicas.merge(branchKey(node, level), delta, Integer::sum);
             }
         }
 
+        /// Returns true if the node has a task of the service that may move and has no planned move yet.
         boolean hasMovableTask(Node node) {
             Deque<Task> tasks = movable.get(node.id());
             return tasks != null && !tasks.isEmpty();
         }
 
+        /// Returns true if the node is healthy and suitable, and has room for another task after the moves
+        /// planned so far.
         boolean canAcceptTask(Node node) {
             return !node.isImpaired()
                     && copyNodes.allows(node)
@@ -110,8 +128,9 @@ public final class RebalancePlanner {
                             .isEmpty();
         }
 
-        /// Returns a comparator that sorts nodes in branches with fewer replicas first, comparing from `level`
-        /// downwards.
+        /// Orders nodes from least to most loaded, following the service's spread placement preferences. For
+        /// each spread label from index `level` on, compares the number of replicas on the nodes that share
+        /// the label's value.
         Comparator<Node> emptiestFirst(int level) {
             Comparator<Node> order = Comparator.comparingInt(node -> replicasInBranch(node, level));
             return level < spreadLabels.size()
@@ -119,8 +138,8 @@ public final class RebalancePlanner {
                     : order.thenComparingInt(node -> load(node.id()).tasks());
         }
 
-        /// Returns true if moving a task between the two nodes does not worsen the service's spread at any
-        /// level.
+        /// Returns whether the service's replicas stay at least as evenly spread if a task moves between the
+        /// two nodes. Checks each level of the placement preferences.
         boolean staysSpread(Node from, Node to) {
             return IntStream.rangeClosed(0, spreadLabels.size())
                     .allMatch(level -> branchKey(from, level).equals(branchKey(to, level))
@@ -164,8 +183,8 @@ public final class RebalancePlanner {
         return balance.moves.getOrDefault(service.id(), List.of());
     }
 
-    /// Returns the node that the rebalance has planned for a pending task, if the task is the first new task of a
-    /// moving slot.
+    /// Returns the target node for a pending task whose replica is being moved by a rebalance. Only the first
+    /// replacement task gets the planned node; the result is empty for retries and other tasks.
     static Optional<Node> findPlannedNode(Task task, Rebalance rebalance, View view) {
         int slot = task.origin().slot();
         Optional<Rebalance.Move> planned =
@@ -187,16 +206,18 @@ public final class RebalancePlanner {
                                 move, Reservation.of(view.revisions().require(service.revision())))));
     }
 
+    /// Returns whether the rebalancing plan has reached the maximum number of task moves or of affected services.
     private boolean isFull() {
         return moveCount >= MOVES_MAX || moves.size() >= SERVICES_MAX;
     }
 
+    /// Returns a node's task count and reservations after the moves planned so far.
     private Load load(Id<Node> node) {
         return loads.computeIfAbsent(node, view.loads()::of);
     }
 
-    /// Plans moves that even out a service's replicas among the branches of one level of the spread tree, and then
-    /// recurses into each branch.
+    /// Plans moves that even out a service's replicas over the values of the spread label at index `level`. Then
+    /// recurses into each group of nodes, down to single nodes.
     private void spread(ServiceLayout layout, List<Node> nodes, int level) {
         while (!isFull()) {
             Optional<Node> from = nodes.stream().filter(layout::hasMovableTask).max(layout.emptiestFirst(level));
@@ -217,6 +238,8 @@ public final class RebalancePlanner {
         }
     }
 
+    /// Plans moves from the fullest to the emptiest nodes, until no permitted move evens out the task counts
+    /// further.
     private void equalizeTaskCounts(List<ServiceLayout> layouts, List<Node> nodes) {
         Comparator<Node> byTasks =
                 Comparator.comparingInt(node -> load(node.id()).tasks());
@@ -250,6 +273,7 @@ public final class RebalancePlanner {
         return false;
     }
 
+    /// Adds a move of one of the service's tasks to the plan, and updates the projected counts and loads.
     private void move(ServiceLayout layout, Node from, Node to) {
         Task task = Objects.requireNonNull(layout.movable.get(from.id())).remove();
         var move = new Rebalance.Move(task.origin().slot(), task.id(), from.id(), to.id());
@@ -260,7 +284,8 @@ public final class RebalancePlanner {
         moveCount++;
     }
 
-    /// Counts a move in the node loads. The source node's reservations are not released.
+    /// Updates both nodes' task counts for a planned move of a task. Reserves the task's resources on the target
+    /// node, but does not release the resources on the source node.
     private void applyToLoads(Rebalance.Move move, Reservation reserved) {
         loads.put(move.from(), load(move.from()).adjust(reserved, 0, -1));
         loads.put(move.to(), load(move.to()).adjust(reserved, 1, 1));

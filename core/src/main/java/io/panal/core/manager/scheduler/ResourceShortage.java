@@ -12,7 +12,9 @@ import java.util.Optional;
 /// @param kind the resource: [#CPU] in billionths of a core, [#MEMORY] in bytes, or the name of a generic resource
 /// @param capacity the node's total amount
 record ResourceShortage(String kind, long requested, long free, long capacity) {
+    /// The resource kind of a CPU shortage, measured in billionths of a core.
     static final String CPU = "cpu";
+    /// The resource kind of a memory shortage, measured in bytes.
     static final String MEMORY = "memory";
 
     /// Returns the first resource of which the node has less unreserved than requested; empty if all resources
@@ -35,6 +37,7 @@ record ResourceShortage(String kind, long requested, long free, long capacity) {
                 });
     }
 
+    /// Returns a shortage if `requested` exceeds the unreserved part of `capacity`; otherwise empty.
     private static Optional<ResourceShortage> checkResource(String kind, long requested, long used, long capacity) {
         return requested > Math.max(0, capacity - used)
                 ? Optional.of(new ResourceShortage(kind, requested, capacity - used, capacity))

@@ -23,11 +23,13 @@ import java.util.function.BiConsumer;
 
 /// Assigns each pending task to a node, or records why no node is suitable.
 ///
-/// Each turn needs a new instance. The nodes' loads are part of the cluster state ([io.panal.core.store.Loads]),
-/// and each assignment updates the loads.
+/// Each reconciliation pass needs a new instance. The nodes' loads are part of the cluster state
+/// ([io.panal.core.store.Loads]), and each assignment updates the loads.
 public final class Scheduler {
+    /// The current reconciliation pass, which collects the task assignments.
     private final Turn turn;
 
+    /// Schedules the tasks that must run on the node of a local volume.
     private final PinnedTasks pinned;
 
     private Scheduler(Turn turn, UnclaimedVolumes unclaimed) {
@@ -35,7 +37,7 @@ public final class Scheduler {
         this.pinned = new PinnedTasks(turn, unclaimed);
     }
 
-    /// Schedules the turn's pending tasks, as far as the batch has room.
+    /// Assigns pending tasks to nodes, until the Raft batch of this reconciliation pass is full.
     ///
     /// @param held the tasks that must not be scheduled yet
     public static void reconcile(Turn turn, NavigableSet<Id<Task>> held, UnclaimedVolumes unclaimed) {
@@ -72,6 +74,8 @@ public final class Scheduler {
                 .anyMatch(node -> Candidate.of(node, need, view).refusal(need).isEmpty());
     }
 
+    /// Assigns the pending tasks of each revision. Tasks whose node is fixed by global mode, a volume or a
+    /// rebalance come first, and the rest are spread.
     private void schedule(NavigableMap<Id<Revision>, List<Task>> waiting) {
         for (var group : waiting.entrySet()) {
             turn.setSuspect(
@@ -134,6 +138,7 @@ public final class Scheduler {
         return free;
     }
 
+    /// Assigns a task to the node whose disk holds the task's `o: bind` volume, or records why the task must wait.
     private void placeOnDataNode(LocalData data, Task task, PlacementRequirements need) {
         if (!turn.hasRoomFor(task)) {
             return;
@@ -145,6 +150,7 @@ public final class Scheduler {
         }
     }
 
+    /// Returns the node that the spread strategy would choose for one task; empty if no node fits.
     private Optional<Id<Node>> findBestNode(PlacementRequirements need) {
         return new Spread(
                         need, turn.view(), recentFailuresByNode(need.revision().id()))
@@ -169,6 +175,7 @@ public final class Scheduler {
         return failures;
     }
 
+    /// Returns true if a node has rejected a task with a bind mount, which suggests a missing host path.
     private boolean isRejectedWithBind(Task task) {
         return task.status().state() == TaskState.REJECTED
                 && turn.view().revisionOf(task).spec().mounts().stream()
@@ -247,6 +254,7 @@ public final class Scheduler {
         return counts;
     }
 
+    /// Writes to a pending task's status why no node is suitable, if the message has changed.
     private void recordUnschedulable(Task task, String reason) {
         if (!task.status().err().equals(reason)) {
             turn.put(task.withWaitReason(Reason.NO_SUITABLE_NODE, reason, turn.now()));

@@ -25,8 +25,14 @@ final class Spread {
     /// A subtree of the spread tree: all nodes with the same value of a preference label. Below the last
     /// preference, a branch holds the candidate nodes.
     private static final class Branch {
+        /// The subgroups of nodes, by the value of the next placement preference label; empty at the last
+        /// level.
         private final NavigableMap<String, Branch> children = new TreeMap<>();
+        /// The candidate nodes that share this branch's values of the placement preference labels, best first.
+        /// Used only in the leaves of the tree.
         private final CandidateQueue nodes;
+        /// The number of the service's tasks on the nodes that share this value of a placement preference
+        /// label.
         private int replicas;
 
         Branch(CandidateQueue nodes) {
@@ -34,10 +40,15 @@ final class Spread {
         }
     }
 
+    /// The reservations and constraints of each task to be placed.
     private final PlacementRequirements need;
+    /// The snapshot of the cluster state from which nodes and loads are read.
     private final View view;
+    /// The number of the service's recent task failures, for each node with enough failures to be avoided.
     private final Map<Id<Node>, Integer> failures;
+    /// The labels of the `spread` placement preferences, in order of precedence.
     private final List<String> labels;
+    /// The root of the tree that groups the nodes by the values of the placement preference labels.
     private final Branch root;
     /// The nodes with a health problem. These nodes are a last resort, so that a problem on all nodes stops no
     /// service.
@@ -45,6 +56,7 @@ final class Spread {
     /// The nodes with unmet host requirements, which will probably reject the task. Computed lazily, and used
     /// after all other nodes.
     private Optional<CandidateQueue> withUnmetRequirements = Optional.empty();
+    /// Checks whether a node has the host paths, devices and ports that the service needs.
     private final NodeSuitability suitability;
 
     /// Builds the spread tree from the current node loads.
@@ -86,6 +98,7 @@ final class Spread {
         }
     }
 
+    /// Creates a scheduling candidate for a node, including the node's count of recent task failures.
     private Candidate candidate(Node node, Load load, int replicas) {
         return new Candidate(node, load, failures.getOrDefault(node.id(), 0), replicas);
     }
@@ -100,6 +113,7 @@ final class Spread {
                         .map(node -> candidate(node, load, replicas)));
     }
 
+    /// Returns the labels of the spec's `spread` placement preferences, such as `node.labels.zone`.
     static List<String> preferenceLabels(TaskSpec spec) {
         return spec.placement().map(TaskSpec.Placement::preferences).orElse(List.of()).stream()
                 .flatMap(preference -> preference.spread().stream())
@@ -107,8 +121,8 @@ final class Spread {
                 .toList();
     }
 
-    /// Adds a node to the spread tree. The tasks on an unsuitable node count for the balance, but such a node is
-    /// never chosen.
+    /// Registers a node and its replica count under the node's placement preference labels. The replicas on an
+    /// unsuitable node count when spreading tasks, but such a node is never chosen.
     private void add(Node node, int replicas) {
         Branch branch = root;
         branch.replicas += replicas;
@@ -123,6 +137,7 @@ final class Spread {
         }
     }
 
+    /// Returns the node's value for a `node.labels.*` or `engine.labels.*` key; empty if the label is missing.
     static String labelValue(Node node, String label) {
         String lower = label.toLowerCase(Locale.ROOT);
         Map<String, String> nodeLabels = node.spec().labels();
@@ -142,10 +157,14 @@ final class Spread {
         return placeInBranch(root).or(impaired::placeTask).or(this::placeDespiteUnmetRequirements);
     }
 
+    /// Returns true if the node is available, and meets the task's placement and host requirements. Ignores free
+    /// resources.
     private boolean suits(Node node) {
         return need.suits(node) && suitability.hostObstacle(node).isEmpty();
     }
 
+    /// Chooses, as a last resort, a node that lacks a required host path, device or port. Returns empty if no such
+    /// node has room.
     private Optional<Candidate> placeDespiteUnmetRequirements() {
         if (withUnmetRequirements.isEmpty()) {
             withUnmetRequirements = Optional.of(new CandidateQueue(
@@ -162,12 +181,16 @@ final class Spread {
         return withUnmetRequirements.get().placeTask();
     }
 
+    /// Chooses a node for one task among the nodes that share a placement preference's label value, and increments
+    /// that branch's task count. Returns empty if no node has room.
     private Optional<Candidate> placeInBranch(Branch branch) {
         Optional<Candidate> taken = branch.children.isEmpty() ? branch.nodes.placeTask() : placeInEmptiestChild(branch);
         taken.ifPresent(_ -> branch.replicas++);
         return taken;
     }
 
+    /// Chooses a node for one task, trying the subgroups of nodes with the fewest replicas first; empty if no node
+    /// has room.
     private Optional<Candidate> placeInEmptiestChild(Branch branch) {
         List<Branch> byNeed = new ArrayList<>(branch.children.values());
         byNeed.sort(Comparator.comparingInt(part -> part.replicas));

@@ -20,22 +20,22 @@ import java.util.function.Predicate;
 public final class VolumeDestinations {
     private VolumeDestinations() {}
 
-    /// Returns an error message with a remedy if the services of a volume group cannot run on the node; otherwise
-    /// empty.
+    /// Checks that a node can take a set of volumes that must stay together, by checking that the volumes'
+    /// services can run there. Returns an error message with a remedy, or empty.
     public static Optional<String> validateTarget(VolumeClaims.Group group, Node node, View view) {
         String remedy =
                 Filters.acceptsTasks(node) ? ": choose another node, or change the service" : ": choose another node";
         return obstacle(group, node, view).map(reason -> reason + remedy);
     }
 
-    /// Returns why the services of a volume group cannot run on the node, without a remedy; empty if the node is
-    /// suitable.
+    /// Returns why a set of volumes cannot move to the node because the services that use the volumes cannot run
+    /// there; empty if the node is suitable. The message contains no advice on a fix.
     public static Optional<String> obstacle(VolumeClaims.Group group, Node node, View view) {
         return schedulingObstacle(group, node, view).or(() -> hostObstacle(group, node, view));
     }
 
-    /// Describes an unmet host requirement on a node that would otherwise suit the volume group, and owns none of
-    /// the group's volumes.
+    /// Explains why a set of volumes cannot move to an otherwise suitable node: the node lacks a host path, device
+    /// or port that the services need. Ignores nodes that already own any of the volumes.
     public static Optional<String> hostObstacleElsewhere(VolumeClaims.Group group, View view) {
         List<Volume> volumes = group.volumes(view);
         return view.nodes().all().stream()
@@ -54,8 +54,8 @@ public final class VolumeDestinations {
                 .map(requirement -> "%s has not checked %s yet".formatted(node.hostname(), requirement));
     }
 
-    /// Describes a host requirement of the group's services that the node does not meet, such as a missing bind
-    /// mount source.
+    /// Explains why a node's host cannot run the services that share these volumes, such as a missing bind mount
+    /// source; empty if no host requirement is unmet.
     public static Optional<String> hostObstacle(VolumeClaims.Group group, Node node, View view) {
         return group.services().stream()
                 .flatMap(
@@ -66,11 +66,13 @@ public final class VolumeDestinations {
                 .findFirst();
     }
 
+    /// Returns the message "service S cannot run on N, which …", ending with `clause`.
     private static String describe(Service service, Node node, String clause) {
         return "service %s cannot run on %s, which %s".formatted(service.spec().name(), node.hostname(), clause);
     }
 
-    /// Returns why the scheduler could not place one task of each of the group's services on the node.
+    /// Returns why a node cannot run the services that must stay with a set of volumes; empty if one task of each
+    /// service fits on the node.
     private static Optional<String> schedulingObstacle(VolumeClaims.Group group, Node node, View view) {
         if (!Filters.acceptsTasks(node)) {
             return Optional.of("node %s %s".formatted(node.hostname(), NodeSuitability.unavailabilityClause(node)));
@@ -92,8 +94,8 @@ public final class VolumeDestinations {
         return Optional.empty();
     }
 
-    /// Returns the best node for a volume group. Prefers a node that owns some of the volumes, then a node with
-    /// few other [Members], few incoming volumes and few tasks.
+    /// Returns the best node for volumes that must stay together. Prefers a node that owns some of the volumes,
+    /// then a node with few other replicas ([Members]), few incoming volumes and few tasks.
     ///
     /// @param avoided the ID of a node to choose only as a last resort
     /// @return empty if no node suits all services of the group
@@ -124,6 +126,8 @@ public final class VolumeDestinations {
                         .thenComparingInt(node -> view.loads().of(node.id()).tasks()));
     }
 
+    /// Counts on each node the replicas of the services that mount these volumes, for choosing where to move the
+    /// volumes. Only services with a disruption budget count.
     private static Map<Id<Node>, Integer> countMembersByNode(VolumeClaims.Group group, View view) {
         Map<Id<Node>, Integer> members = new TreeMap<>();
         group.services().stream()
@@ -133,6 +137,10 @@ public final class VolumeDestinations {
         return members;
     }
 
+    /// Returns the best of `nodes` for volumes that must stay together, ranked as in [#forGroup]; empty if no node
+    /// is suitable.
+    ///
+    /// @param avoided the ID of a node to choose only as a last resort
     static Optional<Node> chooseAmong(Collection<Node> nodes, VolumeClaims.Group group, String avoided, View view) {
         List<Volume> volumes = group.volumes(view);
         Map<Id<Node>, Integer> members = countMembersByNode(group, view);
@@ -147,6 +155,7 @@ public final class VolumeDestinations {
                                 node -> view.loads().of(node.id()).tasks() + countIncomingVolumes(node, view)));
     }
 
+    /// Returns how many volumes are being moved or restored to the node.
     private static long countIncomingVolumes(Node node, View view) {
         return view.volumesOn(node.id()).stream()
                 .filter(volume -> volume.transfer().map(Volume.Transfer::target).equals(Optional.of(node.id())))

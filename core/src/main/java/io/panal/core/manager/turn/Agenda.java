@@ -13,8 +13,8 @@ import java.util.TreeSet;
 
 /// The leader's work queue of services to reconcile: services affected by a change, and services with a due timer.
 ///
-/// Normally only the slots that have changed since the last reconciliation are examined, including changes by the
-/// last turn, because a service may have 100,000 slots.
+/// A service may have 100,000 slots, so normally only the changed slots are examined. Changes made by the previous
+/// reconciliation pass count too.
 public final class Agenda {
     /// A timer that queues a service for reconciliation.
     private record Alarm(Instant at, Id<Service> service) implements Comparable<Alarm> {
@@ -34,12 +34,12 @@ public final class Agenda {
             this(service, whole, new TreeSet<>(), new TreeSet<>());
         }
 
-        /// Returns a new scope that covers the whole service.
+        /// Returns a scope that makes the reconciliation examine all of the service's slots.
         public Scope withAllSlots() {
             return new Scope(service, true);
         }
 
-        /// Adds a task's slot to this scope.
+        /// Marks a task's slot as needing reconciliation. For a global service, marks the task's node instead.
         public void add(Task task) {
             if (task.isGlobal()) {
                 task.nodeId().ifPresent(nodes::add);
@@ -49,44 +49,52 @@ public final class Agenda {
         }
     }
 
+    /// The services queued for immediate reconciliation.
     private final NavigableSet<Id<Service>> dueServices = new TreeSet<>();
+    /// The slots that each service's next reconciliation must examine.
     private final NavigableMap<Id<Service>, Scope> scopes = new TreeMap<>();
+    /// The timers that queue services for reconciliation, earliest first.
     private final NavigableSet<Alarm> alarms = new TreeSet<>();
+    /// The expiry of each service's reconciliation timer, for replacing the timer with an earlier timer.
     private final TreeMap<Id<Service>, Instant> alarmTimes = new TreeMap<>();
 
+    /// The CPU-throttled queue of non-admin users' services that await reconciliation.
     private final DeferredWork<Id<Service>> examinations = new DeferredWork<>();
+    /// The CPU-throttled queue of non-admin users' services whose tasks await scheduling.
     private final DeferredWork<Id<Service>> placements = new DeferredWork<>();
 
-    /// Returns the CPU-throttled queue of deployers' services that await reconciliation.
+    /// Returns the queue of non-admin users' services that await reconciliation. The queue limits the CPU time
+    /// that the leader spends on these users.
     public DeferredWork<Id<Service>> examinations() {
         return examinations;
     }
 
-    /// Returns the CPU-throttled queue of deployers' services whose tasks await scheduling.
+    /// Returns the queue of non-admin users' services whose tasks still need a node. The queue limits the CPU time
+    /// that the scheduler spends on these users.
     public DeferredWork<Id<Service>> placements() {
         return placements;
     }
 
-    /// Returns when deferred reconciliation or scheduling for deployers is next due; [Instant#MAX] if both queues
-    /// are empty.
+    /// Returns when throttled reconciliation or scheduling for non-admin users is next due; [Instant#MAX] if both
+    /// queues are empty.
     public Instant deployerWorkAt() {
         return examinations.wakeAt().isBefore(placements.wakeAt()) ? examinations.wakeAt() : placements.wakeAt();
     }
 
-    /// Queues all slots of a service for reconciliation in the current turn.
+    /// Queues all slots of a service for immediate reconciliation.
     public void wake(Id<Service> service) {
         markDirty(service);
         dueServices.add(service);
     }
 
-    /// Queues a task's slot for reconciliation in the current turn.
+    /// Queues a task's slot for immediate reconciliation.
     public void wake(Task task) {
         markDirty(task);
         dueServices.add(task.serviceId());
     }
 
-    /// Queues a global service's slot on one node for reconciliation in the current turn, whether or not the slot
-    /// has a task.
+    /// Queues a global service's slot on one node for immediate reconciliation, whether or not the slot has a
+    /// task.
     public void wake(Id<Service> service, Id<Node> node) {
         scopeOf(service).nodes().add(node);
         dueServices.add(service);
@@ -105,7 +113,8 @@ public final class Agenda {
         }
     }
 
-    /// Includes the scope's slots in the service's next reconciliation, without triggering a reconciliation.
+    /// Marks the replica slots and nodes in `scope` to be examined at the service's next reconciliation. Does not
+    /// trigger that reconciliation.
     public void markDirty(Scope scope) {
         if (scope.whole()) {
             markDirty(scope.service());
@@ -114,6 +123,8 @@ public final class Agenda {
         scopeOf(scope.service()).nodes().addAll(scope.nodes());
     }
 
+    /// Returns the mutable record of which replica slots and nodes a service's next reconciliation must examine.
+    /// Creates an empty record if needed.
     private Scope scopeOf(Id<Service> service) {
         return scopes.computeIfAbsent(service, id -> new Scope(id, false));
     }
@@ -145,7 +156,8 @@ public final class Agenda {
         return dueServices.isEmpty();
     }
 
-    /// Dequeues the next due service, and returns the slots to examine; empty if no service is due.
+    /// Dequeues the next service to reconcile, together with the replica slots to examine; empty if no service is
+    /// due.
     public Optional<Scope> next() {
         return Optional.ofNullable(dueServices.pollFirst()).map(this::take);
     }

@@ -13,29 +13,35 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Queues the leader's work for deployers (non-admin users) until a step has a CPU [TimeSlice] for the work.
+/// Shares the leader's CPU time fairly among the stacks of non-admin users, by queuing the stacks' work until a
+/// CPU [TimeSlice] is available.
 ///
 /// Each stack has a token bucket of CPU time, and the stack with the most credit comes first. The backlog of one
 /// stack therefore delays a lightly loaded stack by about one work item.
 ///
 /// @param <T> the identifier of a work item, such as a service to reconcile
 public final class DeferredWork<T> {
-    /// Limits a stack's long-term CPU time in this step to the leader's time divided by this number.
+    /// Limits the queued work of one stack to 1/40 of the leader thread's time in the long run.
     private static final int STACK_CPU_SHARE_DIVISOR = 40;
-    /// The capacity of a token bucket: an idle stack starts with the credit earned in this period.
+    /// The burst size of the token bucket that throttles the leader's CPU time for a stack. An idle stack
+    /// accumulates credit for at most this period.
     private static final Duration BURST = Duration.ofSeconds(8);
 
-    /// Limits how long the CPU cost of one work item delays the same stack's next item.
+    /// The longest time for which the leader throttles a stack after a CPU-heavy work item.
     private static final Duration DELAY_MAX = Duration.ofSeconds(2);
 
+    /// The queued work items by stack name, each set in arrival order.
     private final Map<String, LinkedHashSet<T>> byStack = new LinkedHashMap<>();
+    /// The stack name of each queued work item, for deduplication and removal.
     private final Map<T, String> stackByItem = new LinkedHashMap<>();
-    /// The time from which each stack has CPU credit again.
+    /// The earliest time at which each stack's queued work may use the leader's CPU again.
     private final Map<String, Instant> creditAt = new LinkedHashMap<>();
 
+    /// Inserts pauses between runs of this queue, to limit the total share of the leader's CPU time.
     private final SlicePacer pacer = new SlicePacer();
 
-    /// Queues a work item for a stack, unless the item is already queued.
+    /// Defers the leader's work on an item of a non-admin user's stack until CPU time is available. Does nothing
+    /// if the item is already queued.
     public void add(String stack, T item) {
         if (stackByItem.putIfAbsent(item, stack) == null) {
             byStack.computeIfAbsent(stack, _ -> new LinkedHashSet<>()).add(item);
@@ -76,8 +82,8 @@ public final class DeferredWork<T> {
                         .orElseThrow());
     }
 
-    /// Passes due work items to `work` for one CPU time slice, and charges each item's stack. Does nothing if the
-    /// turn should end soon.
+    /// Processes the queued work of non-admin users for a limited CPU time. Passes each due item to `work`, and
+    /// charges the CPU time to the item's stack. Does nothing if the current reconciliation pass should end soon.
     public void run(Turn turn, Consumer<T> work) {
         Instant now = turn.now();
         if (wakeAt().isAfter(now) || pacer.yieldsTo(turn)) {
@@ -96,17 +102,21 @@ public final class DeferredWork<T> {
         pacer.pauseAfter(slice, now);
     }
 
+    /// Returns when a stack's CPU throttling ends, so that the leader may process the stack's next work item;
+    /// [Instant#EPOCH] for an idle stack.
     private Instant creditAt(String stack) {
         return creditAt.getOrDefault(stack, Instant.EPOCH);
     }
 
-    /// Returns the queued stack with the most CPU credit; empty if no such stack has credit.
+    /// Chooses the stack whose queued work runs next: the stack with the most CPU time budget left. Returns empty
+    /// if all queued stacks have used up their budgets.
     private Optional<String> findNextStack(Instant now) {
         return byStack.keySet().stream()
                 .min(Comparator.comparing(this::creditAt))
                 .filter(stack -> !creditAt(stack).isAfter(now));
     }
 
+    /// Removes and returns the stack's oldest queued work item.
     private T takeFirst(String stack) {
         T item = Objects.requireNonNull(byStack.get(stack)).getFirst();
         boolean _ = remove(item);

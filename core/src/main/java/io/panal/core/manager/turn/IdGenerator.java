@@ -5,11 +5,14 @@ import io.panal.core.model.Id;
 /// Generates pseudorandom object IDs of 25 base-36 characters, like Docker's IDs. The same seed gives the same
 /// sequence.
 public final class IdGenerator {
+    /// The number of characters in a generated ID, as in Docker Swarm.
     private static final int LENGTH = 25;
+    /// The base-36 alphabet of generated IDs.
     private static final String DIGITS = "0123456789abcdefghijklmnopqrstuvwxyz";
     /// The state increment of the SplitMix64 generator.
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
+    /// The state of the SplitMix64 pseudorandom generator.
     private long state;
 
     /// Creates a generator whose sequence of IDs depends only on `seed`.

@@ -81,6 +81,7 @@ public record Limits(
         return with(batchChanges, period);
     }
 
+    /// Returns a copy with another batch size limit and another rotation interval for network keys.
     private Limits with(int changes, Duration period) {
         return new Limits(
                 changes,

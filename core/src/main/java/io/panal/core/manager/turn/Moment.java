@@ -14,8 +14,8 @@ public record Moment(Instant now, ClockJumps jumps, Duration ahead) {
         this(now, jumps, Duration.ZERO);
     }
 
-    /// Shifts a stored timestamp by the clock jumps since then, so that a timeout counted from the timestamp keeps
-    /// the same length.
+    /// Corrects a stored timestamp for later jumps of the wall clock, so that a jump neither shortens nor extends
+    /// a timeout.
     public Instant adjustForClockJumps(Instant stamp) {
         return jumps.toCurrentClock(stamp);
     }
@@ -25,8 +25,10 @@ public record Moment(Instant now, ClockJumps jumps, Duration ahead) {
         return now.minus(ahead);
     }
 
-    /// Returns the earliest leader time at which the wall clock can reach `wallTime`. The result may be slightly
-    /// early, because the leader's time runs an eighth slower while ahead of the clock.
+    /// Converts a future wall clock time to the leader's monotonic time, for setting a timer.
+    ///
+    /// The result may be slightly early: after the clock was set back, the leader's time runs an eighth slower
+    /// until both agree again.
     Instant wakeTimeFor(Instant wallTime) {
         Duration left = Duration.between(wallTime(), wallTime);
         return now.plus(ahead.isZero() ? left : left.minus(left.dividedBy(8)));

@@ -9,25 +9,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The state changes that one step of the leader's turn has decided on.
+/// The state changes that one step of the leader's reconciliation pass has decided on.
 ///
 /// @param askAgain the time at which to run the step again if nothing else happens; empty if only state changes
 ///     matter
 public record Plan(List<Change> changes, Optional<Instant> askAgain) {
+    /// The empty plan, which changes no cluster state and schedules no later reconciliation.
     public static final Plan NOTHING = new Plan(List.of(), Optional.empty());
 
     public Plan {
         changes = List.copyOf(changes);
     }
 
-    /// Collects the changes of a [Plan], within the remaining capacity of the turn's batch.
+    /// Collects the changes of a [Plan], within the remaining capacity of the current Raft batch.
     ///
-    /// When the batch is full, the step must stop, and continues in the next turn.
+    /// When the batch is full, the caller must stop, and continue in the next reconciliation pass.
     public static final class Builder {
+        /// The number of changes for which the current Raft batch has room.
         private final int changesMax;
+        /// The time of the current reconciliation pass, used to request an immediate rerun when the batch is
+        /// full.
         private final Instant now;
+        /// The writes and deletions of cluster objects planned so far.
         private final List<Change> changes = new ArrayList<>();
+        /// The earliest requested time for running the reconciliation step again; empty if no rerun was
+        /// requested.
         private Optional<Instant> askAgain = Optional.empty();
+        /// The number of times that this plan has requested a later reconciliation through [#recheckAt].
         private int recheckCount;
 
         Builder(int changesMax, Instant now) {
@@ -35,8 +43,8 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
             this.now = now;
         }
 
-        /// Returns true if the turn's batch has room for more changes. Otherwise also schedules the step to
-        /// run again in the next turn.
+        /// Returns true if the current Raft batch has room for more changes. Otherwise also schedules the
+        /// calling step to run again in the next reconciliation pass.
         public boolean hasRoom() {
             if (changes.size() >= changesMax) {
                 recheckAt(now);
@@ -55,7 +63,8 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
             changes.add(new Change.Delete(kind.name(), id.value()));
         }
 
-        /// Requests that the step runs again at a given time. The earliest requested time wins.
+        /// Requests that the calling reconciliation step runs again at a given time. The earliest requested
+        /// time wins.
         public void recheckAt(Instant when) {
             recheckCount++;
             if (askAgain.filter(known -> !known.isAfter(when)).isEmpty()) {

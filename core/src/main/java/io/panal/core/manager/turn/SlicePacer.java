@@ -6,25 +6,32 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides when a step may run the next [TimeSlice] of deployers' work, so that the leader is mostly idle or
-/// serving administrators.
+/// Decides when the leader may spend the next CPU [TimeSlice] on non-admin users' work, so that the leader is
+/// mostly idle or serving administrators.
 public final class SlicePacer {
-    /// Limits a step's time slices to the leader's time divided by this number.
+    /// Throttles the leader's work for non-admin users: after a time slice of such work, a reconciliation step
+    /// pauses that work for this many times as long.
     private static final int CPU_SHARE_DIVISOR = 6;
 
+    /// The longest time for which the leader suspends work for non-admin users in order to limit their CPU usage.
     private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
-    /// Limits how long a step yields to other work, which prevents starvation.
+    /// Limits how long non-admin users' work yields to other work, which prevents starvation.
     private static final Duration YIELD_MAX = Duration.ofMillis(300);
 
+    /// The earliest start of the next CPU time slice for non-admin users' work.
     private Instant pausedUntil = Instant.EPOCH;
+    /// The time since which the leader has been postponing non-admin users' due work in favour of more urgent
+    /// work; empty if nothing is postponed.
     private Optional<Instant> yieldingSince = Optional.empty();
 
-    /// Returns the earliest time, at or after `due`, at which the next time slice may begin.
+    /// Returns the earliest time, at or after `due`, at which the leader may again spend CPU time on non-admin
+    /// users' work.
     public Instant earliestStart(Instant due) {
         return due.isAfter(pausedUntil) ? due : pausedUntil;
     }
 
-    /// Returns true if due work must wait for a later turn, because the current turn should end soon.
+    /// Returns true if work for non-admin users must be postponed, so that the leader's current reconciliation
+    /// pass can finish quickly.
     public boolean yieldsTo(Turn turn) {
         Instant since = yieldingSince.orElse(turn.now());
         boolean isStarved = !since.plus(YIELD_MAX).isAfter(turn.now());
@@ -33,7 +40,8 @@ public final class SlicePacer {
         return yields;
     }
 
-    /// Starts a pause in proportion to the CPU time spent, if the time slice was used up.
+    /// Throttles the leader's work for non-admin users once that work has used up a CPU time slice. Further such
+    /// work pauses in proportion to the CPU time spent.
     public void pauseAfter(TimeSlice slice, Instant now) {
         if (slice.isOver()) {
             pausedUntil = now.plus(Collections.min(List.of(slice.spent().multipliedBy(CPU_SHARE_DIVISOR), PAUSE_MAX)));

@@ -2,28 +2,32 @@ package io.panal.core.manager.turn;
 
 import java.time.Duration;
 
-/// The CPU time that one step of a turn may spend on work for deployers (non-admin users). The step defers the
+/// The CPU time that one step of a reconciliation pass may spend on work for non-admin users. The step defers the
 /// remaining work.
 ///
 /// A slice ends only between two work items. The size limits of a stack keep each item short.
 public final class TimeSlice {
-    /// The CPU time after which a slice is used up.
+    /// The CPU time that a reconciliation step may spend on non-admin users' work before deferring the rest.
     public static final Duration LENGTH = Duration.ofMillis(5);
-    /// The total CPU time of a turn's slices after which no further slice begins.
+    /// Limits the total CPU time that one reconciliation pass spends on non-admin users' work. No further time
+    /// slice begins once the limit is reached.
     public static final Duration TURN_MAX = Duration.ofMillis(50);
 
+    /// Measures the CPU time of each work item.
     private final CpuClock clock;
+    /// The CPU time that this reconciliation step has spent on non-admin users' work so far.
     private Duration spent = Duration.ZERO;
 
     TimeSlice(CpuClock clock) {
         this.clock = clock;
     }
 
+    /// Returns how much of this CPU time budget has been used.
     Duration spent() {
         return spent;
     }
 
-    /// Returns true if the slice's CPU time is used up.
+    /// Returns true if this reconciliation step has used up its CPU time budget for non-admin users' work.
     public boolean isOver() {
         return spent.compareTo(LENGTH) >= 0;
     }

@@ -27,32 +27,52 @@ import java.util.function.Predicate;
 /// One pass of the leader's reconciliation loop, committed as one Raft batch. All steps share the turn's time and
 /// the draft of the next cluster state.
 public final class Turn {
+    /// The uncommitted changes of this reconciliation pass, on top of the base cluster state.
     private final Draft draft;
+    /// The time of this reconciliation pass, with the recent clock jumps.
     private final Moment moment;
+    /// Generates the IDs of new objects.
     private final IdGenerator ids;
+    /// The manager's timeouts and limits, including the batch size of this reconciliation pass.
     private final Limits limits;
+    /// The leader's decisions in this reconciliation pass, such as rollbacks, which are logged after the commit.
     private final TurnDecisions decisions = new TurnDecisions();
+    /// The CPU time slices that this reconciliation pass has started for non-admin users' work.
     private final List<TimeSlice> slices = new ArrayList<>();
+    /// Is true if an administrator or a node is waiting for this reconciliation pass to end.
     private boolean isAwaited;
-    /// The additional batch capacity, in changes, that large objects have used.
+    /// The additional cost of large objects, which counts towards the limit on changes per Raft batch. Each KiB
+    /// counts as one more change.
     private int extraWeight;
+    /// Measures the CPU time spent on non-admin users' work.
     private CpuClock cpuClock = CpuClock.STOPPED;
-    /// The only service whose tasks are being scheduled, during [#runForTasksOf].
+    /// Restricts scheduling to one service's tasks while [#runForTasksOf] runs; empty otherwise.
     private Optional<Id<Service>> waitingService = Optional.empty();
+    /// The services whose tasks are scheduled separately, and are left out of [#pendingTasks].
     private Set<Id<Service>> deferredServices = Set.of();
+    /// Is true if a change did not fit in the Raft batch, so that another reconciliation pass must follow at once.
     private boolean postponed;
+    /// Selects the pending tasks for which this pass retries a failed address allocation or scheduling, by the
+    /// revision of the tasks' spec.
     private Collection<Id<Revision>> retriedRevisions = List.of();
 
+    /// The services that the leader skips because of an earlier exception.
     private final Quarantine quarantine;
+    /// Fails a rolling update when the service sends too many 5xx responses.
     private final ErrorGate errorGate;
+    /// The service, node or request being processed, which the leader isolates if an exception occurs.
     private Optional<Suspect> suspect = Optional.empty();
+    /// Tests whether the leader is currently in contact with a node.
     private Predicate<Id<Node>> reachableNodes = _ -> true;
+    /// The time at which the leader last resumed after a stall; [Instant#EPOCH] if never.
     private Instant stallEndedAt = Instant.EPOCH;
+    /// Selects the services on which this reconciliation pass may work; by default all.
     private Predicate<Id<Service>> serviceFilter = _ -> true;
+    /// The nodes' reports about existing local volumes that the swarm has not assigned to a node.
     private UnclaimedVolumes unclaimed = new UnclaimedVolumes();
 
-    /// The source of the input that the turn is processing. If the turn throws an exception, the leader isolates
-    /// this source.
+    /// The service, node or request to blame if a reconciliation pass throws an exception. The leader then skips
+    /// the service, ends the node's session, or rejects the request.
     public sealed interface Suspect {
         /// Attributes an exception to a service, which the leader then quarantines.
         record OfService(Id<Service> id) implements Suspect {}
@@ -64,12 +84,13 @@ public final class Turn {
         record OfRequest(long number) implements Suspect {}
     }
 
-    /// Creates a standalone turn on `base`, with no quarantined services and no traffic statistics.
+    /// Creates a standalone reconciliation pass on the cluster state `base`, with no quarantined services and no
+    /// traffic statistics.
     public Turn(View base, Moment moment, IdGenerator ids, Limits limits) {
         this(base, moment, ids, limits, new Quarantine(), new ErrorGate());
     }
 
-    /// Creates a turn with an empty draft on top of the cluster state `base`.
+    /// Creates a reconciliation pass that starts from the cluster state `base`, with no changes yet.
     public Turn(View base, Moment moment, IdGenerator ids, Limits limits, Quarantine quarantine, ErrorGate errorGate) {
         this.errorGate = errorGate;
         this.quarantine = quarantine;
@@ -79,13 +100,14 @@ public final class Turn {
         this.limits = limits;
     }
 
-    /// Returns a scratch turn that starts from this turn's current state. The changes are discarded unless passed
-    /// to [#adopt].
+    /// Returns a scratch copy of this reconciliation pass, for trying out changes. The copy's changes are
+    /// discarded unless passed to [#adopt].
     public Turn trial() {
         return new Turn(view(), moment, ids, limits, quarantine, errorGate);
     }
 
-    /// Merges the changes and decisions of a [#trial] turn. This turn must not have changed since the trial began.
+    /// Merges the changes and decisions of a scratch copy from [#trial] into this reconciliation pass. This pass
+    /// must not have changed since the copy was made.
     public void adopt(Turn trial) {
         draft.adopt(trial.draft);
         trial.decisions().forEach(decisions::add);
@@ -93,18 +115,19 @@ public final class Turn {
         postponed |= trial.postponed;
     }
 
-    /// Returns the cluster state including all changes of this turn so far.
+    /// Returns the cluster state including the uncommitted changes of this reconciliation pass.
     public View view() {
         return draft.view();
     }
 
-    /// Includes the tasks of these revisions in [#pendingTasks], even if address allocation or scheduling has
-    /// failed before.
+    /// Retries the tasks of these service revisions for which address allocation or scheduling has failed, by
+    /// including the tasks in [#pendingTasks].
     public void retry(Collection<Id<Revision>> revisions) {
         retriedRevisions = revisions;
     }
 
-    /// Returns the tasks for which this turn should allocate addresses and choose nodes, sorted by ID.
+    /// Returns the tasks for which this reconciliation pass should allocate addresses and choose nodes, sorted by
+    /// ID.
     public Collection<Task> pendingTasks() {
         if (waitingService.isPresent()) {
             return view().tasksOf(waitingService.get()).stream()
@@ -125,42 +148,44 @@ public final class Turn {
         deferredServices = services;
     }
 
-    /// Runs `steps` while [#pendingTasks] returns only the unassigned tasks of one service.
+    /// Restricts scheduling steps to one service. While `steps` runs, [#pendingTasks] returns only that service's
+    /// unassigned tasks.
     public void runForTasksOf(Id<Service> service, Runnable steps) {
         waitingService = Optional.of(service);
         steps.run();
         waitingService = Optional.empty();
     }
 
-    /// Sets the clock that measures this turn's CPU time slices. By default, work takes no time.
+    /// Sets the clock that measures the CPU time spent on non-admin users' work. By default, work takes no time.
     public void useCpuClock(CpuClock clock) {
         cpuClock = clock;
     }
 
-    /// Starts a new CPU time slice, in which one step works for deployers.
+    /// Starts a CPU time budget that limits how long one reconciliation step may work for non-admin users.
     public TimeSlice newSlice() {
         slices.add(new TimeSlice(cpuClock));
         return slices.getLast();
     }
 
-    /// Returns true if any step has used up a CPU time slice in this turn.
+    /// Returns true if any step of this reconciliation pass has used up the CPU time allowed for non-admin users'
+    /// work.
     public boolean hasSpentSlice() {
         return slices.stream().anyMatch(TimeSlice::isOver);
     }
 
-    /// Records that an administrator or a node is waiting for this turn, so that deployers' work should yield. Has
-    /// no effect with [CpuClock#STOPPED].
+    /// Marks this reconciliation pass as urgent, because an administrator or a node is waiting for the result.
+    /// Work for non-admin users should then yield. Has no effect in simulations ([CpuClock#STOPPED]).
     public void markAwaited() {
         isAwaited = !cpuClock.equals(CpuClock.STOPPED);
     }
 
-    /// Returns true if an administrator or a node is waiting for this turn to end.
+    /// Returns true if an administrator or a node is waiting for this reconciliation pass to end.
     public boolean isAwaited() {
         return isAwaited;
     }
 
-    /// Returns true if this turn's time slices have together used so much CPU time that no further slice may
-    /// begin.
+    /// Returns true if this reconciliation pass has used up its total CPU time budget for non-admin users' work.
+    /// No further such work may start in this pass.
     public boolean hasRunLong() {
         return slices.stream()
                         .map(TimeSlice::spent)
@@ -169,30 +194,34 @@ public final class Turn {
                 >= 0;
     }
 
-    /// Returns true unless the service is quarantined or filtered out, and attributes later exceptions to the
-    /// service. Each step must call this method before working on a service, and skip the service on false.
+    /// Returns whether this reconciliation pass may process a service; false if the service is quarantined or
+    /// filtered out. If true, any later exception is attributed to this service. Each reconciliation step must
+    /// call this method before working on a service, and skip the service on false.
     public boolean tryWorkOn(Id<Service> service) {
         boolean isAttended = !quarantine.contains(service) && serviceFilter.test(service);
         suspect = isAttended ? Optional.of(new Suspect.OfService(service)) : Optional.empty();
         return isAttended;
     }
 
-    /// Makes all steps skip the services that do not match the predicate.
+    /// Makes this reconciliation pass skip the services that do not match the predicate.
     public void restrictToServices(Predicate<Id<Service>> services) {
         serviceFilter = services;
     }
 
-    /// Attributes any exception from now on to a service, node or request.
+    /// Records the service, node or request that this reconciliation pass is now processing, so that an exception
+    /// can be blamed on that source.
     public void setSuspect(Suspect next) {
         suspect = Optional.of(next);
     }
 
-    /// Stops attributing exceptions to a single service, node or request.
+    /// Marks the end of the work on a particular service, node or request, so that a later exception in this
+    /// reconciliation pass is not blamed on that object.
     public void clearSuspect() {
         suspect = Optional.empty();
     }
 
-    /// Returns the service, node or request to isolate if the turn throws an exception now.
+    /// Returns the service, node or request that is being processed. If the reconciliation pass throws an
+    /// exception, the leader attributes the failure to that object and isolates the object.
     public Optional<Suspect> suspect() {
         return suspect;
     }
@@ -202,12 +231,13 @@ public final class Turn {
         stallEndedAt = at;
     }
 
-    /// Returns when the leader last resumed after a long turn or pause, during which nodes received no orders.
+    /// Returns when the leader last resumed after a long reconciliation pass or a pause, during which nodes
+    /// received no updates.
     public Instant stallEndedAt() {
         return stallEndedAt;
     }
 
-    /// Sets the nodes that count as reachable in this turn. By default, all nodes are reachable.
+    /// Sets the nodes that count as reachable in this reconciliation pass. By default, all nodes are reachable.
     public void setReachableNodes(Predicate<Id<Node>> nodes) {
         reachableNodes = nodes;
     }
@@ -218,12 +248,14 @@ public final class Turn {
         return reachableNodes.test(node);
     }
 
-    /// Makes the nodes' reports about unpinned local volumes available to the turn's steps.
+    /// Gives this reconciliation pass the nodes' reports about local volumes that the swarm has not assigned to a
+    /// node.
     public void useUnclaimed(UnclaimedVolumes reported) {
         unclaimed = reported;
     }
 
-    /// Returns the unpinned local volumes that nodes have reported; empty while commands are being applied.
+    /// Returns the nodes' reports about local volumes that the swarm has not assigned to a node; empty while
+    /// commands are being applied.
     public UnclaimedVolumes unclaimed() {
         return unclaimed;
     }
@@ -233,12 +265,13 @@ public final class Turn {
         return errorGate;
     }
 
-    /// Returns the mutable draft that collects this turn's changes on top of the base state.
+    /// Returns the mutable set of this reconciliation pass's uncommitted changes, on top of the base state.
     public Draft draft() {
         return draft;
     }
 
-    /// Returns the turn's timestamp, which is constant during the turn and never runs backwards.
+    /// Returns the timestamp of this reconciliation pass, which is constant during the pass and never runs
+    /// backwards.
     public Instant now() {
         return draft.at();
     }
@@ -254,13 +287,13 @@ public final class Turn {
         return moment.wallTime();
     }
 
-    /// Returns the leader time at which to run again for an event at a wall clock time. The result may be slightly
-    /// early.
+    /// Converts a future wall clock time to the leader's monotonic time, for setting a timer. The result may be
+    /// slightly early.
     public Instant wakeTimeFor(Instant wallTime) {
         return moment.wakeTimeFor(wallTime);
     }
 
-    /// Returns the manager's limits and timeouts, with this turn's batch size.
+    /// Returns the manager's limits and timeouts, with the Raft batch size of this reconciliation pass.
     public Limits limits() {
         return limits;
     }
@@ -270,34 +303,38 @@ public final class Turn {
         return ids.next();
     }
 
-    /// Creates or replaces an object in the draft, without checking the batch size limit.
+    /// Adds the creation or replacement of an object to the pending Raft batch, without checking the batch size
+    /// limit.
     public void put(Stored<?> object) {
         draft.put(object);
     }
 
-    /// Deletes an object in the draft, without checking the batch size limit.
+    /// Adds the deletion of an object to the pending Raft batch, without checking the batch size limit.
     public <T extends Stored<T>> void delete(Kind<T> kind, Id<T> id) {
         draft.delete(kind, id);
     }
 
-    /// Adds a decision of the leader, which is logged and stored in the history if this turn is committed.
+    /// Records a decision of the leader, such as a rollback. The decision is logged and stored in the history if
+    /// this reconciliation pass is committed.
     public void decide(Decision decision) {
         decisions.add(decision);
     }
 
-    /// Returns this turn's decisions, with the task replacements merged into one decision per service and reason.
+    /// Returns the leader's decisions in this reconciliation pass, with the task replacements merged into one
+    /// decision per service and reason.
     public List<Decision> decisions() {
         return decisions.toList();
     }
 
-    /// Adds a plan's changes to the draft. The caller must schedule the plan's recheck time.
+    /// Adds a plan's changes to the pending Raft batch. If the plan requests a later reconciliation, the caller
+    /// must schedule that.
     public void apply(Plan plan) {
         for (Change change : plan.changes()) {
             draft.add(change);
         }
     }
 
-    /// Returns an empty plan builder that is limited to the remaining capacity of this turn's batch.
+    /// Returns an empty collector of state changes, limited to the remaining capacity of the pending Raft batch.
     public Plan.Builder newPlan() {
         return new Plan.Builder(Math.max(0, limits.batchChanges() - draft.size() - extraWeight), now());
     }
@@ -309,20 +346,22 @@ public final class Turn {
         extraWeight += (int) Math.min(limits.batchChanges(), bytes >> 10);
     }
 
-    /// Returns true if the batch has reached the size limit, so that further work must wait for the next turn.
+    /// Returns true if the pending Raft batch has reached the size limit, so that further work must wait for the
+    /// next reconciliation pass.
     public boolean isFull() {
         return draft.size() + extraWeight >= limits.batchChanges();
     }
 
-    /// Returns true if the batch has room for a change of the object, or already changes the object. Otherwise
-    /// also requests an immediate next turn.
+    /// Returns whether a change to the object still fits into this reconciliation pass's Raft entry. An already
+    /// changed object always fits. If the change does not fit, requests another pass at once.
     public boolean hasRoomFor(Stored<?> object) {
         boolean taken = !isFull() || draft.hasChangeFor(object);
         postponed |= !taken;
         return taken;
     }
 
-    /// Returns true if a change did not fit in this turn's batch, so that the next turn must follow immediately.
+    /// Returns true if a change did not fit in the Raft batch, so that the next reconciliation pass must follow
+    /// immediately.
     public boolean hasPostponedWork() {
         return postponed;
     }

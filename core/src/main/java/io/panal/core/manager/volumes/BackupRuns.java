@@ -26,11 +26,13 @@ import java.util.Optional;
 /// A run that falls due while the volume is moving or the node is down is caught up later, once. A failed
 /// scheduled backup is retried.
 public final class BackupRuns {
-    /// The threshold for treating a backward clock jump as a correction, as for scheduled jobs. After a larger
-    /// jump, the clock was wrong, and the new time counts.
+    /// The largest backward clock jump that the backup schedule waits out. After a larger jump, the earlier time
+    /// is assumed to have been wrong, and the schedule follows the new time. Scheduled jobs use the same rule.
     private static final Duration CLOCK_CORRECTION = Duration.ofHours(3);
 
+    /// The shortest backoff before a failed scheduled backup is retried.
     private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(20);
+    /// The longest backoff before a failed scheduled backup is retried.
     private static final Duration RETRY_DELAY_MAX = Duration.ofHours(1);
 
     private BackupRuns() {}
@@ -61,7 +63,8 @@ public final class BackupRuns {
                 : missingRepositoryMessage(name);
     }
 
-    /// Returns the error message for a repository secret that does not exist or belongs to a deployer.
+    /// Returns the error message for a backup repository's secret that does not exist or belongs to a non-admin
+    /// user.
     public static String missingRepositoryMessage(String secret) {
         return "secret %1$s, the repository for backups, does not exist, or is a deployer's: create it with `docker secret create %1$s FILE`"
                 .formatted(secret);
@@ -110,8 +113,8 @@ public final class BackupRuns {
         return Optional.empty();
     }
 
-    /// Returns true if a node may run a partner service that a backup check needs. Placement constraints keep a
-    /// service's secrets and data off some workers.
+    /// Returns whether a node may run a supporting service for the test restore of a backup. By default a worker
+    /// must meet the service's placement constraints, which may be meant to keep secrets and data off that worker.
     public static boolean mayRunPartnerOn(Id<Node> node, Service partner, View view) {
         return partner.spec().settings().value(Label.BACKUP_CHECK_ANYWHERE)
                 || view.nodes()
@@ -122,6 +125,7 @@ public final class BackupRuns {
                         .isPresent();
     }
 
+    /// Returns the volume and the other volumes that are backed up or checked together with that volume.
     private static List<Volume> volumesInRun(Volume volume, RunRequest request, View view) {
         return (request.check().isEmpty()
                         ? AffectedVolumes.ofBackup(volume, view)
@@ -129,8 +133,8 @@ public final class BackupRuns {
                 .volumes(view);
     }
 
-    /// Returns the volumes that a scheduled backup or check covers. A deployer's schedule excludes the volumes of
-    /// other stacks.
+    /// Returns the volumes that a scheduled backup or check covers. A non-admin user's schedule excludes the
+    /// volumes of other stacks.
     private static List<Volume> volumesInScheduledRun(Volume volume, RunRequest request, View view) {
         boolean isOfDeployer = view.servicesMounting(volume.name()).stream().anyMatch(Service::isConfined);
         List<String> stacks = List.of("", Stacks.of(volume, view));
@@ -139,8 +143,8 @@ public final class BackupRuns {
                 .toList();
     }
 
-    /// Returns the volume's backup state with any due scheduled run marked as handled, because the requested run
-    /// replaces the scheduled run.
+    /// Lets a requested backup or backup check replace a scheduled one that is due. Returns the volume's backup
+    /// state, with any due scheduled run marked as handled.
     private static Volume.Backups markScheduleHandled(Volume volume, RunRequest request, Turn turn) {
         Volume.Backups backups = volume.backups();
         VolumeSettings settings = VolumeSettings.of(volume);
@@ -169,6 +173,8 @@ public final class BackupRuns {
                                                 volume.name(), run.check().isEmpty() ? "running" : "being checked")));
     }
 
+    /// Returns an error message if no test restore is possible, because the volume has no backup or no service
+    /// mounts the volume.
     private static Optional<String> validateCheck(Volume volume, View view) {
         if (volume.backups().lastGood().isEmpty()) {
             return Optional.of(
@@ -190,7 +196,7 @@ public final class BackupRuns {
 
     /// Starts a volume's scheduled backup, retry or check if due, and aborts a run whose node is unreachable.
     ///
-    /// @param volume the volume's latest version in the turn's draft
+    /// @param volume the volume's latest version, including uncommitted changes
     static void reconcile(Volume volume, Turn turn) {
         if (volume.backups().current().isPresent()) {
             String id = volume.backups().current().get().id();
@@ -227,6 +233,8 @@ public final class BackupRuns {
                 .anyMatch(task -> task.status().state() == TaskState.RUNNING);
     }
 
+    /// Starts a scheduled backup, or a backup check if `check` is present. Records a failure if the repository's
+    /// secret is missing.
     private static void startScheduledRun(Volume volume, Optional<String> check, Turn turn) {
         var request = new RunRequest(turn.newId().value(), "", check, false);
         if (findRepository("", volume, turn.view()).isPresent()) {
@@ -240,8 +248,9 @@ public final class BackupRuns {
         }
     }
 
-    /// Returns the time up to which a schedule counts as handled: the stored time, or the current time for a new
-    /// schedule or after a clock correction. Returns empty without a schedule.
+    /// Returns the time after which the next scheduled backup or backup check is due; empty without a schedule.
+    /// Normally returns `handledUntil`. Returns the current time if the schedule is new, or if the clock was set
+    /// back far behind `handledUntil`.
     private static Optional<Instant> normalizeHandledUntil(
             Optional<Cron> schedule, Optional<Instant> handledUntil, Turn turn) {
         return schedule.map(_ -> handledUntil
@@ -249,6 +258,8 @@ public final class BackupRuns {
                 .orElse(turn.wallTime()));
     }
 
+    /// Returns whether a scheduled backup or backup verification is due: the first cron time after `handledUntil`
+    /// has been reached.
     private static boolean isDue(Optional<Cron> schedule, Optional<Instant> handledUntil, Turn turn) {
         return schedule.flatMap(cron -> handledUntil.flatMap(cron::next))
                 .filter(time -> !time.isAfter(turn.wallTime()))

@@ -16,16 +16,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Returns volumes to a previous owner node that recovers after a failover, unless the promoted standby has been
+/// Returns volumes to a previous owner node that recovers after a failover, unless the promoted replica has been
 /// written to.
 ///
-/// The new owner compares the files with the last replication round twice: while the tasks run, so that a working
+/// The new owner compares the files with the last replicated state twice: while the tasks run, so that a working
 /// service is never stopped, and again after the tasks have stopped. Any difference makes the failover final.
 final class Failbacks {
     private Failbacks() {}
 
-    /// Starts the file comparison for a failback once the previous owner has offered copies of all volumes of the
-    /// failover. Abandons a failback that has become impossible.
+    /// Drives a failback, which returns volumes to the node that owned them before a failover. The failback starts
+    /// with a file comparison, once that node has reported intact copies of all these volumes. Abandons a failback
+    /// that has become impossible.
     static void reconcile(Volume volume, Turn turn) {
         Optional<Standbys.Failback> failback = volume.standbys().failback();
         if (failback.isEmpty()) {
@@ -49,19 +50,23 @@ final class Failbacks {
         }
     }
 
-    /// Returns all volumes of the same failover as `volume`, including `volume`.
+    /// Returns the volumes that failed over together with `volume`, including `volume` itself.
     private static List<Volume> findCompanions(Volume volume, View view) {
         return view.volumesOn(volume.owner().orElseThrow()).stream()
                 .filter(other -> other.home().arrival().equals(volume.home().arrival()))
                 .toList();
     }
 
+    /// Returns true if the node that owned the volume before a failover has reported an intact copy.
     private static boolean isOfferedByPreviousOwner(Volume volume) {
         return volume.standbys().failback().filter(Standbys.Failback::isOffered).isPresent();
     }
 
-    /// Starts a failback to a suitable previous owner, makes the failover final if the service runs well and
-    /// nothing can be regained, or fails over again if the new owner is down.
+    /// Decides what happens when the volumes' previous owner node returns after a failover.
+    ///
+    /// - If the new owner is down, tries to fail over again.
+    /// - If the service runs well and no writes can be regained, makes the failover final.
+    /// - Otherwise starts a failback, if the previous owner is suitable.
     private static void decideFailback(List<Volume> volumes, Node previous, Turn turn) {
         View view = turn.view();
         Volume first = volumes.getFirst();
@@ -83,8 +88,9 @@ final class Failbacks {
         }
     }
 
-    /// Fails over to the previous owner's copy if the new owner was lost before getting a standby, and the data
-    /// loss is within the accepted limit.
+    /// Recovers from a second node failure after a volume failover, by switching back to the original node's copy.
+    /// Applies only if the second node had not replicated the volumes yet, and the data loss is within the
+    /// accepted limit.
     private static void failOverAgain(StandbyGroup group, Volume.Transfer transfer, Turn turn) {
         View view = turn.view();
         Optional<Standby.Failover> failover = group.origin().standbys().takeover();
@@ -117,8 +123,8 @@ final class Failbacks {
         }
     }
 
-    /// Advances a running failback to the next phase, or aborts the failback if a node is down or no longer
-    /// suitable.
+    /// Continues moving volumes back to the node that owned the volumes before a failover. Enters the next phase,
+    /// or aborts if a node is down or no longer suitable.
     static void advance(List<Volume> volumes, Turn turn) {
         View view = turn.view();
         Volume first = volumes.getFirst();
@@ -154,7 +160,8 @@ final class Failbacks {
         }
     }
 
-    /// Makes the previous owner the volumes' owner again, and records the decision.
+    /// Completes a failback: returns the volumes to the node that owned the volumes before the failover, and
+    /// records this in the decision history.
     private static void commit(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
         Node target = turn.view().nodes().require(transfer.target());
         for (Volume volume : volumes) {

@@ -32,13 +32,15 @@ public final class Failovers {
     /// by about this much in boot time.
     private static final Duration BLACKOUT_GRACE = Duration.ofMinutes(1);
 
-    /// The time for which a stalled disk or an impaired node is tolerated before volumes move. A disk freeze for a
-    /// snapshot, or a load spike, is shorter.
+    /// The delay before volumes fail over from a node that is unhealthy or has a stalled disk. The delay outlasts
+    /// a load spike, or a disk freeze for a snapshot.
     private static final Duration IMPAIRMENT_GRACE = Duration.ofSeconds(30);
 
-    /// The longest expected delay between the expiry of a node's leases and a new leader marking the node as down.
+    /// The longest time that a new leader is expected to need to mark a lost node as down. Counted from the expiry
+    /// of the node's task leases (permissions to run).
     static final Duration DETECTION_LAG = Duration.ofSeconds(12);
 
+    /// The delay before retrying a failed switchover of volumes to the standby replica.
     static final Duration HANDOVER_RETRY_DELAY = Duration.ofSeconds(10);
 
     /// The delay between attempts to move volumes off an impaired node, because each attempt stops services that
@@ -47,8 +49,8 @@ public final class Failovers {
 
     private Failovers() {}
 
-    /// Returns why a failover to the standby would be impossible if the owner node were lost; empty if a failover
-    /// is possible.
+    /// Returns why the volumes could not fail over to the standby replica if the owner node were lost; empty if a
+    /// failover is possible.
     public static Optional<String> obstacle(StandbyGroup group, View view) {
         Optional<Node> node = group.standby().map(Standby::node).flatMap(view.nodes()::find);
         if (node.isEmpty()) {
@@ -67,8 +69,8 @@ public final class Failovers {
         return group.isEmpty() ? Optional.of("it has no standby") : obstacleToAuto(group.get(), view, now);
     }
 
-    /// Returns why the group would not fail over automatically, such as a missing label, an unfenced writer or too
-    /// much data loss; empty if nothing prevents the failover.
+    /// Returns why the volumes would not fail over automatically, such as a missing label, a writer without
+    /// split-brain protection, or too much data loss. Returns empty if nothing prevents the failover.
     public static Optional<String> obstacleToAuto(StandbyGroup group, View view, Instant now) {
         if (!group.isAutomatic()) {
             return Optional.of("it lacks the label %s=auto".formatted(Label.VOLUME_FAILOVER));
@@ -83,17 +85,16 @@ public final class Failovers {
                 .or(() -> explainExcessiveLoss(group, now));
     }
 
-    /// Returns the error if the standby's node could not pull the services' images.
+    /// Returns the error if the node with the volumes' standby replica could not pull the services' images.
     ///
-    /// After a failover, the service would lose data, and not even start when the previous node returns. A user
-    /// may still force a failover, because without replication rounds the leader never learns that the image has
-    /// arrived.
+    /// A failover would then lose data, and the service would not start even when the previous node returns. A
+    /// user may still force a failover: the error may be stale, because only replication updates the error.
     private static Optional<String> findImagePullFailure(StandbyGroup group) {
         return group.copy().flatMap(Standby.Copy::imagePullFailure).map(notice -> notice.replace("`", ""));
     }
 
-    /// Describes a service that writes to the volumes without a fence, and so would keep writing on a node that is
-    /// merely partitioned.
+    /// Describes a service that writes to the volumes without split-brain protection (a fence), and so would keep
+    /// writing on a node that is merely partitioned.
     public static Optional<String> findUnfencedWriter(StandbyGroup group, View view) {
         return group.writers(view).stream()
                 .filter(task -> !task.isLeased())
@@ -103,6 +104,8 @@ public final class Failovers {
                         .formatted(service.spec().name()));
     }
 
+    /// Returns a message if a failover now would lose more writes than [Label#VOLUME_FAILOVER_LOSS] allows;
+    /// otherwise empty.
     private static Optional<String> explainExcessiveLoss(StandbyGroup group, Instant now) {
         Duration loss = group.loss(now);
         if (loss.compareTo(group.acceptedLoss()) <= 0) {
@@ -121,8 +124,8 @@ public final class Failovers {
         return view.nodes().find(group.owner()).filter(Node::isInPlannedStop).isPresent();
     }
 
-    /// Returns true if the standby could become the owner without data loss, provided that the owner sends a final
-    /// replication round.
+    /// Returns whether a lossless switchover of the volumes to the standby replica is possible. Assumes that the
+    /// current node can still replicate the last changes.
     static boolean canHandOver(StandbyGroup group, View view) {
         return obstacle(group, view).or(() -> findImagePullFailure(group)).isEmpty()
                 && VolumeDestinations.pendingCheck(
@@ -136,8 +139,8 @@ public final class Failovers {
                         List.of(group.owner(), group.standby().orElseThrow().node()));
     }
 
-    /// Starts a lossless handover, or fails over, if an outage of the owner node requires that now. Applies only
-    /// to groups with automatic failover.
+    /// Switches volumes to the standby replica, losslessly if possible, when an outage of the owner node requires
+    /// that now. Applies only to volumes with automatic failover.
     ///
     /// @return whether the volumes have changed
     static boolean reconcile(StandbyGroup group, Turn turn) {
@@ -184,8 +187,8 @@ public final class Failovers {
                 group.origin(), group.origin().home().hostname(), sentence)));
     }
 
-    /// Returns how long the owner's outage must last before a handover or failover. The grace period of a planned
-    /// stop applies separately.
+    /// Returns how long the outage of a volume's node must last before the standby replica takes over. The grace
+    /// period of a planned stop applies separately.
     public static Duration graceOf(Standby.Outage outage) {
         return switch (outage.fault()) {
             case DOWN -> outage.followsBlackout() ? BLACKOUT_GRACE : Fences.LEASE;
@@ -196,6 +199,8 @@ public final class Failovers {
         };
     }
 
+    /// Returns true if the outage of the volumes' node has lasted long enough for a failover, and is not a planned
+    /// stop.
     private static boolean isGraceOver(StandbyGroup group, Standby.Outage outage, Turn turn) {
         boolean hasLasted =
                 !turn.adjustForClockJumps(outage.since()).plus(graceOf(outage)).isAfter(turn.now());
@@ -210,7 +215,8 @@ public final class Failovers {
         return (hasLasted || leaseHasExpired) && !isOwnerInPlannedStop(group, turn.view());
     }
 
-    /// Returns true if a lossless handover away from an owner with a disk fault or an impairment should start now.
+    /// Returns true if volumes on a node with a disk fault or health problem should now switch losslessly to the
+    /// standby replica.
     private static boolean isRescueDue(StandbyGroup group, Standby.Fault fault, Turn turn) {
         View view = turn.view();
         return switch (fault) {
@@ -236,10 +242,13 @@ public final class Failovers {
         };
     }
 
+    /// Returns true if at least one task that uses these jointly replicated volumes is ready and is meant to keep
+    /// running.
     private static boolean hasReadyTask(StandbyGroup group, View view) {
         return group.desiredTasks(view).anyMatch(task -> task.status().isReady());
     }
 
+    /// Returns true if the last attempt to move the volumes ended unsuccessfully less than `period` ago.
     private static boolean hasTransferFailedWithin(Duration period, StandbyGroup group, Turn turn) {
         return group.origin()
                 .transfers()
@@ -249,8 +258,11 @@ public final class Failovers {
                 .isPresent();
     }
 
-    /// Returns true if the leader may fail over as a last resort, and lose the writes that the standby lacks. The
-    /// owner must be lost, the loss within the limit, the fenced tasks ended, and the volumes needed by a task.
+    /// Returns whether the leader may fail volumes over to their standby replica, although unreplicated writes
+    /// would be lost.
+    ///
+    /// This is a last resort. The volumes' node must be lost, the data loss must be within the limit, and a task
+    /// must need the volumes. The old tasks with split-brain protection must also have ended.
     static boolean mayDiscardWrites(StandbyGroup group, Turn turn) {
         View view = turn.view();
         boolean lossIsAccepted = obstacleToAuto(group, view, turn.now()).isEmpty();
@@ -265,7 +277,8 @@ public final class Failovers {
         return group.desiredTasks(view).anyMatch(task -> task.status().state() != TaskState.COMPLETE);
     }
 
-    /// Returns why a user may not fail the volume over to the standby now; empty if the failover is allowed.
+    /// Returns why a user may not fail the volume over to the standby replica now; empty if the failover is
+    /// allowed.
     public static Optional<String> validateManualFailover(Volume volume, View view) {
         String name = volume.name();
         Optional<StandbyGroup> group = StandbyGroup.of(volume, view);
@@ -304,11 +317,11 @@ public final class Failovers {
         }
     }
 
-    /// Promotes the standby: makes the standby's node the owner of all volumes in the group, and records the
-    /// decision.
+    /// Promotes the standby replica: makes the replica's node the owner of all volumes in the group, and records
+    /// the decision.
     ///
     /// @param requestId the ID of the user's request, or empty for an automatic failover; see [Volume#failOverTo]
-    /// @param loss the time span of the writes that the standby lacks
+    /// @param loss the time span of the writes that the replica lacks
     static void commit(StandbyGroup group, String requestId, Duration loss, Turn turn) {
         View view = turn.view();
         Node target = view.nodes().require(group.standby().orElseThrow().node());
@@ -330,6 +343,8 @@ public final class Failovers {
         }
     }
 
+    /// Returns advice for an error message: how to restore the volume from a backup, or why a restore is
+    /// impossible.
     private static String adviseRestore(Volume volume, View view) {
         return BackupDependency.obstacleToRestore(volume, view)
                 .orElse("`panal volume restore %s` returns to a backup".formatted(volume.name()));

@@ -14,36 +14,49 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Moves volumes to the standby's node without data loss: the tasks stop, and a final replication round copies the
-/// remaining changes.
+/// Moves volumes to the node of the standby replica without data loss: the tasks stop, and a final replication
+/// round copies the remaining changes.
 ///
 /// A drain first runs catch-up rounds while the tasks are running, so that the final round is short. A rescue from
 /// a faulty node stops the tasks at once.
 final class Handovers {
-    /// Limits the catch-up rounds before the tasks stop. Also the minimum number of attempts at the final round.
+    /// The maximum number of replication passes before the tasks are stopped to switch a volume over to the
+    /// standby replica. The final pass, after the stop, is attempted at least this many times before giving up.
     private static final int ROUNDS_MAX = 3;
 
-    /// The duration of a catch-up round below which another round would hardly shorten the downtime.
+    /// The threshold for starting a volume switchover: once a replication pass takes no longer than this, the
+    /// tasks are stopped. Another pass would hardly shorten the downtime.
     private static final Duration SHORT_ROUND = Duration.ofSeconds(2);
 
-    /// The minimum time for which the final replication round is retried, so that a broken connection loses no
-    /// writes.
+    /// The minimum time for which a volume move retries copying the last changes to the target node, so that a
+    /// broken connection loses no writes.
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(10);
 
+    /// The minimum delay between attempts to replicate a moving volume's last changes. The volume's tasks are
+    /// stopped during these attempts.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    /// The minimum retry interval for updating a volume's standby replica before a move, while the tasks are still
+    /// running.
     private static final Duration CATCH_UP_RETRY_DELAY = Duration.ofSeconds(6);
 
-    /// Limits each phase of a rescue from a faulty node, because such a node may never finish the phase. A fenced
-    /// task ends sooner.
+    /// The timeout for each phase of moving volumes off a faulty node, which may never finish the phase. Long
+    /// enough for a task with split-brain protection to end.
     private static final Duration RESCUE_TIMEOUT = Duration.ofSeconds(40);
 
-    /// The read rate used to extend the timeout of a rescue's final round according to the volumes' size.
+    /// The assumed worst read rate of a faulty node. Extends the timeout of the final replication pass according
+    /// to the volumes' size.
     private static final long SLOWEST_BYTES_PER_SECOND = 20_000_000;
 
+    /// The volumes that switch to the standby replica together.
     private final StandbyGroup group;
+    /// The replica on another node that becomes the volumes' primary copy.
     private final Standby standby;
+    /// The stored record of the running move, with the ID, target node and phase.
     private final Volume.Transfer transfer;
+    /// The state of the volumes' move to the standby replica's node: the cause, and the current phase's start time
+    /// and replication attempts.
     private final Handover handover;
+    /// The current reconciliation pass, which collects the state changes.
     private final Turn turn;
 
     private Handovers(StandbyGroup group, Turn turn) {
@@ -54,7 +67,7 @@ final class Handovers {
         handover = transfer.handover().orElseThrow();
     }
 
-    /// Starts moving a group of volumes to the group's standby, which must exist.
+    /// Starts moving a group of volumes to the node of the group's standby replica, which must exist.
     ///
     /// @param id the ID of the transfer
     static void begin(StandbyGroup group, String id, Handover.Cause cause, Turn turn) {
@@ -69,8 +82,8 @@ final class Handovers {
         }
     }
 
-    /// Advances the handover of these volumes by one step. Aborts the handover if the source is down, or the
-    /// standby has changed or become unsuitable.
+    /// Advances the volumes' switchover to the standby replica by one step. Aborts if the source is down, or the
+    /// replica has changed or become unsuitable.
     static void advance(List<Volume> volumes, Turn turn) {
         View view = turn.view();
         Volume.Transfer transfer = volumes.getFirst().transfer().orElseThrow();
@@ -94,7 +107,9 @@ final class Handovers {
         }
     }
 
-    /// Runs the current phase, or turns the handover into a rescue if the owner node has become impaired.
+    /// Continues moving volumes to the node of the standby replica: replicates, waits for the tasks to stop, or
+    /// finishes, depending on the phase. If the source node has become unhealthy, stops the tasks at once, without
+    /// waiting for the replica to catch up.
     private void advance() {
         boolean isOwnerImpaired = turn.view().nodes().require(group.owner()).isImpaired();
         if (!handover.isRescue() && isOwnerImpaired && new VolumeDisruptions(turn).tryDisrupt(group.volumes())) {
@@ -109,8 +124,8 @@ final class Handovers {
         }
     }
 
-    /// Runs replication rounds while the tasks are running, and stops the tasks once a round was short or the
-    /// round limit is reached.
+    /// Brings the standby replica nearly up to date while the tasks still run, to shorten the downtime of a volume
+    /// move. Stops the tasks once a replication pass finishes quickly, or the maximum number of passes is reached.
     private void catchUp() {
         if (group.isLost(turn.view())) {
             fail("its node cannot serve it");
@@ -139,7 +154,8 @@ final class Handovers {
         }
     }
 
-    /// Starts the final replication round once all tasks that use the volumes have stopped.
+    /// Advances a volume switchover to the final replication pass, once all tasks that use the volumes have
+    /// stopped.
     private void awaitStop() {
         View view = turn.view();
         if (group.writers(view).isEmpty()
@@ -153,8 +169,8 @@ final class Handovers {
         }
     }
 
-    /// Commits the handover after a successful final round. Otherwise retries the round, or fails after the retry
-    /// limits.
+    /// Completes the volume switchover after a successful final replication pass. Otherwise retries the pass, or
+    /// fails after the retry limits.
     private void finish() {
         Optional<String> unreadable = findLastingReadFailure();
         if (freshCopy().isPresent()) {
@@ -172,8 +188,8 @@ final class Handovers {
         }
     }
 
-    /// Returns why the owner node cannot read a volume, but only after the current phase has lasted for the retry
-    /// period.
+    /// Returns the error if the source node of a move persistently fails to read a volume. Returns empty until the
+    /// move's current phase has lasted for the retry period.
     private Optional<String> findLastingReadFailure() {
         if (!hasLasted(RETRY_PERIOD)) {
             return Optional.empty();
@@ -183,8 +199,8 @@ final class Handovers {
                 .findFirst();
     }
 
-    /// Returns the standby's copy from the newest replication round, if the current phase started that round and
-    /// the round is complete.
+    /// Returns the standby replica's state if the replica is recent enough for the switchover. The newest
+    /// replication pass must be complete, and must have begun in the switchover's current phase.
     private Optional<Standby.Copy> freshCopy() {
         boolean isFresh = handover.rounds() > 0
                 && group.volumes().stream()
@@ -195,22 +211,29 @@ final class Handovers {
         return isFresh ? group.copy() : Optional.empty();
     }
 
+    /// Returns the error message for a volume that cannot move to the standby node, because replication keeps
+    /// failing. Includes the last reported cause.
     private String roundFailureMessage() {
         return "the rounds of its standby fail"
                 + standby.failure().map(failure -> ": " + failure.reason()).orElse("");
     }
 
-    /// Returns true if `period` has elapsed since both the start of the phase and the leader's last stall. A
-    /// stalled leader must not make the owner's final round time out.
+    /// Returns whether the current phase of a volume move has taken at least `period`, for timeouts. The count
+    /// restarts after the leader has stalled, because a stalled leader must not make the final replication time
+    /// out.
     private boolean hasLasted(Duration period) {
         return !turn.adjustForClockJumps(handover.since()).plus(period).isAfter(turn.now())
                 && !turn.stallEndedAt().plus(period).isAfter(turn.now());
     }
 
+    /// Creates a fresh progress record for the next phase of a volume's planned switchover to the standby replica.
+    /// The phase starts now, with no replication attempts yet.
     private Handover newPhaseProgress() {
         return Handover.start(handover.cause(), turn.now());
     }
 
+    /// Starts another replication pass to the standby replica, and stores the transfer with the increased attempt
+    /// count.
     private void beginRound(Volume.Transfer next, Handover progress) {
         long number = StandbySteps.nextRoundNumber(group, turn);
         store(
@@ -220,8 +243,8 @@ final class Handovers {
                 turn);
     }
 
-    /// Makes the standby's node the owner after a successful final round, and records a move or a lossless
-    /// failover.
+    /// Makes the standby replica's node the volumes' owner after the final replication, and records a move or a
+    /// lossless failover.
     private void commit() {
         Handover.Cause cause = handover.cause();
         if (cause == Handover.Cause.DISK || cause == Handover.Cause.USER) {
@@ -236,8 +259,8 @@ final class Handovers {
         }
     }
 
-    /// Ends a failed handover: fails over with data loss if a user or the volume's labels have accepted the loss,
-    /// and otherwise aborts.
+    /// Handles a failed attempt to move volumes to the standby node without data loss. Fails over anyway if a user
+    /// or the volume's labels have accepted the loss, and otherwise aborts the move.
     private void fail(String reason) {
         boolean discardsWrites = switch (handover.cause()) {
             case USER -> true;
@@ -254,10 +277,12 @@ final class Handovers {
         }
     }
 
+    /// Promotes the volumes' standby replica, and records `loss` as the time span of the lost writes.
     private void failOver(Duration loss) {
         Failovers.commit(group, handover.cause() == Handover.Cause.USER ? transfer.id() : "", loss, turn);
     }
 
+    /// Ends a volume switchover with an error. The volumes stay on the current node.
     private static void abort(Volume.Transfer transfer, String reason, Turn turn) {
         Transfers.abort(
                 new Volume.Outcome(
@@ -265,6 +290,8 @@ final class Handovers {
                 turn);
     }
 
+    /// Saves the state of a switchover in all volumes that move together. Also applies `change` to each volume's
+    /// standby replica record.
     private static void store(StandbyGroup group, Volume.Transfer transfer, UnaryOperator<Standby> change, Turn turn) {
         for (Volume volume : group.volumes()) {
             turn.put(volume.withStandby(change.apply(volume.standby().orElseThrow()))

@@ -10,12 +10,13 @@ import java.util.Optional;
 
 /// Records when the last task stopped writing to a group of volumes, for computing the data loss of a failover.
 ///
-/// The time is stored with the volumes, because ended tasks are deleted. The scheduler clears the time in the turn
-/// that assigns the next task.
+/// The time is stored with the volumes, because ended tasks are deleted. The scheduler clears the time when
+/// assigning the next task.
 final class LastWrites {
     private LastWrites() {}
 
-    /// Returns the group with an up-to-date [StandbyGroup#lastWriteAt].
+    /// Recomputes when tasks last wrote to the volumes ([StandbyGroup#lastWriteAt]), and returns the volumes with
+    /// that time. The time shows how much data a failover would lose.
     static StandbyGroup update(StandbyGroup group, Turn turn) {
         Optional<Instant> lastWriteAt = findLastWrite(group, turn);
         return group.withVolumes(group.volumes().stream()
@@ -23,7 +24,8 @@ final class LastWrites {
                 .toList());
     }
 
-    /// Returns when the last writing task ended or lost the lease; empty while a task may still write.
+    /// Returns the latest time at which any task can have written to these volumes; empty while a task may still
+    /// write. This is when the last writing task ended, or lost the lease (permission to run).
     private static Optional<Instant> findLastWrite(StandbyGroup group, Turn turn) {
         View view = turn.view();
         if (group.writers(view).stream().anyMatch(task -> leaseExpiryOf(task).isEmpty())) {
@@ -39,6 +41,7 @@ final class LastWrites {
                 .or(() -> Optional.of(turn.now()));
     }
 
+    /// Returns when the task's lease (permission to run) expired; empty if no expiry is recorded.
     private static Optional<Instant> leaseExpiryOf(Task task) {
         return task.fence().flatMap(Task.Fence::expiredAt);
     }

@@ -13,7 +13,8 @@ import java.util.Optional;
 final class MoveDecisions {
     private MoveDecisions() {}
 
-    /// Returns the decision to log for a volume whose transfer is about to be committed; empty for a restore.
+    /// Returns the entry for the leader's decision log that explains why a volume has moved; empty for a restore.
+    /// Called just before the move is committed.
     static Optional<Decision> explain(Volume volume, View view) {
         return volume.transfer()
                 .filter(transfer -> transfer.backup().isEmpty())
@@ -22,6 +23,7 @@ final class MoveDecisions {
                         volume, volume.home().hostname(), target.hostname(), findReason(volume, view)));
     }
 
+    /// Infers why a volume is moving: a drain, a disk fault, a rebalance, or else a user's request.
     private static VolumeReason findReason(Volume volume, View view) {
         boolean ownerIsDrained = volume.owner()
                 .flatMap(view.nodes()::find)

@@ -22,9 +22,12 @@ import java.util.regex.Pattern;
 /// Docker's client drops `depends_on`, so a service name that appears as a network address in the settings also
 /// counts as a dependency.
 final class NeededServices {
+    /// The maximum number of dependency services that are started to verify one backup. Also limits the number of
+    /// services that are searched for dependencies.
     private static final int SERVICES_MAX = 16;
 
-    /// Limits the text that is searched per service: the environment variables, commands and configs together.
+    /// Limits the text that is searched for other services' host names, per service: the environment variables,
+    /// commands and configs together.
     private static final int CHARACTERS_MAX = 1 << 16;
 
     /// Matches a name that is used as a network address: `db` in `DB_HOST=db`, `//db`, `user@db` and `db:5432`,
@@ -32,8 +35,11 @@ final class NeededServices {
     private static final Pattern ADDRESS = Pattern.compile(
             "(?i)(?:(?:host|hostname|server|addr|address|url|uri|endpoint)s?\\W{1,6}|@|//|-h\\s?)(?=([\\w.-]{1,100}+))|(?<![\\w.-])([\\w.-]{1,100}+)[: ]\\d");
 
+    /// The snapshot of the cluster state in which dependencies are searched.
     private final View view;
+    /// The dependencies already discovered, which prevents duplicates and cycles.
     private final Set<Id<Service>> visited = new TreeSet<>();
+    /// The dependencies found so far, in start order.
     private final List<Service> found = new ArrayList<>();
 
     private NeededServices(View view) {
@@ -53,6 +59,8 @@ final class NeededServices {
         return search.found;
     }
 
+    /// Recursively collects the services that `dependent` refers to by name, within the same stack and on a shared
+    /// overlay network.
     private void collectDependencies(Service dependent) {
         Set<String> names = referencedHostNames(dependent);
         for (Id<Network> id : Attachments.namedBy(dependent.spec(), view)) {
@@ -73,6 +81,8 @@ final class NeededServices {
         }
     }
 
+    /// Returns the service's `depends_on` names, and the host names that appear in the environment, commands and
+    /// configs.
     private Set<String> referencedHostNames(Service service) {
         Set<String> names =
                 new TreeSet<>(service.spec().extensions().dependsOn().keySet());
@@ -87,6 +97,8 @@ final class NeededServices {
         return names;
     }
 
+    /// Returns the container's environment, commands, health check and configs as one size-limited text, for
+    /// finding host names.
     private String searchableText(ContainerSpec spec) {
         var text = new StringBuilder(String.join("\n", spec.env()));
         List<String> check =

@@ -21,14 +21,14 @@ import java.util.Optional;
 /// Assigns one standby (replica) to each group of volumes, on a node that could run the group's services after a
 /// failover.
 final class StandbyPlacement {
-    /// The time for which a standby's node may be unsuitable before the standby moves. A reboot of that node
-    /// should not cause a new full copy.
+    /// The time for which a node may be unsuitable before a volume's standby replica is moved off that node. A
+    /// reboot should not cause a new full copy.
     private static final Duration UNFIT_TIMEOUT = Duration.ofMinutes(2);
 
     private StandbyPlacement() {}
 
-    /// Returns the group's volumes with a common standby: the current standby, or a new standby if none exists or
-    /// the node has been unsuitable too long.
+    /// Returns the group's volumes with a common standby (replica on another node). Keeps the current standby,
+    /// unless there is none or the node has been unsuitable too long.
     static List<Volume> assignStandby(StandbyGroup stored, Turn turn, UnclaimedVolumes disks) {
         View view = turn.view();
         // While the owner is lost, a standby may be the only copy.
@@ -47,7 +47,8 @@ final class StandbyPlacement {
                 group, stays ? current : chooseNewStandby(group, turn, disks).or(() -> current), turn);
     }
 
-    /// Retires the standbys on nodes that [CopyNodes] no longer allows. These nodes then delete the copies.
+    /// Retires the volumes' standby replicas on nodes that [CopyNodes] no longer allows. These nodes then delete
+    /// the copies.
     private static StandbyGroup withdrawForbidden(StandbyGroup group, View view) {
         CopyNodes allowed = CopyNodes.of(group.volumes(), view);
         if (allowed.constraints().isEmpty()) {
@@ -59,6 +60,8 @@ final class StandbyPlacement {
                 .toList());
     }
 
+    /// Creates the record of a new standby replica on the best other node with enough disk space. Returns empty if
+    /// no node is suitable, or if any node's Panal version is too old.
     private static Optional<Standby> chooseNewStandby(StandbyGroup group, Turn turn, UnclaimedVolumes disks) {
         View view = turn.view();
         if (!view.nodes().all().stream().allMatch(Fences::isSupportedBy)) {
@@ -77,8 +80,8 @@ final class StandbyPlacement {
                         node.id(), turn.newId().value(), group.origin().name(), turn.now()));
     }
 
-    /// Returns the volumes with a usable previous standby reinstated, if the owner was lost before the current
-    /// standby had a complete copy.
+    /// Returns the volumes with an older, usable standby replica reinstated, if the owner node was lost before the
+    /// current replica was complete.
     private static Optional<List<Volume>> fallBackToPreviousStandby(StandbyGroup group, View view) {
         if (group.copy().isPresent()) {
             return Optional.empty();
@@ -99,8 +102,9 @@ final class StandbyPlacement {
         return Optional.empty();
     }
 
-    /// Returns the group's volumes with the same standby, updated with the standby node's fitness and any outage
-    /// of the owner. Retires all standbys if `common` is empty.
+    /// Assigns the standby replica `common` to all volumes that are replicated together, and returns the updated
+    /// volumes. Also records whether the replica's node is suitable, and any outage of the volumes' node. An empty
+    /// `common` retires all existing replicas.
     private static List<Volume> applyCommonStandby(StandbyGroup group, Optional<Standby> common, Turn turn) {
         if (common.isEmpty()) {
             // Any existing standby belongs to a group that these volumes have left.
@@ -125,6 +129,8 @@ final class StandbyPlacement {
                 .toList();
     }
 
+    /// Returns an outage record if the volumes' node is down or unhealthy, has a disk fault, or lacks the files;
+    /// otherwise empty.
     private static Optional<Standby.Outage> detectOwnerOutage(StandbyGroup group, Turn turn) {
         View view = turn.view();
         return group.findFault(view)
@@ -133,8 +139,9 @@ final class StandbyPlacement {
                         turn.now(), Failovers.isOwnerInPlannedStop(group, view), fault, followsBlackout(group, turn)));
     }
 
-    /// Returns true if the outage looks like a cluster-wide power failure: the standby lacks writes, and the last
-    /// write was long before the leader detected the owner's loss.
+    /// Returns whether the outage of the volumes' node looks like part of a cluster-wide power failure. The
+    /// evidence is that the leader detected the outage only long after the last write, and that some writes are
+    /// unreplicated.
     private static boolean followsBlackout(StandbyGroup group, Turn turn) {
         return group.copy().isPresent()
                 && group.loss(turn.now()).isPositive()
@@ -143,8 +150,9 @@ final class StandbyPlacement {
                         .isPresent();
     }
 
-    /// Returns true if the tasks cannot work on the owner node although the data is intact. A full disk or a
-    /// broken overlay harms running tasks; other node faults count only while a task is waiting to start.
+    /// Returns whether a fault of the volumes' node keeps the tasks from working there, although the data is
+    /// intact. A full disk or a broken overlay always counts, because both harm running tasks. Other faults count
+    /// only while a task is waiting to start.
     private static boolean isImpaired(StandbyGroup group, View view) {
         Node owner = view.nodes().require(group.owner());
         boolean harmsRunningTasks = owner.conditions().stream()
@@ -158,6 +166,7 @@ final class StandbyPlacement {
         return harmsRunningTasks || blocksStart;
     }
 
+    /// Returns whether a task has yet to start: the task has no process, and is neither running nor complete.
     private static boolean awaitsStart(Task task) {
         TaskState state = task.status().state();
         return state != TaskState.RUNNING

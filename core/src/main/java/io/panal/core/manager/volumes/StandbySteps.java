@@ -25,30 +25,39 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Reconciles standbys (volume replicas) in each turn: places the standbys, schedules replication rounds, and
+/// Reconciles standbys (volume replicas on other nodes): places the standbys, schedules replication rounds, and
 /// triggers failovers. The only in-memory state is when to examine each volume again.
 final class StandbySteps {
+    /// The delay before rechecking volumes that are not being replicated. Also the initial backoff after a failed
+    /// replication.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+    /// The interval for rechecking replicated volumes while a failover, switchover or task start is imminent.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    /// Limits how long the first replication round waits for a starting task.
+    /// Limits how long a volume's first replication to a standby node is postponed while a task is still starting.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
-    /// The time after a task's start that a program without a health check gets to create or recover files.
+    /// The assumed time that a newly started task without a health check needs to create or recover the files in a
+    /// replicated volume.
     private static final Duration SETTLING_TIME = Duration.ofSeconds(15);
 
+    /// The time at which to examine each volume's replication again, by volume name.
     private final Map<String, Instant> recheckTimes = new TreeMap<>();
+    /// The timers for examining volumes' replication again, earliest first.
     private final NavigableSet<Recheck> byTime =
             new TreeSet<>(Comparator.comparing(Recheck::at).thenComparing(Recheck::volume));
-    /// The origin volumes of the groups whose replication round is due, or is running subject to a disruption
-    /// budget.
+    /// The volumes that wait for [#admitRounds] to start replication, or to recheck a service's limit of
+    /// unavailable replicas. Volumes that replicate together have a single entry, under the name of the group's
+    /// origin volume.
     private final NavigableSet<String> awaitingAdmission = new TreeSet<>();
 
-    /// The names of the volumes whose standbys [#examineQueued] has yet to examine.
+    /// The names of the volumes whose standby replicas [#examineQueued] has yet to reconcile.
     private final NavigableSet<String> queued = new TreeSet<>();
 
-    /// A timer for examining a volume's standby again.
+    /// A timer for reconciling a volume's standby replica again.
     private record Recheck(Instant at, String volume) {}
 
+    /// Returns when a volume's replication next needs attention: [Instant#EPOCH] for now, or [Instant#MAX] for
+    /// never.
     Instant wakeAt() {
         if (!queued.isEmpty()) {
             return Instant.EPOCH;
@@ -56,7 +65,8 @@ final class StandbySteps {
         return byTime.isEmpty() ? Instant.MAX : byTime.first().at();
     }
 
-    /// Removes the expired timers, and returns the names of the volumes to examine.
+    /// Returns the names of the volumes whose standby replicas are due for reconciliation, and removes the expired
+    /// timers.
     List<String> takeDue(Instant now) {
         List<String> names = new ArrayList<>();
         while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
@@ -66,6 +76,7 @@ final class StandbySteps {
         return names;
     }
 
+    /// Sets the timer for reconciling the volume group's replication again, replacing any previous timer.
     private void recheckAt(StandbyGroup group, Instant at) {
         String name = group.origin().name();
         Optional.ofNullable(recheckTimes.put(name, at))
@@ -73,11 +84,13 @@ final class StandbySteps {
         byTime.add(new Recheck(at, name));
     }
 
+    /// Queues a volume, by name, so that [#examineQueued] reconciles the volume's standby replica.
     void enqueue(String volume) {
         queued.add(volume);
     }
 
-    /// Reconciles the standbys of the queued volumes, once per group, until the turn's batch is full.
+    /// Reconciles the standby replicas of the queued volumes, until the current Raft batch is full. Volumes that
+    /// are replicated together are reconciled only once.
     void examineQueued(Turn turn, UnclaimedVolumes disks) {
         while (!queued.isEmpty() && !turn.isFull()) {
             String name = queued.removeFirst();
@@ -88,8 +101,8 @@ final class StandbySteps {
         }
     }
 
-    /// Reconciles the standby of a volume's group: places the standby, fails over if due, and schedules or cancels
-    /// the next replication round.
+    /// Reconciles the standby replica of a volume, and of the volumes replicated together with that volume.
+    /// Chooses the replica's node, fails over if due, and schedules or cancels the next replication pass.
     private void examine(Volume volume, Turn turn, UnclaimedVolumes disks) {
         Optional<StandbyGroup> found = StandbyGroup.of(volume, turn.view());
         found.ifPresent(group -> group.volumes().forEach(member -> queued.remove(member.name())));
@@ -135,8 +148,8 @@ final class StandbySteps {
         }
     }
 
-    /// Returns true if the group's services were removed, and a replication round would miss the last writes of
-    /// the stopping tasks.
+    /// Returns whether replicating the volumes of removed services would be premature, because the replication
+    /// would miss the last writes of the stopping tasks.
     private static boolean outlivesServices(StandbyGroup group) {
         Instant startedAt = group.standby().orElseThrow().round().startedAt();
         return group.isUnused()
@@ -169,8 +182,8 @@ final class StandbySteps {
         });
     }
 
-    /// Returns when a running task has had enough time to create or recover files; [Instant#MAX] if the task has
-    /// not run.
+    /// Returns when a newly started task has had enough time to create or recover files, so that the volume is
+    /// worth replicating; [Instant#MAX] if the task has not run.
     private static Instant settledAt(Task task) {
         return task.pace()
                 .runningSince()
@@ -178,8 +191,8 @@ final class StandbySteps {
                 .orElse(Instant.MAX);
     }
 
-    /// Returns true if the standby's copy is empty only because the service had not yet created any files. Such a
-    /// copy is invalid, because a failover would start the service without data.
+    /// Returns true if the volumes' standby replica is empty only because the service had not yet created any
+    /// files. Such a copy is invalid, because a failover would start the service without data.
     private static boolean hasPrematureCopy(StandbyGroup group, View view) {
         return group.copy()
                 .filter(copy -> copy.isEmpty() && !group.isRunning())
@@ -191,8 +204,8 @@ final class StandbySteps {
                 .isPresent();
     }
 
-    /// Returns when the next replication round starts. A first copy from a service's first seconds is refreshed
-    /// early.
+    /// Returns when the next replication round starts. The round starts early if the first copy was taken while
+    /// the service was still starting up.
     private static Instant dueAt(StandbyGroup group, View view) {
         long lastRound = group.standby().orElseThrow().round().number();
         Stream<Instant> renewals =
@@ -205,18 +218,21 @@ final class StandbySteps {
                 .orElseThrow();
     }
 
-    /// Returns true if the running replication round omits a volume of the group, whose copy would then be from a
-    /// different point in time.
+    /// Returns whether the running replication pass omits any of the volumes that must be replicated together. The
+    /// replicas would then be from different points in time.
     private static boolean isPartial(StandbyGroup group) {
         return group.isRunning()
                 && group.volumes().stream()
                         .anyMatch(volume -> volume.runningRound().isEmpty());
     }
 
+    /// Returns true if a service that mounts any of the volumes limits the number of unavailable replicas.
     private static boolean hasDisruptionBudget(StandbyGroup group, View view) {
         return group.volumes().stream().anyMatch(volume -> VolumeDisruptions.hasBudget(volume, view));
     }
 
+    /// Returns true if the source and the replica's node are available, and all volumes are ready and not
+    /// switching nodes.
     private static boolean canReplicate(StandbyGroup group, View view) {
         boolean standbyIsUp = group.standby()
                 .map(Standby::node)
@@ -230,8 +246,9 @@ final class StandbySteps {
         return !group.isLost(view) && standbyIsUp && volumesAreIdle;
     }
 
-    /// Returns the regular start of the next replication round. Failed rounds are retried with a backoff of up to
-    /// the standby interval. After a round has paused the tasks, the tasks run at least as long as the pause.
+    /// Returns when the volumes are next due for replication to the standby node. A failed replication is retried
+    /// with a backoff of at most the configured interval. If a replication has paused the tasks, the next
+    /// replication waits at least as long as that pause.
     private static Instant nextRoundAt(StandbyGroup group) {
         Standby standby = group.standby().orElseThrow();
         Instant last = standby.round().startedAt();
@@ -248,8 +265,8 @@ final class StandbySteps {
                 : last.plus(Collections.min(List.of(group.interval(), failing.plus(RETRY_DELAY))));
     }
 
-    /// Starts the due replication rounds, longest waiting first, and cancels the rounds that a disruption budget
-    /// no longer allows.
+    /// Starts the volume replication passes that are due, longest waiting first. Cancels a pass if pausing the
+    /// volumes' tasks would exceed a service's disruption budget.
     void admitRounds(Turn turn) {
         if (awaitingAdmission.isEmpty()) {
             return;
@@ -284,6 +301,8 @@ final class StandbySteps {
                 group.standby().orElseThrow().round().number() + 1, turn.now().toEpochMilli());
     }
 
+    /// Returns whether all volumes that are replicated together are assigned to the same standby replica, compared
+    /// by ID.
     private static boolean hasCommonStandby(StandbyGroup group) {
         return group.volumes().stream()
                         .map(volume -> volume.standby().map(Standby::id))
@@ -292,6 +311,8 @@ final class StandbySteps {
                 == 1;
     }
 
+    /// Updates the replication state of volumes that are replicated together. Applies `change` to each volume's
+    /// standby replica record, and stores the changed volumes.
     private static void updateStandbys(StandbyGroup group, UnaryOperator<Standby> change, Turn turn) {
         storeIfStandbysChanged(
                 group.volumes().stream()
@@ -303,6 +324,7 @@ final class StandbySteps {
                 turn);
     }
 
+    /// Stores only the volumes whose replication state differs from the cluster state.
     private static void storeIfStandbysChanged(List<Volume> volumes, Turn turn) {
         View view = turn.view();
         for (Volume volume : volumes) {

@@ -37,7 +37,7 @@ public final class Transfers {
 
     private Transfers() {}
 
-    /// Returns the volumes that must move so that the whole group is on the target node.
+    /// Returns the volumes that are not on the target node yet, out of a set of volumes that must stay together.
     public static List<Volume> volumesToMove(VolumeClaims.Group group, Id<Node> target, View view) {
         return AffectedVolumes.ofMove(group).volumes(view).stream()
                 .filter(volume -> volume.owner().isPresent() && !volume.isOwnedBy(target))
@@ -79,7 +79,7 @@ public final class Transfers {
     }
 
     /// Starts moving a volume off a drained node, or records why the volume cannot move. A volume with automatic
-    /// failover also leaves a failed disk this way, if the standby cannot take over.
+    /// failover also leaves a failed disk this way, if the standby replica cannot take over.
     static void evacuate(Volume volume, Turn turn) {
         View view = turn.view();
         boolean isDrained = volume.owner()
@@ -148,6 +148,8 @@ public final class Transfers {
         }
     }
 
+    /// Returns the error message, with a remedy, for a volume that must leave a node but has no suitable
+    /// destination.
     private static String explainNoTarget(Volume volume, VolumeClaims.Group group, View view) {
         return VolumeDestinations.forGroup(group, "", view)
                         .filter(node -> !volume.isOwnedBy(node.id()))
@@ -158,8 +160,8 @@ public final class Transfers {
                         .formatted(volume.name());
     }
 
-    /// Returns when an evacuation may be retried after a failed or cancelled attempt. The volume's tasks are
-    /// stopped meanwhile.
+    /// Returns when the automatic move of a volume off its node (evacuation) may be retried after a failed or
+    /// cancelled attempt. The volume's tasks stay stopped until then.
     private static Instant retryAt(Volume volume, Volume.Outcome last, Turn turn) {
         View view = turn.view();
         Instant end = turn.adjustForClockJumps(last.at());
@@ -177,15 +179,16 @@ public final class Transfers {
         return hasJustReturned || targetIsUnfit ? end : end.plus(Failovers.HANDOVER_RETRY_DELAY);
     }
 
-    /// Returns true if draining the owner node moves the volume, because of the volume's label or standby.
+    /// Returns whether a volume moves to another node when the owner node is drained. The result depends on the
+    /// volume's label and standby replica.
     public static boolean movesAtDrain(Volume volume, View view) {
         return StandbyGroup.of(volume, view)
                 .map(StandbyGroup::movesAtDrain)
                 .orElseGet(() -> VolumeSettings.of(volume).movesAtDrain());
     }
 
-    /// Returns true if a clustered service's volumes should stay on the drained node, because no uncrowded target
-    /// exists.
+    /// Returns true if a clustered service's volumes should stay on the drained node, because there is no target
+    /// or the target would get too many replicas.
     ///
     /// A cluster is safer with one member down than with two members on one node, and needs no copy when the node
     /// returns.
@@ -196,6 +199,8 @@ public final class Transfers {
                 .anyMatch(service -> target.isEmpty() || Members.wouldCrowd(service, target.get(), view));
     }
 
+    /// Returns an error message if `companion` must move together with `volume`, but is not labelled to move when
+    /// the node is drained.
     private static Optional<String> checkCompanionMovesAtDrain(Volume companion, Volume volume) {
         return VolumeSettings.of(companion).movesAtDrain()
                 ? Optional.empty()
@@ -208,6 +213,7 @@ public final class Transfers {
         volumes.forEach(volume -> turn.put(volume.withTransfer(transfer)));
     }
 
+    /// Sets the phase of each volume's running move or restore.
     static void enterPhase(List<Volume> volumes, Volume.Phase phase, Turn turn) {
         volumes.forEach(volume ->
                 turn.put(volume.withTransfer(volume.transfer().orElseThrow().withPhase(phase))));
@@ -317,6 +323,7 @@ public final class Transfers {
         }
     }
 
+    /// Returns the names of the volumes in the same all-or-nothing restore; empty for any other transfer.
     private static List<String> jointlyRestoredNames(Volume.Transfer transfer) {
         return transfer.backup().map(Volume.RestoreSource::together).orElse(List.of());
     }
@@ -340,14 +347,16 @@ public final class Transfers {
         return new Volume.Outcome(transfer.id(), turn.now(), error, target);
     }
 
-    /// Returns true if no task uses the volume any more, or the owner node is down. A restore does not wait for a
-    /// lost node, because the user has given up that node's data.
+    /// Returns whether a volume move or restore has finished waiting for the volume's tasks to stop. Also true if
+    /// the owner node is down: a restore does not wait for a lost node, because the user has given up that node's
+    /// data.
     static boolean isStopped(Volume volume, View view) {
         return !isUp(volume.owner(), view)
                 || VolumeClaims.tasksMounting(volume, view).stream()
                         .noneMatch(task -> VolumeClaims.claims(task, volume, view));
     }
 
+    /// Completes a restore, or starts the final copy of a move, once the volumes' tasks have stopped.
     private static void onTasksStopped(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
         if (transfer.backup().isPresent()) {
             commit(volumes, turn);
@@ -366,10 +375,13 @@ public final class Transfers {
         }
     }
 
+    /// Returns true if the ID is present, and the node exists and is not down.
     static boolean isUp(Optional<Id<Node>> node, View view) {
         return node.flatMap(view.nodes()::find).filter(found -> !found.isDown()).isPresent();
     }
 
+    /// Returns an error message if a transfer's target node is down, or if a move's source is down or has lost the
+    /// volume.
     private static Optional<String> findNodeFailure(Volume volume, View view) {
         Volume.Transfer transfer = volume.transfer().orElseThrow();
         if (!isUp(Optional.of(transfer.target()), view)) {

@@ -16,23 +16,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Chooses the services that run in a backup check, a trial run on restored data. The check and the authorization
-/// of the check use the same choice.
+/// Chooses the services to start on restored data in order to verify a backup. The permission check for the
+/// verification uses the same list of services.
 public final class TrialServices {
-    /// Limits the services that start on the checked volumes, because each pair of services needs an authorization
-    /// check.
+    /// Limits how many services are started on the restored volumes when a backup is tested. The limit bounds the
+    /// cost of authorization, which is checked for each pair of services.
     private static final int MOUNTING_MAX = 32;
     /// Limits the stored messages that explain why services were left out of a backup check.
     private static final int GAPS_MAX = 3;
 
+    /// The volume whose backup is being tested.
     private final Volume volume;
+    /// The snapshot of the cluster state from which the services are chosen.
     private final View view;
+    /// The command that verifies the restored data; empty to rely on the services' health checks.
     private final String command;
+    /// Decides whether a non-admin user's service may reach another service during the backup check.
     private final TrialRights rights;
+    /// The services chosen to run on the restored volumes.
     private final List<Service> mountingServices = new ArrayList<>();
-    /// The chosen dependencies of the services that mount the checked volumes.
+    /// The supporting services to start in the test restore, because the services that mount the restored volumes
+    /// depend on those services.
     private final List<Service> partners = new ArrayList<>();
-    /// The messages that explain why services were left out.
+    /// The messages that explain why services were left out of the backup check.
     private final List<String> gaps = new ArrayList<>();
 
     private TrialServices(Volume volume, String command, View view) {
@@ -62,13 +68,14 @@ public final class TrialServices {
         return trial;
     }
 
-    /// Returns all services that may start in the check: the services that mount the volumes, and the
-    /// dependencies.
+    /// Returns all services that may start in the backup check: the services that mount the volumes, and these
+    /// services' dependencies.
     public List<Service> all() {
         return Stream.concat(mountingServices.stream(), partners.stream()).toList();
     }
 
-    /// Returns the record of the backup check to store with one of the restored volumes.
+    /// Builds the description of a test restore to store with one restored volume: the backup, the check command,
+    /// and the services to run.
     Volume.Check toCheck(Volume restored) {
         boolean isOrigin = restored.name().equals(volume.name());
         return new Volume.Check(
@@ -79,7 +86,8 @@ public final class TrialServices {
                 isOrigin ? gaps.stream().distinct().limit(GAPS_MAX).toList() : List.of());
     }
 
-    /// Returns true if the service writes to the checked volume, and has the volume's command for loading a dump.
+    /// Returns whether the service produces the data of the volume whose backup is being verified. The service
+    /// must mount the volume writable, and specify the same command for loading a database dump as the volume.
     private boolean isWriter(Service service) {
         String load = VolumeSettings.of(volume).stringValue(Label.BACKUP_LOAD);
         return view.mounts().bySlot(service.id()).stream()
@@ -91,6 +99,8 @@ public final class TrialServices {
                                 .equals(load));
     }
 
+    /// Selects a service to run on the restored volume in a backup verification. Skips the service if a non-admin
+    /// user's code would gain unauthorized access.
     private void addMounting(Service service) {
         Optional<Service> exposed = findExposed(service);
         if (exposed.isEmpty()) {
@@ -100,11 +110,15 @@ public final class TrialServices {
         }
     }
 
+    /// Includes a supporting service in the test restore of a backup. Leaves the service out and records why, if
+    /// running the service would give a non-admin user's code unauthorized access.
     private void addPartner(Service service) {
         findExposed(service).ifPresentOrElse(exposed -> recordOmission(service, exposed), () -> partners.add(service));
     }
 
-    /// Returns a service that a deployer's code could reach without permission if the candidate joined the check.
+    /// Checks whether `candidate` can safely run alongside the services already chosen for a backup's test
+    /// restore. Returns a service that a non-admin user's code could then reach without permission; empty if the
+    /// candidate is safe.
     private Optional<Service> findExposed(Service candidate) {
         List<Service> others = all().stream()
                 .filter(chosen -> !chosen.id().equals(candidate.id()))
@@ -117,6 +131,8 @@ public final class TrialServices {
                 .findFirst();
     }
 
+    /// Records why the service `omitted` is left out of a test run on restored backup data: a non-admin user's
+    /// code would reach the service `exposed`.
     private void recordOmission(Service omitted, Service exposed) {
         gaps.add(
                 "%s did not run, because a deployer's code would reach %s: an administrator can allow that with its label %s=true"

@@ -15,24 +15,28 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Consults the [DisruptionBudget]s of a volume's services before a move stops tasks or a backup pauses tasks.
+/// Decides whether a volume's tasks may be stopped for a move, or paused for a backup. Checks each service's
+/// [DisruptionBudget], the limit on unavailable replicas.
 ///
-/// Each step needs a new instance.
+/// Each reconciliation step needs a new instance.
 final class VolumeDisruptions {
+    /// The current reconciliation pass, which supplies the cluster state and collects changes.
     private final Turn turn;
+    /// Caches each service's limit of unavailable replicas, including the disruptions granted so far.
     private final Map<Id<Service>, DisruptionBudget> budgets = new TreeMap<>();
 
     VolumeDisruptions(Turn turn) {
         this.turn = turn;
     }
 
+    /// Returns true if a service that mounts the volume limits the number of unavailable replicas.
     static boolean hasBudget(Volume volume, View view) {
         return view.servicesMounting(volume.name()).stream()
                 .anyMatch(service -> service.spec().maxUnavailable().isPresent());
     }
 
-    /// Returns true if the budgets allow disrupting all tasks that mount the volumes, and in that case counts
-    /// these tasks as unavailable from now on.
+    /// Returns true if all tasks that mount the volumes may stop or pause within the services' limits of
+    /// unavailable replicas. If so, counts these tasks as unavailable from now on.
     boolean tryDisrupt(List<Volume> volumes) {
         boolean hasTaken = false;
         for (Task task : VolumeClaims.tasksMounting(volumes, turn.view())) {
@@ -47,14 +51,15 @@ final class VolumeDisruptions {
         return true;
     }
 
+    /// Returns the cached disruption budget (limit of unavailable replicas) of the task's service.
     private DisruptionBudget budgetOf(Task task) {
         return budgets.computeIfAbsent(
                 task.serviceId(),
                 id -> DisruptionBudget.of(turn.view().services().require(id), turn));
     }
 
-    /// Permits running backups to pause tasks, oldest first, as far as the budgets allow. Revokes a permission if
-    /// a replica has failed since. Volumes that are paused together get the same result.
+    /// Permits running backups to pause tasks, oldest first, within the services' limits of unavailable replicas.
+    /// Revokes a permission if a replica has failed since. Volumes that are paused together get the same result.
     ///
     /// @param volumes the volumes, each of which must have a running backup
     void admitBackupPauses(List<Volume> volumes) {
@@ -77,6 +82,7 @@ final class VolumeDisruptions {
         }
     }
 
+    /// Returns the volume's running backup, which must exist.
     private static Volume.Run currentRun(Volume volume) {
         return volume.backups().current().orElseThrow();
     }

@@ -21,21 +21,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// Finds the pending tasks whose scheduling must be delayed because of volumes.
+/// Finds the pending tasks that must wait for a volume before being scheduled, for example because the volume has
+/// another writer or is on an unreachable node.
 public final class VolumeHolds {
-    /// The time to wait for the next service of a stack deployment. Docker's client queries a registry between two
-    /// services of a compose file.
+    /// The time to wait for the next service of a stack deployment before choosing a new volume's node. The
+    /// services arrive with gaps, because Docker's client queries a registry between two services of a compose
+    /// file.
     private static final Duration NEXT_SERVICE_WAIT = Duration.ofSeconds(3);
 
-    /// Limits how long pinning a new volume waits for the remaining services of a compose file.
+    /// The longest wait for all services of a compose file to be created, before a node is chosen for a new
+    /// volume.
     private static final Duration WHOLE_FILE_WAIT = Duration.ofSeconds(30);
 
+    /// The interval at which a pending task is rechecked while the node of the task's volume is unreachable.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private VolumeHolds() {}
 
-    /// Returns the tasks that must not be scheduled yet, because a volume has another writer, an unreachable
-    /// owner, or is new in an unfinished deployment.
+    /// Returns the tasks whose scheduling must wait because of a volume. The volume may have another writer, be on
+    /// an unreachable node, or be new in an unfinished deployment.
     ///
     /// @param askAgain the callback that schedules a service's reconciliation for the end of the wait
     public static List<Id<Task>> findHeldTasks(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
@@ -78,8 +82,9 @@ public final class VolumeHolds {
         return held;
     }
 
-    /// Returns true if a volume with a standby is on a node that counts as ready, but has no session. A task
-    /// assigned there would count as a writer, and so increase the delay and the reported loss of a failover.
+    /// Returns whether scheduling must wait because a replicated volume of the task is on an unreachable node that
+    /// is not yet marked as down. A task assigned there would count as writing to the volume, which would delay a
+    /// failover and increase the reported data loss.
     private static boolean hasUnreachableOwner(Task task, Turn turn) {
         return VolumeClaims.of(task, turn.view()).stream()
                 .filter(volume -> volume.standby().isPresent())
@@ -87,11 +92,11 @@ public final class VolumeHolds {
                 .anyMatch(owner -> !owner.isDown() && !turn.isReachable(owner.id()));
     }
 
-    /// Returns until when to wait for the remaining services of the service's compose file; the epoch if no wait
-    /// is needed.
+    /// Returns how long scheduling must wait for the other services of the same compose file to be created. The
+    /// result is a deadline, or `Instant.EPOCH` if no wait is needed.
     ///
-    /// A new volume is pinned only when all services are known, because a later service may need the volume on the
-    /// same node as other volumes.
+    /// The node for a new volume is chosen only when all services are known, because a later service may need the
+    /// volume on the same node as other volumes.
     private static Instant expectedDeploymentEnd(Service service, View view, Instant now) {
         Instant latest = createdAt(service, now).plus(WHOLE_FILE_WAIT);
         Optional<Deployment> deployment =
@@ -115,8 +120,7 @@ public final class VolumeHolds {
                 .orElseGet(() -> createdAt(service, now).plus(NEXT_SERVICE_WAIT));
     }
 
-    /// Returns the service's creation time, or `now` for a service created in this turn, which has no timestamp
-    /// yet.
+    /// Returns the service's creation time, or `now` for an uncommitted new service, which has no timestamp yet.
     private static Instant createdAt(Service service, Instant now) {
         return service.meta().equals(Meta.UNSTAMPED) ? now : service.meta().createdAt();
     }

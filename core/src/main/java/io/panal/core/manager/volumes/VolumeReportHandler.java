@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Applies a node's volume reports to the cluster state. Ignores reports about other ownership epochs, and about
-/// operations that the node was not assigned.
+/// Applies a node's volume reports to the cluster state. Ignores reports whose ownership version (epoch) differs
+/// from the volume's, and reports about operations that the node was not assigned.
 public final class VolumeReportHandler {
-    /// Limits how far a reported epoch may exceed the stored epoch. A real copy is never this far ahead, and a
-    /// larger number could overflow.
+    /// Guards against overflow from an implausible epoch, the counter of a volume's ownership changes. A node's
+    /// reported epoch may exceed the stored epoch by at most this much, which no real copy reaches.
     private static final long EPOCHS_AHEAD_MAX = 1_000_000;
 
     private VolumeReportHandler() {}
 
-    /// Applies one node's volume reports to the turn's draft.
+    /// Applies one node's volume reports to the cluster state of the current reconciliation pass.
     ///
-    /// @return false if the batch had no room for all reports
+    /// @return false if the Raft batch had no room for all reports
     public static boolean apply(Id<Node> node, List<VolumeReports.Report> reports, Turn turn) {
         // Querying the draft after each report would index each volume separately.
         View before = turn.view();
@@ -50,8 +50,8 @@ public final class VolumeReportHandler {
         return true;
     }
 
-    /// Returns the volume updated by one report. A node's newer epoch overrides the stored owner only after a
-    /// restore of the swarm's state.
+    /// Applies a node's status report to a volume, and returns the updated volume. A node that reports a newer
+    /// ownership version (epoch) becomes the owner only if the swarm's state was restored from a backup.
     private static Volume applyReport(Volume volume, Id<Node> node, VolumeReports.Report report, Turn turn) {
         long ahead = report.epoch() - volume.home().epoch();
         if (report.news() instanceof VolumeReports.Unordered
@@ -86,8 +86,8 @@ public final class VolumeReportHandler {
         return next;
     }
 
-    /// Returns the volume updated by a reported event of the current epoch, such as transfer progress or a
-    /// finished replication round.
+    /// Applies a node's status report, such as transfer progress or a finished replication pass, and returns the
+    /// updated volume. The report must belong to the volume's current ownership epoch.
     private static Volume applyEvent(Volume volume, Id<Node> node, VolumeReports.OrderStatus event, Instant now) {
         Optional<Volume.Transfer> received = volume.transfer()
                 .filter(transfer -> transfer.isFailback()
@@ -121,13 +121,14 @@ public final class VolumeReportHandler {
         };
     }
 
+    /// Returns the volume's current standby replica, if that replica is on this node and has this ID.
     private static Optional<Standby> standbyOn(Id<Node> node, String id, Volume volume) {
         return volume.standby()
                 .filter(standby -> standby.node().equals(node) && standby.id().equals(id));
     }
 
-    /// Handles a node's report that a standby does not exist: drops a retired standby, or invalidates the current
-    /// standby's copy.
+    /// Handles a node's report that a volume's standby replica does not exist: forgets a retired replica, or marks
+    /// the current replica as having no data.
     private static Volume applyMissingStandby(Id<Node> node, String id, Volume volume) {
         Optional<Standby> current = standbyOn(node, id, volume);
         if (current.isEmpty()) {
@@ -140,6 +141,8 @@ public final class VolumeReportHandler {
                 : volume.withStandby(current.get().withoutCopy());
     }
 
+    /// Returns the volume updated by a report of the owning node: the state and size of the files, or a backup's
+    /// result.
     private static Volume applyOwnerEvent(Volume volume, Id<Node> node, VolumeReports.OrderStatus event, Instant now) {
         Volume.Condition condition = volume.condition();
         boolean isRemoving = condition.state() == Volume.State.REMOVING;
@@ -169,6 +172,7 @@ public final class VolumeReportHandler {
         };
     }
 
+    /// Converts a node's report of a successful backup to the stored outcome, with the snapshot ID and size.
     private static Volume.Outcome backupOutcome(Volume volume, VolumeReports.Saved saved, Instant now) {
         boolean isDump = VolumeSettings.of(volume).isDump();
         long plausible = volume.backups().plausibleBytes();
@@ -181,6 +185,8 @@ public final class VolumeReportHandler {
         return new Volume.Outcome(saved.run(), now, Volume.Ending.GOOD, "", saved.snapshot(), saved.warning(), size);
     }
 
+    /// Returns the volume with the running backup or check ended by `outcome`; unchanged if the outcome belongs to
+    /// another run.
     private static Volume endMatchingBackupRun(Volume volume, Volume.Outcome outcome) {
         return volume.backups()
                         .current()

@@ -33,41 +33,48 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Reconciles pinned volumes in each turn of the leader. Examines the volumes that the turn's changes affect, the
-/// volumes in a transfer, and all volumes once a minute.
+/// Reconciles node-pinned volumes in each pass of the leader's loop. Examines the volumes that the pass's changes
+/// affect, the volumes in a transfer, and all volumes once a minute.
 public final class VolumeSteps {
     /// The extra weight of a volume change towards the batch size limit. A volume change takes about five times
     /// the work of a task change.
     static final int CHANGE_BYTES = 4 << 10;
 
-    /// The names of the volumes that must be examined.
+    /// The names of the volumes that await reconciliation.
     private final NavigableSet<String> queued = new TreeSet<>();
     /// The names of the volumes whose backup or move is subject to a disruption budget.
     private final NavigableSet<String> disrupting = new TreeSet<>();
 
-    /// The CPU-throttled queue of deployers' volumes that await examination.
+    /// The names of non-admin users' volumes that await reconciliation. This queue limits the CPU time that the
+    /// leader spends on such volumes.
     private final DeferredWork<String> deferred = new DeferredWork<>();
-    /// The CPU-throttled queue of deployers' transfers that await the next step.
+    /// The CPU-throttled queue of non-admin users' volume moves and restores that await the next step, by transfer
+    /// ID.
     private final DeferredWork<String> deferredTransfers = new DeferredWork<>();
 
+    /// Reconciles the volumes' standby replicas: placement, replication and failover.
     private final StandbySteps standbys = new StandbySteps();
 
+    /// The time of the next periodic examination of all volumes; [Instant#MAX] if disabled.
     private Instant nextSweepAt = Instant.EPOCH;
+    /// The time at which running backups are next checked against the services' limits of unavailable replicas.
     private Instant nextBudgetCheck = Instant.EPOCH;
 
-    /// Creates an instance without the periodic sweep, which examines only the volumes that changes affect.
+    /// Creates a reconciler that examines only the volumes affected by changes, and skips the periodic check of
+    /// all volumes.
     public static VolumeSteps withoutSweep() {
         var steps = new VolumeSteps();
         steps.nextSweepAt = Instant.MAX;
         return steps;
     }
 
-    /// Makes the next turn examine all volumes, for example because the last turn's changes may be lost.
+    /// Makes the next reconciliation pass examine all volumes, for example because the last pass's changes may be
+    /// lost.
     public void scheduleFullSweep() {
         nextSweepAt = Instant.EPOCH;
     }
 
-    /// Returns when the volumes next need a turn; the epoch if work is queued.
+    /// Returns when the volumes next need a reconciliation pass; [Instant#EPOCH] if work is queued.
     public Instant wakeAt() {
         if (!queued.isEmpty()) {
             return Instant.EPOCH;
@@ -113,6 +120,8 @@ public final class VolumeSteps {
         }
     }
 
+    /// Advances each running volume move or restore. Transfers in non-admin users' stacks pass through a
+    /// CPU-throttled queue.
     private void advanceTransfers(Turn turn) {
         boolean shouldEnqueue = !turn.draft().isEmpty() || deferredTransfers.isEmpty();
         for (String transfer : turn.view().transfers().toList()) {
@@ -128,6 +137,8 @@ public final class VolumeSteps {
         deferredTransfers.run(turn, transfer -> advanceTransfer(transfer, turn));
     }
 
+    /// Advances the move or restore with this ID, and queues the volumes for reconciliation once the transfer has
+    /// ended.
     private void advanceTransfer(String transfer, Turn turn) {
         List<String> names = turn.view().volumesInTransfer(transfer).stream()
                 .map(Volume::name)
@@ -141,6 +152,8 @@ public final class VolumeSteps {
         }
     }
 
+    /// Reconciles the queued volumes until the Raft batch is full. Volumes of non-admin users pass through a
+    /// CPU-throttled queue.
     private void examineQueued(Turn turn, UnclaimedVolumes unclaimed) {
 
         while (!queued.isEmpty() && !turn.isFull()) {
@@ -156,8 +169,8 @@ public final class VolumeSteps {
         deferred.run(turn, name -> examineGroup(name, turn, unclaimed));
     }
 
-    /// Examines a deployer's volume together with the queued volumes of the same group, so that the common standby
-    /// is examined only once.
+    /// Reconciles a non-admin user's volume, and the queued volumes that are replicated together with that volume.
+    /// The common standby replica is thus examined only once.
     private void examineGroup(String name, Turn turn, UnclaimedVolumes unclaimed) {
         examineUnlessQuarantined(name, turn, unclaimed);
         for (String other : findStandbyGroupNames(name, turn.view())) {
@@ -168,6 +181,8 @@ public final class VolumeSteps {
         standbys.examineQueued(turn, unclaimed);
     }
 
+    /// Returns the names of all volumes that are replicated together with this volume; empty if the volume is not
+    /// replicated.
     private static Set<String> findStandbyGroupNames(String name, View view) {
         return view.volumeNamed(name)
                 .flatMap(volume -> StandbyGroup.of(volume, view))
@@ -175,6 +190,8 @@ public final class VolumeSteps {
                 .orElse(Set.of());
     }
 
+    /// Reconciles a volume, unless a service that mounts the volume is quarantined. The leader quarantines (skips)
+    /// a service that has caused an exception.
     private void examineUnlessQuarantined(String name, Turn turn, UnclaimedVolumes unclaimed) {
         turn.clearSuspect();
         if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.tryWorkOn(user.service()))) {
@@ -186,8 +203,8 @@ public final class VolumeSteps {
         }
     }
 
-    /// Returns the stack of a volume, or of the volume's first mount, if a deployer (non-admin user) may change
-    /// that stack.
+    /// Returns the stack to which a volume belongs, but only if a non-admin user may change that stack. For a
+    /// volume that is not in the cluster state, the first mount's labels name the stack.
     private static Optional<String> findDeployersStack(String name, View view) {
         if (view.users().size() == 0) {
             return Optional.empty();
@@ -201,8 +218,9 @@ public final class VolumeSteps {
                 .filter(stack -> !view.inStack(Kind.USER, stack).isEmpty());
     }
 
-    /// Returns true if a volume of the service is on a drained node and is still queued for examination.
-    /// Reconciling the service first would stop a task that should keep running while the volume is copied.
+    /// Returns whether a service's reconciliation must wait until the leader has decided on moving the service's
+    /// volume off a drained node. Reconciling the service first would stop a task that should keep running while
+    /// the volume is copied.
     public boolean awaitsEvacuation(Id<Service> service, View view) {
         return !deferred.isEmpty()
                 && view.mounts()
@@ -217,6 +235,8 @@ public final class VolumeSteps {
                         .anyMatch(node -> node.spec().availability() == Node.Availability.DRAIN);
     }
 
+    /// Returns true if the volume has a running transfer or backup that must respect a service's limit of
+    /// unavailable replicas.
     private static boolean needsDisruptionBudget(String name, View view) {
         return view.volumeNamed(name)
                 .filter(volume -> volume.transfer().isPresent()
@@ -229,14 +249,18 @@ public final class VolumeSteps {
                 .isPresent();
     }
 
-    /// Lets backups and replication rounds pause tasks, within the disruption budgets.
+    /// Approves the waiting volume backups and replications that need to pause tasks, as far as each service's
+    /// limit of unavailable replicas allows.
     ///
-    /// Must run after the services are reconciled, so that a series of pauses cannot block an update forever.
+    /// Must run after the services are reconciled, so that a series of pauses cannot block a service update
+    /// forever.
     public void admitPauses(Turn turn) {
         admitBackups(turn);
         standbys.admitRounds(turn);
     }
 
+    /// Periodically grants or revokes running backups' permission to pause tasks, according to the services'
+    /// limits of unavailable replicas.
     private void admitBackups(Turn turn) {
         if (disrupting.isEmpty() || nextBudgetCheck.isAfter(turn.now())) {
             return;
@@ -283,7 +307,8 @@ public final class VolumeSteps {
         }
     }
 
-    /// Queues a changed task's volumes that have standbys, because lost writes are counted up to the task's end.
+    /// Queues the replicated volumes of a changed task for reconciliation. A task's end matters to these volumes,
+    /// because the period of writes lost in a failover is measured up to that time.
     private void enqueueStandbyVolumes(Task task, View view) {
         Collection<Volume> volumes = view.services().find(task.serviceId()).isPresent()
                 ? VolumeClaims.of(task, view)
@@ -293,6 +318,7 @@ public final class VolumeSteps {
                 .forEach(volume -> queued.add(volume.name()));
     }
 
+    /// Queues the volumes of a node or service for reconciliation. Ignores other kinds of objects.
     private void enqueueVolumesOf(Stored<?> object, View view) {
         if (object instanceof Node node) {
             view.volumesOn(node.id()).forEach(volume -> queued.add(volume.name()));
@@ -302,7 +328,8 @@ public final class VolumeSteps {
         }
     }
 
-    /// Pins the unpinned volumes of changed services to the node on which the single task is already running.
+    /// Binds unassigned volumes to the node on which their service's only task already runs. Examines only the
+    /// services that this reconciliation pass has changed.
     ///
     /// Must run after the services are reconciled, so that a service scaled down to one replica has lost the other
     /// tasks.
@@ -316,7 +343,7 @@ public final class VolumeSteps {
         }
     }
 
-    /// Pins an unpinned volume to the node on which the volume's only task is already running.
+    /// Pins a volume that belongs to no node yet to the node where the volume's only task already runs.
     private static void pin(String name, Turn turn, UnclaimedVolumes unclaimed) {
         View view = turn.view();
         if (view.volumeNamed(name).isPresent() || turn.isFull()) {
@@ -339,8 +366,9 @@ public final class VolumeSteps {
         }
     }
 
-    /// Reconciles one volume: pins or deletes the record, refreshes labels and reserved addresses, and handles
-    /// backups, failback and evacuation.
+    /// Reconciles one named volume. Binds a new volume to a node, deletes an obsolete volume record, and refreshes
+    /// labels and reserved IP addresses. Also handles backups, moves back to a previous node (failback), and moves
+    /// off the current node (evacuation).
     private void examine(String name, Turn turn, UnclaimedVolumes unclaimed) {
         View view = turn.view();
         Optional<Volume> found = view.volumeNamed(name);
@@ -381,8 +409,9 @@ public final class VolumeSteps {
         }
     }
 
-    /// Returns true if the record of a volume without an owner may be deleted. The record stays while services
-    /// wait for an owner, and for a minute after a failed restore, so that the client can read the error.
+    /// Returns whether a volume that no node stores may be removed from the cluster state. The volume stays while
+    /// services wait for a node to be chosen. The volume also stays for a minute after a failed restore, so that
+    /// the client can read the error.
     private static boolean canDeleteRecord(Volume volume, Turn turn, UnclaimedVolumes unclaimed) {
         boolean hasJustFailed = volume.transfers()
                 .last()

@@ -45,10 +45,14 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the `/build` endpoints. Runs classic builds, and delegates BuildKit builds.
 public final class BuildCalls {
+    /// This host's container subsystems, which run the build commands.
     private final ContainerServices host;
     private final LocalImages images;
+    /// Finds base images and tags built images in the local store.
     private final BuildkitBuilds builds;
+    /// The temporary storage for uploaded build contexts.
     private final UploadedArchives uploads;
+    /// Runs the builds that request BuildKit, and owns the build cache.
     private final Buildkit buildkit;
 
     /// Creates the build endpoints for this host's containers and images.
@@ -69,6 +73,7 @@ public final class BuildCalls {
                 .on("POST", "/build/prune", this::prune);
     }
 
+    /// Handles `POST /build` with the classic builder or BuildKit, and streams the progress.
     private void build(Call call) throws IOException, InterruptedException {
         BuildParameters.Order order = call.read(BuildParameters.Order.class);
         if (!List.of("", "1", "2").contains(order.version())) {
@@ -114,6 +119,9 @@ public final class BuildCalls {
         }
     }
 
+    /// Builds an image without BuildKit, from the uploaded or remote context.
+    ///
+    /// @param steps the receiver of the build's text output
     private StoredImage runClassicBuild(
             Call call, BuildParameters.Order order, UploadedArchive upload, ProgressLines lines, Consumer<String> steps)
             throws IOException, InterruptedException {
@@ -215,6 +223,7 @@ public final class BuildCalls {
         }
     }
 
+    /// Tags a built image, and sends the image ID and the success messages to the client.
     private void tagAndReport(StoredImage image, List<Reference> tags, ProgressLines lines, Consumer<String> steps)
             throws IOException {
         String id = image.configuration().id();
@@ -227,6 +236,7 @@ public final class BuildCalls {
         }
     }
 
+    /// Handles `POST /build/prune`, which deletes build cache entries.
     private void prune(Call call) throws IOException {
         BuildParameters.Prune parameters = call.read(BuildParameters.Prune.class);
         List<StepCache.CacheRecord> prunedEntries = buildkit.cache()

@@ -28,10 +28,14 @@ import java.util.TreeMap;
 
 /// Gives BuildKit builds access to the engine's containers, images and temporary directories.
 public final class BuildkitBuilds implements Builds {
+    /// This host's container subsystems, which run the build commands.
     private final ContainerServices host;
     private final ImageStore store;
+    /// Resolves image names and IDs in the local store.
     private final ImageNames names;
+    /// Receives the image and prune events for `docker events`.
     private final EventFeed events;
+    /// Provides temporary directories for builds.
     private final UploadedArchives uploads;
 
     /// Creates the adapter on top of this host's containers, image store and upload directory.

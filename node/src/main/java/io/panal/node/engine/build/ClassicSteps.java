@@ -15,6 +15,7 @@ public final class ClassicSteps implements Build.ProgressListener {
     /// Limits the buffered output of a single step to about 2 MiB.
     private static final int BUFFERED_OUTPUT_MAX = 2 << 20;
 
+    /// The text that replaces a build step's output beyond the buffer limit.
     private static final String CLIPPED_NOTICE =
             "\n[output clipped: more than 2 MiB before the steps above had ended]\n";
 
@@ -24,10 +25,15 @@ public final class ClassicSteps implements Build.ProgressListener {
 
     private static final String ANSI_RESET = "\033[0m";
 
+    /// Receives the build output for the client.
     private final Consumer<String> lines;
+    /// Receives the image of each build stage before the target stage.
     private final Consumer<StoredImage> stages;
+    /// The build steps whose output is not yet fully printed, by step number.
     private final TreeMap<Integer, BufferedStep> pendingSteps = new TreeMap<>();
+    /// The number of the build step whose output is printed live: the first unfinished step.
     private int currentStepNumber = 1;
+    /// Indicates that a build step has failed, which suppresses all further output.
     private boolean failed;
 
     /// Creates a printer that writes the build output to `lines`.
@@ -55,6 +61,7 @@ public final class ClassicSteps implements Build.ProgressListener {
     @Override
     public void warn(String rule, String text, int line) {}
 
+    /// Prints the buffered output of the build steps in order, through the first unfinished step.
     private void advancePastFinishedSteps() {
         BufferedStep first = pendingSteps.get(currentStepNumber);
         while (first != null) {
@@ -70,15 +77,20 @@ public final class ClassicSteps implements Build.ProgressListener {
 
     /// The output of a build step, buffered until all earlier steps have finished.
     private final class BufferedStep implements Build.Step {
+        /// The step's position in the build, starting at 1.
         private final int number;
+        /// The output that is withheld until all earlier steps have finished.
         private final StringBuilder buffer = new StringBuilder();
+        /// Indicates that output has been dropped at the buffer limit.
         private boolean clipped;
+        /// Indicates that the build step has completed successfully.
         private boolean ended;
 
         BufferedStep(int number) {
             this.number = number;
         }
 
+        /// Sends output to the client, or buffers the output while an earlier step still runs.
         private void print(String text) {
             synchronized (ClassicSteps.this) {
                 if (failed) {
@@ -96,6 +108,7 @@ public final class ClassicSteps implements Build.ProgressListener {
             }
         }
 
+        /// Sends the step's buffered output to the client.
         private void flush() {
             if (!buffer.isEmpty()) {
                 lines.accept(buffer.toString());

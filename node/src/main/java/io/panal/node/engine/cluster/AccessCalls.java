@@ -45,7 +45,9 @@ import java.util.concurrent.Future;
 public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, AuditLog audit) {
     /// The time limit for collecting the audit logs of all managers.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /// The maximum number of audit log lines per query.
     private static final int LINES_MAX = 5_000;
+    /// The size limit for another manager's audit log response.
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
     /// The response to an audit log query.
@@ -67,6 +69,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                         call -> JsonBodies.respondJson(call, 200, readLocalAuditLog(call.query())));
     }
 
+    /// Responds with the caller's name and permissions.
     private static void whoami(Call call) throws IOException {
         Caller caller = Caller.current();
         JsonBodies.respondJson(
@@ -77,8 +80,10 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                         .orElseGet(() -> Map.of("Name", caller.name(), "Rights", Map.of("Admin", true))));
     }
 
-    /// Enables the users' API port on the managers, also under the name in the `host` parameter. Responds with the
-    /// CA certificate and the address that a Docker context needs.
+    /// Enables the managers' TLS port for remote users. The `host` parameter adds a name under which clients reach
+    /// the port.
+    ///
+    /// Responds with the CA certificate and the address that a Docker context needs.
     private void openUserPort(Call call) throws IOException {
         List<String> hosts = call.query().first("host").filter(host -> !host.isEmpty()).stream()
                 .toList();
@@ -127,6 +132,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 .toHttpResult(swarm.submit(command));
     }
 
+    /// Returns the PEM certificate of the CA for the users' API port, or fails with 404.
     private String userCaCertificate() throws IOException {
         return swarm.view()
                 .userCa()
@@ -134,10 +140,12 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 .certificate();
     }
 
+    /// Sends the CA certificate of the users' API port as JSON.
     private void respondWithUserCa(Call call) throws IOException {
         JsonBodies.respondJson(call, 200, Map.of("Certificate", userCaCertificate()));
     }
 
+    /// Replaces the CA of the users' API port, and responds with the new certificate.
     private void rotateUserCa(Call call) throws IOException {
         String previous = userCaCertificate();
         var outcome = submitUserCa(List.of(), Optional.of(previous));
@@ -152,6 +160,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
         respondWithUserCa(call);
     }
 
+    /// Returns the requested number of audit log lines, 100 by default.
     private static int parseTail(Query query) throws HttpRefusal {
         String text = query.first("tail").orElse("100");
         if (!text.matches("[0-9]{1,4}") || Integer.parseInt(text) > LINES_MAX) {
@@ -214,6 +223,9 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 new Lines(lines.subList(Math.max(0, lines.size() - parseTail(call.query())), lines.size()), problems));
     }
 
+    /// Requests audit log lines from another manager.
+    ///
+    /// @param target the HTTP path with the query string
     private Lines fetchAuditLog(Node node, String target) throws IOException, InterruptedException {
         try (ByteStream stream = engines.connect(node.id())) {
             stream.send("GET %s HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n\r\n"

@@ -25,14 +25,15 @@ import java.util.Optional;
 /// Handles the endpoints that add and remove moving addresses, the virtual IPs that fail over between nodes.
 /// Docker has no such endpoints.
 public record AddressCalls(Swarm swarm, NodeProxies proxies) {
-    /// The time limit for probing the nodes about a new address, and for awaiting the release of a removed
-    /// address.
+    /// The time limit for probing the nodes about a new floating IP address, and for awaiting the release of a
+    /// removed address.
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-    /// The request body for creating a moving address, a virtual IP that fails over between nodes.
+    /// The request body for creating a floating IP address, which fails over between nodes.
     ///
     /// @param constraints the placement constraints for the nodes that may hold the address
-    /// @param hook the name of the secret that describes the request that a new holder sends; empty for none
+    /// @param hook the name of a secret that describes a webhook, called by the node that takes the address over;
+    ///     empty for none
     /// @param hookOnWorkers whether workers may receive that secret
     public record Options(List<String> constraints, String hook, boolean hookOnWorkers) {}
 
@@ -42,6 +43,7 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
         router.on("DELETE", "/panal/addresses/{name}", this::remove);
     }
 
+    /// Creates a floating IP address, after probing the eligible nodes.
     private void add(Call call) throws IOException, InterruptedException {
         Options options = JsonBodies.read(call, Options.class);
         var requested = new MovingAddress(
@@ -58,6 +60,7 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
         respond(call, command, refusal.isPresent() ? refusal.get() : swarm.submit(command));
     }
 
+    /// Deletes a floating IP address, and waits briefly until no node reports the address.
     private void remove(Call call) throws IOException, InterruptedException {
         var command = new Command.RemoveAddress(address(call));
         Optional<Response> refusal = AddressControl.checkExists(command.address(), swarm.view());
@@ -69,10 +72,12 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
         respond(call, command, response);
     }
 
+    /// Returns the IP address from the request path, normalized if valid.
     private static String address(Call call) {
         return IpAddresses.normalizeUnicast(call.name("name")).orElse(call.name("name"));
     }
 
+    /// Sends the outcome of a cluster command as status 204 or an HTTP error.
     private static void respond(Call call, Command command, Response response) throws IOException {
         var done = new ApiResult.HttpResult(204, Optional.empty());
         JsonBodies.respond(call, new ApiResult.Submit(command, _ -> done).toHttpResult(response));

@@ -20,8 +20,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// Handles the endpoints that back up and restore the swarm's state. Docker has no such endpoints.
 public final class BackupCalls implements AutoCloseable {
     private final Swarm swarm;
+    /// The settings for running restic, the backup program.
     private final Restic.Setup setup;
+    /// Runs manual and scheduled backups of the swarm's state.
     private final StateBackups backups;
+    /// Saves and restores the service images that no external registry has.
     private final BuiltImages images;
 
     /// Creates the endpoints, and starts the thread for scheduled backups of the swarm's state.
@@ -41,12 +44,12 @@ public final class BackupCalls implements AutoCloseable {
 
     /// A backup or restore operation that produces a JSON response body.
     interface ResponseSupplier {
-        /// Runs the operation, and returns the object to serialize as the response.
+        /// Executes the backup or restore request, and returns the object to send as JSON.
         Object compute() throws IOException, InterruptedException;
     }
 
-    /// Runs an operation and sends the result as JSON. Maps an IO failure to status 500, and an interruption to
-    /// 503.
+    /// Executes a backup or restore request, and sends the result as JSON. Maps an IO failure to status 500, and
+    /// an interruption to 503.
     static void respond(Call call, ResponseSupplier operation) throws IOException {
         Object response;
         try {
@@ -62,8 +65,10 @@ public final class BackupCalls implements AutoCloseable {
         JsonBodies.respondJson(call, 200, response);
     }
 
-    /// Backs up the swarm's state, and returns the snapshot ID with any warnings. The request body names each
-    /// setting by the last word of the setting's label, such as `to`.
+    /// Backs up the swarm's state, and returns the snapshot ID with any warnings.
+    ///
+    /// The request body holds the backup settings. Each key, such as `to`, is the last word of the corresponding
+    /// label.
     private Object backUp(Call call) throws IOException, InterruptedException {
         Map<String, String> settings = new TreeMap<>();
         JsonBodies.body(call)
@@ -76,6 +81,7 @@ public final class BackupCalls implements AutoCloseable {
                 .put("HasWeakPassword", backups.hasWeakPassword(settings.getOrDefault("to", "")));
     }
 
+    /// Returns the response that lists the swarm backups in the requested repository.
     private Object listSnapshots(Call call) throws IOException, InterruptedException {
         return Map.of(
                 "Snapshots",
@@ -84,6 +90,7 @@ public final class BackupCalls implements AutoCloseable {
                         .toList());
     }
 
+    /// Restores the swarm from the requested backup, and returns the backup's details with this node's ID.
     private Object restore(Call call) throws IOException, InterruptedException {
         ObjectNode body = JsonBodies.body(call);
         SwarmBackups repository = repositoryFromRequest(body);
@@ -97,6 +104,7 @@ public final class BackupCalls implements AutoCloseable {
                                 repository.read(backup, images::load, images.newScratchPath())));
     }
 
+    /// Returns the backup repository that the `Repository` field describes.
     private SwarmBackups repositoryFromRequest(ObjectNode body) throws IOException {
         return new SwarmBackups(
                 Repository.of("the file", body.path("Repository").asString("")), setup);

@@ -39,9 +39,13 @@ public final class BuiltImages {
     private static final Pattern INTERNAL_REGISTRY_HOST =
             Pattern.compile("(localhost|127(\\.\\d+){3}|.*\\.internal)(:\\d+)?");
 
+    /// The images stored on this node.
     private final LocalImages local;
+    /// Fetches a service's image to this node.
     private final ImageSource taskImages;
+    /// Queries whether a registry has an image, which then needs no backup.
     private final BiPredicate<Reference, TaskImage> isInRegistry;
+    /// A temporary directory for restores, cleared at daemon startup.
     private final Path scratch;
 
     /// Caches the images known to exist in an external registry, because registries rate-limit requests.
@@ -86,6 +90,7 @@ public final class BuiltImages {
         return images;
     }
 
+    /// Fetches an image to this node for a backup. Returns empty if an external registry has the image.
     private Optional<SwarmBackups.Image> fetchIfUnpublished(TaskImage requested)
             throws IOException, InterruptedException, InvalidReferenceException {
         Reference name = Reference.parse(requested.reference()).withDefaultTag();

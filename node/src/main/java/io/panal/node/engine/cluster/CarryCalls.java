@@ -29,12 +29,18 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/// Serves the HTTP routes that list Docker's volumes and hand a volume over. A manager forwards requests to any
-/// node; other daemons respond only for their own server.
+/// Serves the HTTP routes that list Docker's volumes and hand a volume over between Docker and Panal on the same
+/// server.
+///
+/// A manager forwards requests to any node; other daemons respond only for the local server.
 public record CarryCalls(VolumeCarrier local, Swarm swarm) {
+    /// The oldest Panal version that can take volumes over from Docker.
     private static final String MINIMUM_RELEASE = "0.3.0";
+    /// The time limit for a node to list or hand over Docker's volumes.
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(45);
+    /// The time limit for the leader to record a volume handover between Docker and Panal.
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
+    /// The pause between attempts to record a volume handover at the leader.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /// Registers `GET /panal/docker/volumes` and `POST /panal/volumes/{name}/carry`.
@@ -49,10 +55,12 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
                         call -> respond(call, Interrupts.callOrFail(() -> carry(call), "context canceled")));
     }
 
+    /// Sends the body as JSON with status 200.
     private static void respond(Call call, Object body) throws IOException {
         call.exchange().respondJson(200, Codec.JSON.write(body));
     }
 
+    /// Lists dockerd's volumes and containers per node: for all nodes on a manager, otherwise for this server.
     private List<Object> list() throws IOException, InterruptedException {
         if (swarm.localView().isEmpty()) {
             return List.of(toNodeJson("", "", local.respond(Optional.empty()), List.of()));
@@ -104,6 +112,8 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
                 "Error", response.error());
     }
 
+    /// Sends a volume handover between Docker and Panal to the nodes in parallel. An empty request only lists
+    /// Docker's volumes.
     private List<VolumeCarrier.Response> callNodes(List<Node> nodes, Optional<VolumeCarrier.Carry> request)
             throws InterruptedException {
         return ParallelQueries.<Node, VolumeCarrier.Response>queryAll(
@@ -115,6 +125,7 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
                 .toList();
     }
 
+    /// Asks a node to hand a volume over between Docker and Panal. An empty request only lists Docker's volumes.
     private VolumeCarrier.Response callNode(Node node, Optional<VolumeCarrier.Carry> request)
             throws InterruptedException {
         String release = node.release();
@@ -131,6 +142,7 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
         }
     }
 
+    /// Hands the requested volume over from Docker to Panal or back, and returns the response body.
     private Object carry(Call call) throws IOException, InterruptedException {
         String name = call.name("name");
         String newName = call.query().text("as");
@@ -144,6 +156,8 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
         return Map.of("IsChanged", result instanceof CarryResult.Carried);
     }
 
+    /// Hands a volume over between Docker and Panal on the named node, and records the handover in the cluster
+    /// state.
     private CarryResult carryOnNode(String name, VolumeCarrier.Carry carry) throws IOException, InterruptedException {
         View view = swarm.view();
         Node node;
@@ -165,10 +179,10 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
         return result;
     }
 
-    /// Waits up to 30 s until the leader has recorded a handover, so that a deployment can follow at once.
+    /// Waits up to 30 s until the leader has recorded a volume handover between Docker and Panal, so that a
+    /// deployment can follow at once.
     ///
-    /// The outcome is ignored: the volume has changed sides anyway, and a swarm with older nodes rejects the
-    /// command.
+    /// The outcome is ignored: the handover is already done, and a swarm with older nodes rejects the command.
     private void awaitLeader(Command command) throws IOException, InterruptedException {
         Deadline end = Deadline.after(LEADER_TIMEOUT);
         while (swarm.submit(command) instanceof Response.Conflict && !end.isOver()) {

@@ -36,19 +36,28 @@ import java.util.stream.Stream;
 
 /// Passes cluster requests to [ClusterApi], and submits the resulting commands to the leader.
 public final class ClusterCalls {
+    /// The base-36 digits of swarm object IDs.
     private static final String ID_ALPHABET = "0123456789abcdefghijklmnopqrstuvwxyz";
+    /// The number of characters in a swarm object ID.
     private static final int ID_LENGTH = 25;
     /// Limits the published ports that are checked for conflicts. Each check takes milliseconds, and a service may
     /// publish thousands of ports.
     private static final int CHECKED_PORTS_MAX = 10;
 
     private final Swarm swarm;
+    /// The source of object IDs and generated service names.
     private final SecureRandom random = new SecureRandom();
+    /// Translates swarm API requests into responses, or into commands for the leader.
     private final ClusterApi api;
+    /// Throttles API requests whose responses are expensive to compute.
     private final CostlyRequestLimiter costly = new CostlyRequestLimiter(Duration.ofSeconds(10));
+    /// Limits the CPU time spent on requests of non-admin users.
     private final UserCpuLimiter userWork = new UserCpuLimiter();
+    /// Completes submitted service specs, for example with a generated name.
     private final ServiceBodies services;
+    /// Pins image tags in service requests to the registry's current digest where needed.
     private final MovedTags tags;
+    /// Adds this manager's image digest to service create and update commands.
     private final ManagerDigests digests;
 
     /// Creates the cluster endpoints, with the components that resolve local networks and image digests in service
@@ -69,7 +78,8 @@ public final class ClusterCalls {
         return name.toString();
     }
 
-    /// Registers every cluster operation for which no other class has registered a route.
+    /// Registers this class as the default HTTP handler for the Engine API's swarm endpoints. Skips endpoints that
+    /// already have a handler.
     public void routes(Router router) {
         Stream.of(Operation.values())
                 .filter(operation -> operation.place() == Operation.Place.CLUSTER)
@@ -93,13 +103,15 @@ public final class ClusterCalls {
         respond(call, userWork.run(() -> ServiceBodies.normalizeFieldNames(request)));
     }
 
-    /// Executes the cluster part of a request whose path concerns both this host and the cluster.
+    /// Handles a request through the cluster's API, for an endpoint that serves both host-local and swarm objects.
     ///
     /// @param body the request body, which the caller has already read
     public void respond(Call call, String body) throws IOException {
         respond(call, request(call, body));
     }
 
+    /// Executes a swarm API request and sends the response. If this leader has just committed a change, a create
+    /// request is first tried on the local cluster state, without waiting for the newest state.
     private void respond(Call call, ApiRequest request) throws IOException {
         Optional<View> busy =
                 ClusterApi.isCreation(request) && Caller.current().view().isEmpty()
@@ -135,6 +147,8 @@ public final class ClusterCalls {
                 : Optional.of(submit.toHttpResult(response));
     }
 
+    /// Executes a swarm API request against up-to-date cluster state, and submits any resulting command to the
+    /// leader.
     private void respondFromNewestState(Call call, ApiRequest request) throws IOException {
         SwarmStanding initialStanding = swarm.standing();
         boolean isManager = initialStanding instanceof SwarmStanding.Manager;
@@ -200,8 +214,8 @@ public final class ClusterCalls {
                 warnings);
     }
 
-    /// Returns the deployment metadata with the caller's name, and with the caller as author if the swarm has
-    /// users.
+    /// Records who is creating or updating a service, and returns the updated deployment metadata. Always adds the
+    /// caller's name; if the swarm has user accounts, also sets the caller as the author.
     private static Deployment attributeToCaller(Optional<Deployment> requestedDeployment, View view) {
         Deployment deployment = requestedDeployment
                 .orElse(Deployment.NONE)
@@ -233,6 +247,7 @@ public final class ClusterCalls {
                 .toList();
     }
 
+    /// Appends warnings to a successful response, and returns other responses unchanged.
     private static Response withWarnings(Response response, List<String> more) {
         return response instanceof Response.Done(String id, long version, List<String> warnings)
                 ? new Response.Done(
@@ -242,6 +257,7 @@ public final class ClusterCalls {
                 : response;
     }
 
+    /// Converts an HTTP call to the input of [ClusterApi], including the registry credentials.
     private static ApiRequest request(Call call, String body) {
         String registryAuth = call.exchange().header("X-Registry-Auth").orElse("");
         return new ApiRequest(call.exchange().method(), call.path(), call.query(), body, registryAuth);

@@ -25,11 +25,14 @@ public final class InvitationCalls implements AutoCloseable {
     /// The program, installed by the Debian package, that rebuilds the package from the installed files.
     private static final Path PACKER = Path.of("/usr/lib/panal/pack");
 
+    /// The directory for the Panal packages that joining hosts download.
     private static final Path PACKAGE_CACHE = Path.of("/var/cache/panal/packages");
+    /// The longest lifetime of an invitation to join the swarm.
     private static final Duration VALIDITY_MAX = Duration.ofDays(7);
     private static final int PORT_MAX = 65_535;
 
     private final Swarm swarm;
+    /// Serves the temporary URLs from which a new host installs Panal and joins the swarm.
     private final Invitations invitations;
 
     /// Creates the endpoints with no open invitation.
@@ -45,6 +48,7 @@ public final class InvitationCalls implements AutoCloseable {
         router.on("POST", "/panal/invitations", this::open).on("DELETE", "/panal/invitations", this::revoke);
     }
 
+    /// Creates a temporary URL for joining the swarm, and responds with the URL and the public key pin.
     private void open(Call call) throws IOException {
         ObjectNode body = JsonBodies.body(call);
         Duration validity = Duration.ofSeconds(body.path("Seconds").asLong(0));
@@ -66,6 +70,7 @@ public final class InvitationCalls implements AutoCloseable {
                 call, 201, JsonBodies.object().put("URL", opened.url()).put("PublicKey", opened.pin()));
     }
 
+    /// Handles `DELETE /panal/invitations`, which invalidates the open invitation URLs.
     private void revoke(Call call) throws IOException {
         invitations.revoke();
         JsonBodies.respondEmpty(call, 204);

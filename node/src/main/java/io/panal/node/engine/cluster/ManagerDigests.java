@@ -13,13 +13,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Adds to service commands the digest that this manager has for an image tag, if the spec has no digest.
+/// Resolves a service's image tag to a digest on this manager, and attaches the digest to the create or update
+/// command. Applies only if the spec has no digest.
 ///
 /// The spec stays unchanged, and nodes still query the registry. The manager queries the registry only if the
 /// request has credentials and the image is not local. After the credentials expire, nodes use the digest to fetch
 /// the image from each other.
 public final class ManagerDigests {
+    /// Looks up the digest of a tag among this manager's local images.
     private final Store store;
+    /// Resolves an image tag to a digest at the registry.
     private final MovedTags.Digests registries;
 
     /// Creates a resolver that tries the local image store first, and then the registries.
@@ -35,8 +38,8 @@ public final class ManagerDigests {
         Optional<String> digestOf(Reference tag) throws IOException;
     }
 
-    /// Returns a service create or update command with this manager's image digest. Returns other commands
-    /// unchanged.
+    /// Resolves the image tag of a service create or update command on this manager, and returns the command with
+    /// the image's digest attached. Returns other commands unchanged.
     Command addDigest(Command command) throws IOException {
         if (command instanceof Command.CreateService create) {
             return create.withManagerDigest(resolveDigest(imageOf(create.spec()), create.registryAuth()));
@@ -46,10 +49,10 @@ public final class ManagerDigests {
                 : command;
     }
 
-    /// Warns if a forced update keeps a pinned digest although this manager has a different image under the tag.
+    /// Warns that `service update --force` will not deploy this manager's different image with the same tag,
+    /// because the service is pinned to a digest.
     ///
-    /// Docker users expect otherwise: there, an image without a registry has no digest, so a forced update deploys
-    /// the newest build.
+    /// Docker users expect the newest build, because Docker gives an image without a registry no digest.
     List<String> warnings(Command command, View view) throws IOException {
         if (!(command instanceof Command.UpdateService update)) {
             return List.of();

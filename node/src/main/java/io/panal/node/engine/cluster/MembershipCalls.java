@@ -27,16 +27,22 @@ import tools.jackson.databind.node.ObjectNode;
 /// Handles `/swarm/init`, `join`, `leave` and `unlock`, which change this node's membership rather than the
 /// cluster state.
 public final class MembershipCalls {
+    /// The prefix length of overlay subnets if `swarm init` specifies none.
     private static final int DEFAULT_SUBNET_PREFIX = 24;
     private static final int VXLAN_PORT = 4789;
+    /// The length of an IPv4 address, and thus the largest prefix length.
     private static final int ADDRESS_BITS = 32;
+    /// Matches an address pool in IPv4 CIDR notation, and captures the prefix length.
     private static final Pattern POOL = Pattern.compile("\\d{1,3}(?:\\.\\d{1,3}){3}/(\\d{1,2})");
     private static final int DATA_PATH_PORT_MIN = 1024;
     private static final int DATA_PATH_PORT_MAX = 49_151;
+    /// The shortest allowed validity of node certificates.
     private static final Duration CERTIFICATE_EXPIRY_MIN = Duration.ofHours(1);
+    /// The valid values of a node's `Availability`; the empty string means active.
     private static final List<String> AVAILABILITIES = List.of("", "active", "pause", "drain");
 
     private final Swarm swarm;
+    /// Removes the swarm's networks from this host after the node leaves.
     private final PreviousSwarmNetworks networks;
 
     /// Creates the membership endpoints.
@@ -55,6 +61,7 @@ public final class MembershipCalls {
                 .on("POST", "/swarm/unlock", this::unlock);
     }
 
+    /// Handles `POST /swarm/init`, and responds with this node's ID.
     private void init(Call call) throws IOException {
         ObjectNode body = JsonBodies.body(call);
         int requestedPrefix = body.path("SubnetSize").asInt(0);
@@ -104,10 +111,12 @@ public final class MembershipCalls {
         return usesDefaults ? List.of(Cluster.Addressing.DEFAULT_POOL) : pools;
     }
 
+    /// Reads the listen, advertise and data path addresses from a request body.
     static Swarm.Addresses addresses(ObjectNode body) {
         return new Swarm.Addresses(text(body, "ListenAddr"), text(body, "AdvertiseAddr"), text(body, "DataPathAddr"));
     }
 
+    /// Parses and validates the swarm spec, autolock and node availability of a `swarm init` request.
     private static InitSettings settings(ObjectNode body) throws HttpRefusal {
         ObjectNode specJson = FieldNames.normalize(
                 body.path("Spec") instanceof ObjectNode spec ? spec : JsonBodies.object(), Cluster.ClusterSpec.class);
@@ -126,6 +135,7 @@ public final class MembershipCalls {
         }
     }
 
+    /// Rejects a swarm spec with invalid labels or a certificate expiry below an hour.
     private static void check(Cluster.ClusterSpec spec) throws HttpRefusal {
         List<LabelError> errors = LabelErrors.of(spec.labels(), LabelPlace.SWARM);
         if (!errors.isEmpty()) {
@@ -140,6 +150,7 @@ public final class MembershipCalls {
         }
     }
 
+    /// Returns the validated VXLAN port of a `swarm init` request, 4789 by default.
     private static int dataPathPort(ObjectNode body) throws HttpRefusal {
         int port = body.path("DataPathPort").asInt(0);
         if (port != 0 && (port < DATA_PATH_PORT_MIN || port > DATA_PATH_PORT_MAX)) {
@@ -151,6 +162,7 @@ public final class MembershipCalls {
         return port == 0 ? VXLAN_PORT : port;
     }
 
+    /// Handles `POST /swarm/join`, which adds this node to an existing swarm.
     private void join(Call call) throws IOException {
         ObjectNode body = JsonBodies.body(call);
         swarm.join(new Swarm.Join(
@@ -158,17 +170,20 @@ public final class MembershipCalls {
         JsonBodies.respondEmpty(call, 200);
     }
 
+    /// Leaves the swarm, and removes the swarm's networks from this host.
     private void leave(Call call) throws IOException {
         swarm.leave(call.query().isSet("force"));
         networks.removeSwarmNetworks();
         JsonBodies.respondEmpty(call, 200);
     }
 
+    /// Unlocks an autolocked manager with the key in the request.
     private void unlock(Call call) throws IOException {
         swarm.unlock(text(JsonBodies.body(call), "UnlockKey"));
         JsonBodies.respondEmpty(call, 200);
     }
 
+    /// Returns the validated node availability of a request, `active` by default.
     private static String availability(ObjectNode body) throws HttpRefusal {
         String word = text(body, "Availability");
         if (!AVAILABILITIES.contains(word)) {
@@ -177,10 +192,12 @@ public final class MembershipCalls {
         return word.isEmpty() ? "active" : word;
     }
 
+    /// Returns a JSON field as a string, which is empty if the field is missing.
     private static String text(ObjectNode body, String key) {
         return body.path(key).asString("");
     }
 
+    /// Converts a JSON array to a list of strings.
     private static List<String> texts(JsonNode list) {
         return list.valueStream().map(node -> node.asString("")).toList();
     }

@@ -26,13 +26,16 @@ import tools.jackson.databind.node.ObjectNode;
 /// That client sends the same request with and without `--no-resolve-image`. So a service that already has a
 /// digest gets the new digest, and a service without a digest stays unpinned.
 public final class MovedTags {
+    /// The `User-Agent` prefix of Docker CLI 29, which fails to resolve image digests in service updates.
     private static final String AFFECTED_USER_AGENT = "Docker-Client/29.";
     private static final Pattern SERVICE_UPDATE_PATH = Pattern.compile("/services/([^/]+)/update");
+    /// The service label in which `docker stack deploy` records the image name.
     private static final String STACK_IMAGE_LABEL = "com.docker.stack.image";
 
+    /// Resolves an image tag to the current digest.
     private final Digests digests;
 
-    /// Creates the workaround with the given resolver for image digests.
+    /// Creates a request filter that adds the image digests that Docker CLI 29 omits from service updates.
     public MovedTags(Digests digests) {
         this.digests = digests;
     }
@@ -52,8 +55,8 @@ public final class MovedTags {
     /// @param warnings the messages for the user if the digest could not be resolved
     record PinResult(ApiRequest request, List<String> warnings) {}
 
-    /// Adds the image digest to a service update from Docker CLI 29. Returns all other requests unchanged,
-    /// including invalid requests.
+    /// Pins the image to a digest in a service update from Docker CLI 29, because that client fails to resolve the
+    /// digest. Returns all other requests unchanged, including invalid requests.
     ///
     /// @param userAgent the `User-Agent` header
     PinResult pinIfNeeded(ApiRequest request, String userAgent, View view) throws IOException {
@@ -84,8 +87,8 @@ public final class MovedTags {
         return isUpdate ? view.services().find(new Id<>(update.group(1))) : Optional.empty();
     }
 
-    /// Returns the update request with the new image's digest and platforms, if the service's previous image had a
-    /// digest.
+    /// Resolves the new image tag of a service update, and returns the request with the digest and platforms
+    /// added. Applies only if the service's previous image was pinned to a digest.
     private ApiRequest pinImage(ApiRequest request, Service service, View view)
             throws IOException, InvalidReferenceException {
         JsonNode spec = Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8));
@@ -111,8 +114,9 @@ public final class MovedTags {
                 request.method(), request.path(), request.query(), spec.toString(), request.registryAuth());
     }
 
-    /// Returns whether an update comes from `docker stack deploy`, which changes the stack image label together
-    /// with the image. That command still resolves digests on request.
+    /// Returns whether a service update comes from `docker stack deploy`, recognized by a changed stack image
+    /// label. Such an update needs no digest from the daemon, because that command resolves digests on the client
+    /// if requested.
     private static boolean isStackDeploy(JsonNode spec, Service service) {
         return !spec.path("Labels")
                 .path(STACK_IMAGE_LABEL)

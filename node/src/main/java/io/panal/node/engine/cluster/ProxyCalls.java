@@ -41,6 +41,7 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
         router.on("GET", "/panal/proxies", this::list);
     }
 
+    /// Responds with the HTTP proxy status and the latest access log lines of each ready node.
     private void list(Call call) throws IOException, InterruptedException {
         String requestedLines = call.query().first("requests").orElse("0");
         if (!requestedLines.matches("[0-9]{1,4}") || Integer.parseInt(requestedLines) > NodeProxies.REQUESTS_MAX) {

@@ -21,10 +21,15 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param action the last segment of the request's path
 record RelayedResponse(ParsedResponse response, String action) {
+    /// The HTTP error codes that are passed on from another node to the client.
     private static final Set<Integer> ERROR_STATUSES = Set.of(400, 403, 404, 409, 413, 500, 501, 503);
+    /// The response header with a file's metadata for `docker cp`.
     private static final String PATH_STAT_HEADER = "X-Docker-Container-Path-Stat";
+    /// The size limit for another node's JSON response.
     private static final int JSON_BYTES_MAX = 4 << 20;
+    /// The size of a frame header in Docker's multiplexed stdout and stderr stream.
     private static final int FRAME_HEADER_BYTES = 8;
+    /// The position of the payload length in the header of a Docker stream frame.
     private static final int FRAME_LENGTH_OFFSET = 4;
     /// Limits a frame of a multiplexed stream, because clients allocate the announced length. Legitimate frames
     /// have at most 64 KiB.
@@ -84,6 +89,7 @@ record RelayedResponse(ParsedResponse response, String action) {
         return object;
     }
 
+    /// Reads the whole response body, and fails above 4 MiB.
     private byte[] body() throws IOException {
         byte[] body = response.readNBytes(JSON_BYTES_MAX + 1);
         if (body.length > JSON_BYTES_MAX) {
@@ -126,12 +132,14 @@ record RelayedResponse(ParsedResponse response, String action) {
         }
     }
 
+    /// Copies the next bytes of the response to the client, and returns false at EOF.
     private boolean copyChunk(byte[] buffer, OutputStream client) throws IOException {
         int count = response.read(buffer);
         client.write(buffer, 0, Math.max(count, 0));
         return count >= 0;
     }
 
+    /// Copies a whole stdout or stderr frame to the client, and returns false at EOF.
     private static boolean copyFrame(InputStream node, OutputStream client) throws IOException {
         byte[] header = node.readNBytes(FRAME_HEADER_BYTES);
         if (header.length == 0) {

@@ -45,14 +45,19 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class RemoteTasks {
     private static final System.Logger LOG = System.getLogger(RemoteTasks.class.getName());
 
-    /// The header that marks a relayed request that comes from a non-admin user and requires the `deploy` role.
+    /// The HTTP header by which a manager marks a relayed request of a non-admin user. Set only for operations
+    /// that require the `deploy` role.
     private static final String DEPLOYER_HEADER = Caller.DEPLOYER_HEADER;
 
+    /// The number of relayed `docker exec` instances to track before evicting the oldest.
     private static final int EXEC_INSTANCES_MAX = 1000;
+    /// The buffer size for forwarding request bodies and stdin to another node.
     private static final int CHUNK_BYTES = 32 << 10;
 
+    /// Finds containers on this node by name or ID.
     private final ContainerLookup containers;
     private final Swarm swarm;
+    /// Opens connections to the Engine API of other nodes.
     private final NodeEngines engines;
     /// The per-node locks that allow only a single response from each node to be parsed at a time.
     private final Map<Id<Node>, ReentrantLock> parseLocks = new ConcurrentHashMap<>();
@@ -83,8 +88,8 @@ public final class RemoteTasks {
     /// @param streamFailure the error message if the connection broke during the execution
     private record RemoteExec(Id<Node> node, Optional<User> creator, Optional<String> streamFailure) {}
 
-    /// Returns whether a request relayed by a manager is a task operation and does not name a standalone
-    /// container. The caller rejects other requests.
+    /// Returns whether this node may serve a container request that a manager has relayed. Only operations on
+    /// swarm tasks are allowed, so the request must not name a standalone container.
     public boolean isAboutTask(Call call) {
         return isTaskOperation()
                 && Optional.ofNullable(call.names().get("name"))
@@ -107,6 +112,8 @@ public final class RemoteTasks {
         }
     }
 
+    /// Returns whether the current request is of a kind that can be relayed to a task's node, such as exec or
+    /// logs.
     private static boolean isTaskOperation() {
         return Caller.current()
                 .operation()
@@ -158,6 +165,7 @@ public final class RemoteTasks {
         return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Returns whether the request inspects a container or an exec instance.
     private static boolean isInspection(Exchange exchange) {
         return exchange.path().endsWith("/json");
     }
@@ -176,6 +184,8 @@ public final class RemoteTasks {
         }
     }
 
+    /// Returns the node and URL of the requested exec instance; empty unless this manager relayed the instance's
+    /// creation.
     private Optional<Destination> findExecDestination(Call call) throws HttpRefusal {
         Optional<RemoteExec> known;
         synchronized (execInstances) {
@@ -200,6 +210,7 @@ public final class RemoteTasks {
                 + call.exchange().target().substring(call.exchange().path().length());
     }
 
+    /// Returns the node and URL of the requested task container, or empty if the request is handled locally.
     private Optional<Destination> findContainerDestination(Call call) throws HttpRefusal {
         Exchange exchange = call.exchange();
         Optional<View> view = Caller.current().view().or(swarm::localView);
@@ -259,6 +270,7 @@ public final class RemoteTasks {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
+    /// Reads and validates another node's HTTP response, and forwards the response to the client.
     private void relayResponse(Call call, ByteStream stream, Destination destination) throws IOException {
         Exchange exchange = call.exchange();
         String action = call.path().substring(call.path().lastIndexOf('/') + 1);
@@ -307,6 +319,7 @@ public final class RemoteTasks {
         }
     }
 
+    /// Forwards the stdin and output of an attach or exec between the client and the task's node.
     private void relayStreams(Call call, RelayedResponse response, ByteStream stream, Id<Node> node)
             throws IOException {
         Exchange exchange = call.exchange();
@@ -338,6 +351,7 @@ public final class RemoteTasks {
         }
     }
 
+    /// Blocks for the next bytes from another node; empty at the end of the stream.
     static Optional<byte[]> receive(ByteStream stream) throws IOException {
         return Interrupts.callOrFail(stream::receive, "context canceled");
     }

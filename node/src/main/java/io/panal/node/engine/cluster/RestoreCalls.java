@@ -32,11 +32,16 @@ import java.util.stream.Gatherers;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Handles the pinned volume endpoints that query a backup repository or other nodes. `restore` and `adopt`
-/// respond with the `ID` of the resulting transfer.
+/// Handles the endpoints that list a volume's backups and leftover copies on nodes, and recover the volume from
+/// either.
+///
+/// Applies to pinned volumes, which belong to a single node. `restore` and `adopt` respond with the `ID` of the
+/// resulting transfer.
 public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
-    /// The maximum time between retired volume copies that count as consistent with each other. A node retires the
-    /// volumes of a transfer sequentially.
+    /// The tolerance for recognizing leftover volume copies that come from the same move or restore, and so are
+    /// consistent with each other.
+    ///
+    /// The copies' timestamps differ, because a node sets the volumes aside one after another.
     private static final Duration SAME_TRANSFER_TOLERANCE = Duration.ofMinutes(1);
 
     private static final int CONCURRENT_NODE_QUERIES_MAX = 32;
@@ -55,6 +60,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                 .on("POST", "/panal/volumes/{name}/adopt", call -> BackupCalls.respond(call, () -> adopt(call)));
     }
 
+    /// Returns access to the volume backups that the query parameters `repository` and `node` select.
     private VolumeSnapshots repository(Call call) throws IOException {
         View view = swarm.view();
         return new VolumeSnapshots(
@@ -65,6 +71,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                 call.query().text("node").isEmpty() ? Optional.empty() : Optional.of(node(call, view)));
     }
 
+    /// Resolves the `node` query parameter to a swarm node.
     private static Node node(Call call, View view) throws HttpRefusal {
         try {
             return Lookup.node(view, call.query().text("node"));
@@ -73,6 +80,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         }
     }
 
+    /// Returns the response that lists the backups of the requested volume.
     private Object listSnapshots(Call call) throws IOException, InterruptedException {
         VolumeSnapshots repository = repository(call);
         return Map.of(
@@ -115,6 +123,9 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
     /// The restore request for a volume, and the JSON that describes the selected snapshot to the client.
     private record PlannedRestore(VolumeRequest.Restore request, ObjectNode response) {}
 
+    /// Selects a backup of the volume `source`, and builds the restore request.
+    ///
+    /// @param isAlone whether to omit the volumes that were backed up together with `source`
     private static PlannedRestore plan(VolumeSnapshots repository, String source, String snapshot, boolean isAlone)
             throws IOException, InterruptedException {
         VolumeSnapshots.Choice choice = repository.choose(source, snapshot);
@@ -138,6 +149,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         return new PlannedRestore(request, response.set("Companions", Codec.JSON.tree(companions.keySet())));
     }
 
+    /// Sends a change of the named volume to the leader, and throws a rejection as an HTTP error.
     private void submit(String name, VolumeRequest request) throws IOException {
         var submit = new ApiResult.Submit(
                 new Command.ChangeVolume(name, request), _ -> new ApiResult.HttpResult(200, Optional.empty()));
@@ -196,8 +208,9 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         }
     }
 
-    /// Makes a copy on a node the volume's current data, together with matching copies of the service's other
-    /// volumes unless `only` is set.
+    /// Promotes a leftover copy of a volume, on the requested node, to the volume's current data.
+    ///
+    /// Unless `only` is set, also promotes the matching copies of the service's other volumes.
     private Object adopt(Call call) throws IOException {
         View view = swarm.view();
         String name = call.name("name");

@@ -26,7 +26,9 @@ import tools.jackson.databind.node.ObjectNode;
 final class ServiceBodies {
     private static final String SERVICES_PATH = "/services/";
 
+    /// The source of names for unnamed services.
     private final RandomGenerator random;
+    /// This host's networks, for translating a local network ID to a name.
     private final LocalNetworks local;
 
     ServiceBodies(RandomGenerator random, LocalNetworks local) {
@@ -52,6 +54,7 @@ final class ServiceBodies {
         }
     }
 
+    /// Returns whether the request creates or updates a service.
     private static boolean hasSpec(ApiRequest request) {
         return request.method().equals("POST")
                 && request.path().startsWith(SERVICES_PATH)
@@ -106,6 +109,7 @@ final class ServiceBodies {
                 && !name(completed).isEmpty();
     }
 
+    /// Returns the service name in the request body, or an empty string.
     private static String name(ApiRequest request) {
         return Codec.JSON
                 .parse(request.body().getBytes(StandardCharsets.UTF_8))

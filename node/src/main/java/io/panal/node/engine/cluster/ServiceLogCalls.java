@@ -47,12 +47,15 @@ import java.util.function.Function;
 /// Handles `/services/{id}/logs` and `/tasks/{id}/logs`, merging the logs of many tasks into a single stream.
 public final class ServiceLogCalls {
     private static final Logger LOG = System.getLogger(ServiceLogCalls.class.getName());
+    /// Docker's error prefix for service logs that some nodes could not deliver.
     private static final String INCOMPLETE_LOGS_MESSAGE =
             "Error grabbing logs: rpc error: code = Unknown desc = warning: incomplete log stream. some logs could not be retrieved for the following reasons: ";
     private static final String NODE_UNAVAILABLE_MESSAGE = "node %s is not available";
+    /// The time between checks for new tasks while following a service's logs.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final Swarm swarm;
+    /// Reads a task's log from the task's node.
     private final TaskLogs logs;
 
     /// The logs that a request selects.
@@ -93,6 +96,7 @@ public final class ServiceLogCalls {
                         removedTask.task().isVisible(Caller.current().nonAdminUser(), view));
     }
 
+    /// Returns the search for retained logs of removed tasks, or fails with 503 on a non-manager.
     private LogSearch requireLogSearch() throws HttpRefusal {
         return logs.keptLogSearch()
                 .orElseThrow(() -> new HttpRefusal(503, "this node is no longer a manager: ask another"));
@@ -141,6 +145,7 @@ public final class ServiceLogCalls {
                         now -> now.tasks().find(task.id()).stream().toList()));
     }
 
+    /// Returns the current cluster state, or fails with 503 if this node is not a manager.
     private View requireManagerView() throws IOException {
         SwarmStanding standing = swarm.standing();
         if (standing.refusal().isPresent()) {
@@ -160,6 +165,9 @@ public final class ServiceLogCalls {
         }
     }
 
+    /// Sends the selected task logs to the client.
+    ///
+    /// @param terminal whether the tasks have a TTY, so that the output is not multiplexed
     private void stream(Call call, boolean terminal, LogSources requested) throws IOException, InterruptedException {
         validateTail(call.query().text("tail"));
         LogOptions options = LogOptions.of(call.query());

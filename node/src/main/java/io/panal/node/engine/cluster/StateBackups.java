@@ -44,11 +44,15 @@ final class StateBackups implements AutoCloseable {
             "timezone", Label.BACKUP_TIMEZONE.key(),
             "keep", Label.BACKUP_KEEP.key());
 
+    /// The time between checks whether a scheduled swarm backup is due.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(20);
+    /// The number of attempts to store a backup's outcome in the cluster state.
     private static final int CLUSTER_UPDATE_ATTEMPTS = 3;
 
     private final Swarm swarm;
+    /// The settings for running restic, the backup program.
     private final Restic.Setup setup;
+    /// Collects the service images that need a backup because no external registry has a copy.
     private final BuiltImages images;
 
     /// Serializes backups, because two restic processes must not use the same repository concurrently.
@@ -86,6 +90,7 @@ final class StateBackups implements AutoCloseable {
         return saved;
     }
 
+    /// Returns a mutable copy of the swarm labels that configure backups.
     private static Map<String, String> backupLabels(View view) {
         Map<String, String> labels = new TreeMap<>();
         view.cluster().ifPresent(cluster -> labels.putAll(cluster.spec().labels()));
@@ -93,6 +98,7 @@ final class StateBackups implements AutoCloseable {
         return labels;
     }
 
+    /// Parses the swarm's backup labels, or fails with 400.
     private static VolumeSettings parseSettings(Map<String, String> labels) throws HttpRefusal {
         Settings settings = Settings.of(labels, LabelPlace.SWARM);
         if (!settings.errors().isEmpty()) {
@@ -101,6 +107,8 @@ final class StateBackups implements AutoCloseable {
         return new VolumeSettings(settings);
     }
 
+    /// Writes the cluster state and unpublished images to the backup repository, and applies the retention rules
+    /// unless an image is missing.
     private BackupResult save(View view, VolumeSettings settings) throws IOException, InterruptedException {
         if (settings.repository().isEmpty()) {
             throw new HttpRefusal(400, "the swarm has no repository for backups: name its secret with --to");
@@ -146,6 +154,7 @@ final class StateBackups implements AutoCloseable {
         throw new IOException("could not store the backup's schedule and time in the swarm: try again");
     }
 
+    /// Runs scheduled swarm backups until the thread is interrupted.
     private void runSchedule() {
         try {
             while (true) {
@@ -161,6 +170,7 @@ final class StateBackups implements AutoCloseable {
         }
     }
 
+    /// Runs a due swarm backup if this node is the leader, and records the outcome.
     private void backUpIfDue() throws IOException, InterruptedException {
         Instant began = Instant.now();
         if (StateBackupSchedule.dueSince(swarm.localView().orElse(View.EMPTY), began)

@@ -13,16 +13,22 @@ import java.util.regex.Pattern;
 /// the stack's services and then writes each service of the file, all on the same connection.
 final class StockDeployments {
     private static final String STACK_LABEL = "com.docker.stack.namespace";
+    /// Extracts the stack name from the `filters` parameter of a list request.
     private static final Pattern STACK_FILTER = Pattern.compile("\"" + Pattern.quote(STACK_LABEL) + "=([^\"]+)\"");
 
-    /// The prefix in the connection's state that marks a deployment that has removed a service. With `--prune`,
-    /// the client then lists the services again.
+    /// The prefix that flags a deployment ID after `docker stack deploy --prune` has removed a service. The ID is
+    /// stored on the client's HTTP connection.
+    ///
+    /// A request to list the stack's services normally begins a new deployment. After pruning, the client lists
+    /// the services again, and the flag keeps that request in the same deployment.
     private static final String PRUNING_MARKER = "-";
 
     private StockDeployments() {}
 
-    /// Starts a deployment on the connection if the request lists a stack's services. A listing of the stack's
-    /// secrets cancels the deployment, because only `stack rm` lists secrets.
+    /// Detects the start of a `docker stack deploy` by the listing of a stack's services, and stores a deployment
+    /// ID on the HTTP connection.
+    ///
+    /// A listing of the stack's secrets clears the ID, because only `stack rm` lists secrets.
     static void trackListRequest(Call call, Supplier<String> newId) {
         if (!call.path().equals("/services") && !call.path().equals("/secrets")) {
             return;
@@ -35,8 +41,8 @@ final class StockDeployments {
         });
     }
 
-    /// Tags a service create, update or remove command with the connection's current deployment. Returns other
-    /// commands unchanged.
+    /// Attributes a service create, update or remove command to the `docker stack deploy` run on the same client
+    /// connection. Returns other commands unchanged.
     static Command addDeployment(Command command, Call call, View view) {
         if (command instanceof Command.RemoveService remove
                 && remove.deployment().isEmpty()) {
@@ -60,6 +66,7 @@ final class StockDeployments {
         return command;
     }
 
+    /// Returns the `docker stack deploy` in progress on the connection, if the service belongs to that stack.
     private static Optional<Deployment> find(Call call, ServiceSpec spec) {
         return call.exchange()
                 .connectionAttribute()

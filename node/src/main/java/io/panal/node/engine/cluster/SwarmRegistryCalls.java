@@ -17,8 +17,10 @@ import tools.jackson.databind.node.ObjectNode;
 /// Handles `/panal/registry`, this node's part of the swarm's built-in registry, which a swarm label enables.
 /// Docker has no such endpoint.
 public final class SwarmRegistryCalls {
+    /// The longest wait for the built-in registry to reach the expected status.
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+    /// This node's part of the swarm's built-in image registry.
     private final SwarmRegistry registry;
     private final Swarm swarm;
 
@@ -48,6 +50,10 @@ public final class SwarmRegistryCalls {
         JsonBodies.respondJson(call, 200, response);
     }
 
+    /// Waits up to 15 s for the built-in registry's status.
+    ///
+    /// @param expectedKeeper the ID of the storage node to wait for; an empty string waits until the registry is
+    ///     disabled
     private SwarmRegistry.Status awaitStatus(Optional<String> expectedKeeper) throws IOException, InterruptedException {
         Optional<Id<Node>> keeper = expectedKeeper.filter(id -> !id.isEmpty()).map(Id::new);
         SwarmRegistry.Status status = registry.await(
@@ -62,6 +68,7 @@ public final class SwarmRegistryCalls {
         return status;
     }
 
+    /// Deletes the built-in registry's images on this node, or fails with 409 while the registry is in use here.
     private void clear(Call call) throws IOException {
         if (!registry.clear()) {
             throw new HttpRefusal(

@@ -32,6 +32,7 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
                         call, 200, leader.traffic(call.query().text("service"))));
     }
 
+    /// Responds with a service's autoscaling status, or with 404 if the service is not autoscaled.
     private void respondWithScalingStatus(Call call) throws IOException, InterruptedException {
         Service service = Lookup.service(swarm.view(), call.name("id"));
         byte[] json = service.spec().scalePolicy().isEmpty() ? new byte[0] : leader.scaling(service.id());
@@ -43,6 +44,7 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
         call.exchange().respondJson(200, json);
     }
 
+    /// Responds with the CPU and memory usage of the swarm, or of the requested node, service or stack.
     private void respondWithUsage(Call call) throws IOException, InterruptedException {
         View state = swarm.localView()
                 .orElseThrow(() -> new HttpRefusal(503, "only a manager knows what the swarm uses: ask a manager"));

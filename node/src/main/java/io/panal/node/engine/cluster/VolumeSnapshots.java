@@ -31,13 +31,14 @@ import java.util.TreeSet;
 /// @param requestedSecret the name of the repository's secret; empty to use the volume's labels
 /// @param reader the node that reads a directory repository; if empty, the volume's node, or else this node
 record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String requestedSecret, Optional<Node> reader) {
-    /// The keyword, in place of a snapshot ID, that selects this swarm's newest snapshot regardless of the Raft
-    /// log.
+    /// The keyword that a user gives in place of a snapshot ID to restore this swarm's newest backup, even if the
+    /// cluster state has no record of that backup.
     static final String LATEST = "latest";
 
-    /// The snapshot selected for a restore.
+    /// The backup snapshot selected for a restore.
     ///
-    /// @param newer a more recent snapshot that the Raft log does not record, if any
+    /// @param newer a more recent snapshot in the repository, of which the cluster state has no record; empty if
+    ///     there is none
     record Choice(Backup backup, Optional<Backup> newer) {}
 
     /// Returns the name of the secret that defines a volume's backup repository.
@@ -84,7 +85,8 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         return view.cluster().map(Repositories::author).orElse("");
     }
 
-    /// Returns whether this swarm, or an ancestor of this swarm, made the snapshot.
+    /// Returns whether a backup snapshot was made by this swarm, or by an earlier swarm from which this swarm was
+    /// restored.
     private boolean isOwn(Backup backup) {
         return Repositories.isAncestor(backup.author(), author());
     }
@@ -135,7 +137,8 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         return view.volumeNamed(name).flatMap(volume -> volume.backups().lastGood());
     }
 
-    /// Fails with 409 if a volume's last backup has shrunk, so that the user must select a snapshot explicitly.
+    /// Prevents a restore from defaulting to a volume's latest backup if that backup has shrunk in size. Fails
+    /// with 409, so that the user must select a snapshot explicitly.
     private void rejectIfShrunk(String name, String requestedVolume) throws HttpRefusal {
         if (lastSuccessfulBackup(name)
                 .flatMap(Volume.Outcome::size)
@@ -182,8 +185,8 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         return found;
     }
 
-    /// Returns the snapshot source for a related volume. A volume without a repository label is backed up to the
-    /// main volume's repository.
+    /// Returns access to the backups of the volume `other`, which is restored together with the volume `name`.
+    /// Uses the repository of `name` unless `other` has a repository label.
     private VolumeSnapshots forCompanion(String name, String other) throws HttpRefusal {
         boolean hasOwn = view.volumeNamed(other)
                 .filter(volume -> !VolumeSettings.of(volume).repository().isEmpty())

@@ -37,14 +37,17 @@ import tools.jackson.databind.node.ObjectNode;
 /// Files are accessed with the container's root as the root directory, so that symlinks cannot lead outside.
 public final class ArchiveCalls {
     private static final String TAR_MEDIA_TYPE = "application/x-tar";
+    /// The bits of Go's `os.FileMode` for each file type, as Docker clients expect.
     private static final Map<TarEntry.Kind, Long> GO_FILE_TYPE_BITS = Map.of(
             TarEntry.Kind.DIRECTORY, 1L << 31,
             TarEntry.Kind.SYMBOLIC_LINK, 1L << 27,
             TarEntry.Kind.BLOCK_DEVICE, 1L << 26,
             TarEntry.Kind.CHARACTER_DEVICE, (1L << 26) | (1L << 21),
             TarEntry.Kind.PIPE, 1L << 25);
+    /// The response header with a file's metadata for `docker cp`.
     private static final String PATH_STAT_HEADER = "X-Docker-Container-Path-Stat";
 
+    /// Gives access to this host's containers and container events.
     private final ContainerServices host;
 
     /// Creates the archive endpoints for this host's containers.
@@ -60,6 +63,7 @@ public final class ArchiveCalls {
                 .on("GET", "/containers/{name}/export", this::export);
     }
 
+    /// Returns the `path` query parameter as an absolute path in the container.
     private static String requestedPath(Call call) throws HttpRefusal {
         String path = FileNames.text(call.exchange().parameterBytes("path"));
         if (path.isEmpty()) {
@@ -119,16 +123,19 @@ public final class ArchiveCalls {
         host.watch().publishLater(container, action, Map.of(), Instant.now());
     }
 
+    /// Returns the last path element, or `/` for the root directory.
     private static String nameOf(Path file) {
         return file.getFileName() == null ? "/" : FileNames.text(file.getFileName());
     }
 
+    /// Handles `HEAD /containers/{name}/archive`, which reports a file's metadata in a header.
     private void respondWithStat(Call call) throws IOException {
         Container container = host.lookup().require(call.name("name"));
         call.exchange().responseHeader(PATH_STAT_HEADER, stat(call, container));
         JsonBodies.respondEmpty(call, 200);
     }
 
+    /// Returns the metadata of the requested container file as base64 JSON.
     private String stat(Call call, Container container) throws IOException {
         return host.containers().accessFiles(container.id(), () -> {
             Path file = resolvePath(call);
@@ -136,6 +143,7 @@ public final class ArchiveCalls {
         });
     }
 
+    /// Streams a container path to the client as a tar archive, for `docker cp`.
     private void sendArchive(Call call) throws IOException {
         call.exchange().allowHalfClose();
         Container container = host.lookup().require(call.name("name"));
@@ -157,6 +165,7 @@ public final class ArchiveCalls {
         }
     }
 
+    /// Extracts an uploaded tar archive into a container, for `docker cp`.
     private void receiveArchive(Call call) throws IOException {
         call.exchange().allowHalfClose();
         Container container = host.lookup().require(call.name("name"));
@@ -168,6 +177,7 @@ public final class ArchiveCalls {
         JsonBodies.respondEmpty(call, 200);
     }
 
+    /// Extracts a tar archive into the requested container directory, and syncs the file system.
     private void unpack(Call call, Container container, TarReader tar) throws IOException {
         FileParameters.Arrival parameters = call.read(FileParameters.Arrival.class);
         Optional<TarEntry.Owner> owner =
@@ -208,6 +218,7 @@ public final class ArchiveCalls {
         }
     }
 
+    /// Streams a container's root file system as a tar archive, for `docker export`.
     private void export(Call call) throws IOException {
         call.exchange().allowHalfClose();
         Container container = host.lookup().require(call.name("name"));

@@ -35,7 +35,9 @@ public final class AttachCalls {
 
     private final Containers containers;
     private final ContainerLookup lookup;
+    /// Publishes the `attach` event for `docker events`.
     private final ContainerEventPublisher watch;
+    /// Tracks attached clients, so that a container's exit is reported only after the output was sent.
     private final OutputDeliveries deliveries = new OutputDeliveries();
 
     /// Creates the streaming endpoints for this host's containers.
@@ -52,6 +54,7 @@ public final class AttachCalls {
                 .on("POST", "/containers/{name}/wait", this::await);
     }
 
+    /// Handles `docker attach`: upgrades the connection, and relays the container's standard streams.
     private void attach(Call call) throws IOException {
         byte[] detachKeys = DetachKeys.parse(call.query().text("detachKeys"));
         Container container = lookup.require(call.name("name"));
@@ -87,6 +90,7 @@ public final class AttachCalls {
         }
     }
 
+    /// Sends a container's existing log to a newly attached client.
     private void replayLogs(Container container, LogFrames frames) throws IOException {
         frames.runReportingErrors(() -> containers.logs(container.id(), LogQuery.all(), (stream, _, text) -> {
             byte[] bytes = new byte[text.remaining()];
@@ -95,6 +99,7 @@ public final class AttachCalls {
         }));
     }
 
+    /// Streams a container's live stdout and stderr to the client, as selected by the request.
     private static void forwardOutput(Call call, Attachment attachment, LogFrames frames) throws IOException {
         boolean stdout = call.query().isSet("stdout");
         boolean stderr = call.query().isSet("stderr");
@@ -126,6 +131,7 @@ public final class AttachCalls {
         }
     }
 
+    /// Streams a container's log, for `docker logs`.
     private void logs(Call call) throws IOException {
         LogOptions options = LogOptions.of(call.query());
         Container container = lookup.require(call.name("name"));

@@ -13,11 +13,15 @@ import java.util.Optional;
 /// Writes an attached client's input to a container's stdin. Writing and closing block until the container starts,
 /// and input is discarded if the container has no stdin. Not thread-safe.
 final class AttachedInput extends OutputStream {
+    /// The time between checks whether the container has started.
     private static final long POLL_MILLIS = 20;
 
     private final Containers containers;
+    /// The container's state at the moment when the client attached.
     private final Container container;
+    /// The client's connection to the container's standard streams.
     private final Attachment attachment;
+    /// The container's stdin; empty until the first write or close.
     private Optional<OutputStream> pipe = Optional.empty();
 
     /// Creates a stream that connects to the container's stdin on first use.
@@ -45,6 +49,7 @@ final class AttachedInput extends OutputStream {
         pipe().close();
     }
 
+    /// Returns the container's stdin, after waiting for the container to start.
     private OutputStream pipe() throws InterruptedIOException {
         if (pipe.isEmpty()) {
             awaitStart();
@@ -53,6 +58,7 @@ final class AttachedInput extends OutputStream {
         return pipe.get();
     }
 
+    /// Blocks until the container's stdin is available, or the container's state changes.
     private void awaitStart() throws InterruptedIOException {
         ContainerState before = container.state();
         try {

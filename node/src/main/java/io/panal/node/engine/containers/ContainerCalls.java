@@ -37,11 +37,17 @@ public final class ContainerCalls {
 
     private final Containers containers;
     private final ContainerLookup lookup;
+    /// Resolves the extra container names that legacy `--link` options create.
     private final LinkNames links;
+    /// Builds the list and inspect responses.
     private final ContainerJson containerJson;
+    /// Starts and restarts containers, including the network setup.
     private final ContainerStarts starts;
+    /// Publishes container events for `docker events`.
     private final ContainerEventPublisher watch;
+    /// Supplies a container's running exec IDs for `docker inspect`.
     private final ExecCalls executions;
+    /// Resolves network IDs in the filters of `docker ps`.
     private final ContainerNetworks networks;
 
     /// Creates the lifecycle endpoints for this host's containers.
@@ -73,6 +79,7 @@ public final class ContainerCalls {
                 .on("DELETE", "/containers/{name...}", this::remove);
     }
 
+    /// Parses the maximum number of containers to list; 0 means unlimited.
     static long parseLimit(String text) throws HttpRefusal {
         return text.isEmpty() ? 0 : Math.max(0, parseInteger(text));
     }
@@ -86,6 +93,7 @@ public final class ContainerCalls {
         return Math.clamp(Long.parseLong(text), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
+    /// Handles `docker ps`: lists the matching containers, newest first.
     private void list(Call call) throws IOException {
         Filters filters = networks.resolveNetworkIds(ContainerFilters.of(call.query()));
         boolean all = call.query().isSet("all") || ContainerFilters.includesStopped(filters);
@@ -119,6 +127,7 @@ public final class ContainerCalls {
                 || ContainerFilters.matchesExpose(container, containerJson.portsOfImage(container), filters);
     }
 
+    /// Evaluates the `before` and `since` filters, which compare creation times with other containers.
     private boolean matchesBeforeAndSince(Container container, Filters filters) throws IOException {
         for (String other : filters.all("before")) {
             if (!container.createdAt().isBefore(lookup.require(other).createdAt())) {
@@ -133,6 +142,7 @@ public final class ContainerCalls {
         return true;
     }
 
+    /// Handles `docker container inspect`, in the format of the client's API version.
     private void inspect(Call call) throws IOException {
         Container container = links.require(call.name("name"));
         ObjectNode node = containerJson.toInspectJson(container, executions.runningExecIds(container.id()));
@@ -143,6 +153,7 @@ public final class ContainerCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
+    /// Handles `docker start`, and responds with 304 if the container is already running.
     private void start(Call call) throws IOException {
         // Some clients send `{}` or `null`.
         if (call.exchange().bodyBytes().length > EMPTY_BODY_BYTES_MAX) {
@@ -157,15 +168,18 @@ public final class ContainerCalls {
         JsonBodies.respondEmpty(call, starts.start(container) ? 204 : 304);
     }
 
+    /// Returns the grace period before SIGKILL: the `t` parameter, or else the container's setting.
     private static Duration stopTimeout(Call call, Container container) throws HttpRefusal {
         String text = call.query().text("t");
         return text.isEmpty() ? ContainerDetails.of(container).stopGrace() : Duration.ofSeconds(parseInteger(text));
     }
 
+    /// Returns the `signal` parameter of a stop, restart or kill request, if set.
     private static Optional<String> signal(Call call) {
         return call.query().first("signal").filter(text -> !text.isEmpty());
     }
 
+    /// Handles `docker stop`, and responds with 304 if the container was not running.
     private void stop(Call call) throws IOException {
         call.exchange().allowHalfClose();
         Container container = lookup.require(call.name("name"));
@@ -173,6 +187,7 @@ public final class ContainerCalls {
         JsonBodies.respondEmpty(call, ran ? 204 : 304);
     }
 
+    /// Handles `docker restart`. A task's container is only stopped, because the service starts a replacement.
     private void restart(Call call) throws IOException {
         call.exchange().allowHalfClose();
         Container container = lookup.require(call.name("name"));
@@ -188,6 +203,7 @@ public final class ContainerCalls {
         JsonBodies.respondEmpty(call, 204);
     }
 
+    /// Sends the requested signal to a container, SIGKILL by default.
     private void kill(Call call) throws IOException {
         try {
             int signal = Signals.parse(signal(call).orElse("KILL"));
@@ -209,6 +225,7 @@ public final class ContainerCalls {
         JsonBodies.respondEmpty(call, 204);
     }
 
+    /// Handles `docker rename`, and updates the container's networks with the new name.
     private void rename(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
         String name = call.query().text("name").replaceFirst("^/", "");
@@ -234,6 +251,7 @@ public final class ContainerCalls {
         JsonBodies.respondEmpty(call, 204);
     }
 
+    /// Sets the width and height of a container's terminal.
     private void resize(Call call) throws IOException {
         int height = ExecCalls.parseTerminalDimension(call, "height");
         int width = ExecCalls.parseTerminalDimension(call, "width");
@@ -244,6 +262,7 @@ public final class ContainerCalls {
         JsonBodies.respondEmpty(call, 200);
     }
 
+    /// Handles `docker rm`, which removes a container or, with `link`, only a legacy link.
     private void remove(Call call) throws IOException {
         Container container = links.require(call.name("name"));
         if (call.query().isSet("link")) {
@@ -287,6 +306,7 @@ public final class ContainerCalls {
         }
     }
 
+    /// Removes the stopped containers that match the filters, and reports the reclaimed space.
     private void prune(Call call) throws IOException {
         PruneFilters filters = PruneFilters.of(call.query(), Instant.now());
         ObjectNode node = JsonBodies.object();

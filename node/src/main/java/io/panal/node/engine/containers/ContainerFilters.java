@@ -34,13 +34,16 @@ final class ContainerFilters {
             "since",
             "status",
             "volume");
+    /// The valid values of `docker ps --filter status=`.
     private static final List<String> STATUSES =
             List.of("created", "running", "paused", "restarting", "removing", "exited", "dead");
     private static final List<String> HEALTH_STATUSES = List.of("none", "starting", "healthy", "unhealthy");
+    /// Matches a `publish` or `expose` filter value, such as `8000-8090/tcp`.
     private static final Pattern PORT_RANGE = Pattern.compile("[0-9]{1,5}(-[0-9]{1,5})?(/(tcp|udp|sctp))?");
 
     private ContainerFilters() {}
 
+    /// Parses and validates the filters of `docker ps`.
     static Filters of(Query query) throws HttpRefusal {
         Filters filters = Filters.of(query, FILTER_NAMES);
         requireKnownValues(filters, "status", "state", STATUSES);
@@ -52,6 +55,7 @@ final class ContainerFilters {
         return filters;
     }
 
+    /// Fails with 400 if the named filter has a value outside `allowedValues`.
     private static void requireKnownValues(Filters filters, String filter, String valueName, List<String> allowedValues)
             throws HttpRefusal {
         for (String value : filters.all(filter)) {
@@ -64,6 +68,7 @@ final class ContainerFilters {
         }
     }
 
+    /// Fails with 400 and `reason` if a value of the named filter does not match `form`.
     private static void requireFormat(Filters filters, String filter, Pattern form, String reason) throws HttpRefusal {
         for (String value : filters.all(filter)) {
             if (!form.matcher(value).matches()) {
@@ -125,6 +130,7 @@ final class ContainerFilters {
                 .anyMatch(port -> isPortInRanges(port.split("/", 2)[0], protocol(port), filters.all("expose")));
     }
 
+    /// Returns whether a port lies in any requested range, such as `8000-8090/tcp`.
     private static boolean isPortInRanges(String port, String protocol, List<String> requested) {
         return port.matches("[0-9]{1,5}")
                 && requested.stream()
@@ -157,6 +163,7 @@ final class ContainerFilters {
                         && filters.matchesExactly("exited", String.valueOf(ended.code())));
     }
 
+    /// Evaluates the `ancestor` filter against the container's image name, with or without tag and digest.
     private static boolean matchesAncestor(Container container, Filters filters) {
         String familiar = ContainerDetails.image(container);
         return filters.all("ancestor").isEmpty()

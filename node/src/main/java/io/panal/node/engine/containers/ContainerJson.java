@@ -48,6 +48,7 @@ public final class ContainerJson {
     private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
     private final Containers containers;
+    /// Supplies the `NetworkSettings` of containers.
     private final AttachedNetworks networks;
     private final Clock clock;
 
@@ -90,6 +91,7 @@ public final class ContainerJson {
         };
     }
 
+    /// Formats an age as `docker ps` does, such as `2 hours`.
     private String formatTimeSince(Instant at) {
         return Durations.human(Duration.between(at, clock.instant()).toSeconds());
     }
@@ -136,6 +138,7 @@ public final class ContainerJson {
     /// Builds the entries of one `GET /containers/json` response. Caches image lookups, because most containers
     /// share images.
     public final class Listing {
+        /// Caches the image lookups of this response, keyed by a container's image digest and names.
         private final Map<List<Object>, CachedImage> images = new HashMap<>();
 
         private Listing() {}
@@ -170,6 +173,7 @@ public final class ContainerJson {
     /// @param manifest the value of `ImageManifestDescriptor`
     private record CachedImage(Optional<StoredImage> stored, String id, String called, Optional<ObjectNode> manifest) {}
 
+    /// Builds a container's entry for `GET /containers/json`, without sizes.
     private ObjectNode toListEntry(Container container, ContainerDetails details, CachedImage image) {
         ObjectNode node = JsonBodies.object();
         node.put("Id", container.id());
@@ -225,6 +229,7 @@ public final class ContainerJson {
         addSizes(node, container, findImage(container));
     }
 
+    /// Adds `SizeRw` and `SizeRootFs`, in bytes, to a container's JSON.
     private void addSizes(ObjectNode node, Container container, Optional<StoredImage> image) throws IOException {
         long written = writtenBytes(container);
         node.put("SizeRw", written);
@@ -246,6 +251,7 @@ public final class ContainerJson {
         }
     }
 
+    /// Returns a container's exposed ports with the host bindings.
     private ContainerPorts ports(Container container, ContainerDetails details, Optional<StoredImage> image) {
         List<String> ofImage =
                 image.map(stored -> stored.configuration().ports()).orElse(List.of());
@@ -380,6 +386,7 @@ public final class ContainerJson {
         return node;
     }
 
+    /// Builds the `State` object of `docker inspect`.
     private static ObjectNode stateJson(ContainerState state) {
         ObjectNode node = JsonBodies.object();
         node.put("Status", status(state));
@@ -405,6 +412,7 @@ public final class ContainerJson {
         return node;
     }
 
+    /// Adds the PID, exit code, error and timestamps to a container's `State` JSON.
     private static void putProcessState(
             ObjectNode node, int pid, int code, String error, String started, String finished) {
         node.put("Pid", pid);
@@ -414,6 +422,7 @@ public final class ContainerJson {
         node.put("FinishedAt", finished);
     }
 
+    /// Builds the `Config` object of `docker inspect`, with the image's values as defaults.
     private ObjectNode configJson(Container container, ContainerDetails details) throws ContainersException {
         ContainerPlan plan = container.plan();
         Optional<ImageConfiguration> image = findImage(container).map(StoredImage::configuration);
@@ -488,6 +497,7 @@ public final class ContainerJson {
         return volumes;
     }
 
+    /// Builds `Config.ExposedPorts` from the ports that the image or the user declares.
     private static ObjectNode exposedPorts(ContainerDetails details, Optional<ImageConfiguration> image) {
         ObjectNode exposed = JsonBodies.object();
         image.ifPresent(configuration -> configuration.ports().forEach(exposed::putObject));

@@ -107,6 +107,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
         return ports;
     }
 
+    /// Writes a container port such as `80/tcp` as the fields `PrivatePort` and `Type`.
     private static void putPrivatePort(ObjectNode node, String port) {
         String[] parts = port.split("/", 2);
         node.put("PrivatePort", Integer.parseInt(parts[0]));

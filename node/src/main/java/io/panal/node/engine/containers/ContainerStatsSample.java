@@ -24,7 +24,8 @@ record ContainerStatsSample(
             "io_time_recursive",
             "sectors_recursive");
 
-    /// The threshold from which a cgroup limit means "unlimited", in either of the kernel's formats.
+    /// The threshold for recognizing an unset cgroup limit. This value and all larger values mean "unlimited", in
+    /// either of the kernel's formats.
     private static final long UNLIMITED = 1L << 62;
 
     /// Adds the current sample and the previous sample's CPU usage to a stats response. A container that is not
@@ -45,6 +46,7 @@ record ContainerStatsSample(
         });
     }
 
+    /// Writes the container's process count and process limit.
     private void putPidStats(ObjectNode node) {
         node.put("current", container.pids());
         if (container.pidsLimit() > 0 && container.pidsLimit() < UNLIMITED) {
@@ -64,6 +66,7 @@ record ContainerStatsSample(
         UNCOUNTED_BLKIO_FIELDS.forEach(name -> putBlkioCounters(node, name, now.map(_ -> List.of())));
     }
 
+    /// Writes per-device block I/O counters as the named array, or null without a sample.
     private static void putBlkioCounters(
             ObjectNode node, String name, Optional<List<Statistics.BlockIoCounter>> counters) {
         if (counters.isEmpty()) {

@@ -17,7 +17,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Handles `POST /containers/create`, which creates a container on this host.
 public final class CreateCalls {
+    /// Validates create requests and creates the containers.
     private final ContainerCreation creation;
+    /// Finds the requested image in the local store, for the platform check.
     private final ImageNames images;
 
     /// Creates a handler that uses this host's containers and images.
@@ -31,6 +33,7 @@ public final class CreateCalls {
         router.on("POST", "/containers/create", this::create);
     }
 
+    /// Creates a container, and responds with the ID and any warnings.
     private void create(Call call) throws IOException {
         HostRequests.ParsedBody<CreateContainer> request = HostRequests.readContainerCreate(
                 JsonBodies.readString(call), call.version().minor());

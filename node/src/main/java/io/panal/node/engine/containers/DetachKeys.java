@@ -12,10 +12,13 @@ final class DetachKeys extends FilterInputStream {
     private static final String DEFAULT_KEYS = "ctrl-p,ctrl-q";
     private static final String CTRL_PREFIX = "ctrl-";
 
+    /// The key sequence that detaches the client; empty to disable detaching.
     private final byte[] keys;
     /// The filtered bytes that the caller has not read yet.
     private ByteBuffer filteredInput = ByteBuffer.allocate(0);
+    /// The number of keys of the detach sequence that the user has typed so far.
     private int matchedKeyCount;
+    /// Indicates that the user has typed the whole detach sequence.
     private boolean detached;
 
     /// Wraps a client's input to watch for the detach sequence.
@@ -46,6 +49,7 @@ final class DetachKeys extends FilterInputStream {
         return keys;
     }
 
+    /// Returns whether the user has typed the whole detach sequence.
     boolean isDetached() {
         return detached;
     }

@@ -43,12 +43,17 @@ import tools.jackson.databind.node.ObjectNode;
 /// in memory, until the daemon exits.
 public final class ExecCalls {
     private static final Logger LOG = System.getLogger(ExecCalls.class.getName());
+    /// The number of exec instances in memory above which finished instances are evicted.
     private static final int EXEC_INSTANCES_MAX = 1000;
+    /// The longest time that a terminal resize waits for the exec process to start.
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     private final Containers containers;
+    /// Looks up the container in which an exec runs.
     private final ContainerServices host;
+    /// Publishes exec events for `docker events`.
     private final ContainerEventPublisher watch;
+    /// The source of exec IDs.
     private final SecureRandom random = new SecureRandom();
     private final Map<String, ExecInstance> execsById = new LinkedHashMap<>();
 
@@ -78,6 +83,7 @@ public final class ExecCalls {
             return started.isPresent() && started.get().exitCode().isPresent();
         }
 
+        /// Returns a copy that records the started process.
         ExecInstance startedAs(Execution execution) {
             return new ExecInstance(id, container, plan, detachKeys, Optional.of(execution), Optional.empty());
         }
@@ -86,6 +92,7 @@ public final class ExecCalls {
             return started.isPresent() || failure.isPresent();
         }
 
+        /// Returns a copy that records a failed start with the given exit code.
         ExecInstance failedWith(int code) {
             return new ExecInstance(id, container, plan, detachKeys, Optional.empty(), Optional.of(code));
         }
@@ -121,6 +128,7 @@ public final class ExecCalls {
         }
     }
 
+    /// Returns the exec instance with this ID, or fails with 404.
     private synchronized ExecInstance require(String id) throws HttpRefusal {
         ExecInstance exec = execsById.get(id);
         if (exec == null) {
@@ -147,6 +155,7 @@ public final class ExecCalls {
         return container;
     }
 
+    /// Registers a new exec instance without starting the process, and responds with the exec ID.
     private void create(Call call) throws IOException {
         CreateExecution body = JsonBodies.read(call, CreateExecution.class);
         if (body.cmd().isEmpty()) {
@@ -192,6 +201,7 @@ public final class ExecCalls {
         return Optional.of(value).filter(text -> !text.isEmpty());
     }
 
+    /// Starts an exec instance, and relays the standard streams unless the request sets `Detach`.
     private void start(Call call) throws IOException {
         StartExecution body = JsonBodies.read(call, StartExecution.class);
         ExecInstance exec = require(call.name("id"));
@@ -245,6 +255,7 @@ public final class ExecCalls {
                 () -> publishEvent(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
     }
 
+    /// Launches an exec instance's process in the container, and records the success or failure.
     private Execution startProcess(ExecInstance exec, StartExecution request) throws IOException {
         ExecPlan plan = TerminalSize.of(request.consoleSize())
                 .map(exec.plan()::withTerminalSize)
@@ -264,6 +275,7 @@ public final class ExecCalls {
         }
     }
 
+    /// Drains the output of a detached exec process.
     private static void discardOutput(Execution execution) {
         try {
             execution.forward((_, _) -> {});
@@ -310,6 +322,7 @@ public final class ExecCalls {
         return from.isDetached();
     }
 
+    /// Sets the terminal size of an exec process, after waiting for the process to start.
     private void resize(Call call) throws IOException, InterruptedException {
         int height = parseTerminalDimension(call, "height");
         int width = parseTerminalDimension(call, "width");
@@ -324,9 +337,10 @@ public final class ExecCalls {
         JsonBodies.respondEmpty(call, 200);
     }
 
-    /// Waits until an exec instance has started or failed to start.
+    /// Waits until an exec process has started or failed to start, so that a terminal resize does not come too
+    /// early.
     ///
-    /// A client resizes the terminal as soon as the headers of the start response arrive, which may be before the
+    /// A client requests the resize as soon as the headers of the start response arrive, which may be before the
     /// process exists.
     private synchronized ExecInstance awaitStartAttempt(String id) throws IOException, InterruptedException {
         Deadline deadline = Deadline.after(START_TIMEOUT);
@@ -351,6 +365,7 @@ public final class ExecCalls {
         throw new HttpRefusal(400, "invalid resize %s \"%s\": %s".formatted(dimension, text, reason));
     }
 
+    /// Responds with an exec instance's command, state and exit code.
     private void inspect(Call call) throws IOException {
         ExecInstance exec = require(call.name("id"));
         List<String> arguments = new ArrayList<>(exec.plan().arguments());

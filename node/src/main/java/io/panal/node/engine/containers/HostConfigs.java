@@ -23,6 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Converts a container's `HostConfig` to the JSON of the Engine API. The JSON has every field of dockerd, because
 /// clients read fields without checking for absence.
 final class HostConfigs {
+    /// The `HostConfig` fields that `docker inspect` shows as null when unset.
     private static final List<String> NULL_BY_DEFAULT_FIELDS = List.of(
             "Binds",
             "VolumesFrom",
@@ -44,6 +45,7 @@ final class HostConfigs {
             "BlkioDeviceReadIOps",
             "BlkioDeviceWriteIOps",
             "Devices");
+    /// The `HostConfig` fields that `docker inspect` shows as an empty string when unset.
     private static final List<String> EMPTY_STRING_FIELDS = List.of(
             "ContainerIDFile",
             "VolumeDriver",
@@ -53,6 +55,7 @@ final class HostConfigs {
             "CgroupParent",
             "CpusetCpus",
             "CpusetMems");
+    /// The `HostConfig` fields that `docker inspect` shows as 0 when unset.
     private static final List<String> ZERO_BY_DEFAULT_FIELDS = List.of(
             "OomScoreAdj",
             "CpuShares",
@@ -126,6 +129,7 @@ final class HostConfigs {
         return node;
     }
 
+    /// Writes the swap, memory reservation, block I/O and CPU settings into the `HostConfig` JSON.
     private static void putExtraLimits(ObjectNode node, ContainerLimits limits) {
         ExtraLimits extraLimits = limits.extraLimits();
         // The default is as much swap as memory.
@@ -146,6 +150,7 @@ final class HostConfigs {
         node.put("NanoCpus", node.path("CpuQuota").asLong(0) > 0 ? 0 : Math.max(0, limits.nanoCpus()));
     }
 
+    /// Writes the cgroup namespace mode, OOM score, and masked and read-only paths into the `HostConfig` JSON.
     private static void putIsolationFields(ObjectNode node, HostPlan host) {
         IsolationPlan isolation = host.isolation();
         boolean isOwn = isolation.privateCgroupNamespace().orElse(HostFacts.isCgroupUnified());
@@ -178,6 +183,7 @@ final class HostConfigs {
         return node;
     }
 
+    /// Writes the strings as a JSON array, or null for an empty collection.
     private static void putListOrNull(ObjectNode node, String key, Collection<String> words) {
         if (words.isEmpty()) {
             node.putNull(key);

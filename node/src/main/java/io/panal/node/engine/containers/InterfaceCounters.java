@@ -15,6 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param received the incoming bytes, packets, errors and dropped packets, in this order
 /// @param sent the same four counters for outgoing traffic
 record InterfaceCounters(List<Long> received, List<Long> sent) {
+    /// The suffixes of the `rx_` and `tx_` stats fields, in the column order of `/proc/net/dev`.
     private static final List<String> COUNTER_NAMES = List.of("bytes", "packets", "errors", "dropped");
     /// The index of the first transmit counter in `/proc/PID/net/dev`, which has eight columns for each direction.
     private static final int FIRST_TRANSMIT_COLUMN = 8;
@@ -56,6 +57,7 @@ record InterfaceCounters(List<Long> received, List<Long> sent) {
         return found;
     }
 
+    /// Adds the counters to a stats response, as `rx_bytes`, `tx_bytes` and so on.
     void writeTo(ObjectNode node) {
         for (int i = 0; i < COUNTER_NAMES.size(); i++) {
             node.put("rx_" + COUNTER_NAMES.get(i), received.get(i));

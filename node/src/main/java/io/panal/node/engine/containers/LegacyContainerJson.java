@@ -23,8 +23,10 @@ public final class LegacyContainerJson {
     private static final int WITHOUT_DEFAULT_NETWORK = 52;
     private static final int SHORT_ID_LENGTH = 12;
     private static final List<String> BUILT_IN_NETWORKS = List.of("bridge", "host", "none");
+    /// The string fields of the default bridge that APIs before 1.52 repeat directly in `NetworkSettings`.
     private static final List<String> BRIDGE_STRING_FIELDS =
             List.of("EndpointID", "Gateway", "GlobalIPv6Address", "IPAddress", "IPv6Gateway", "MacAddress");
+    /// The numeric fields of the default bridge that APIs before 1.52 repeat directly in `NetworkSettings`.
     private static final List<String> BRIDGE_NUMBER_FIELDS = List.of("GlobalIPv6PrefixLen", "IPPrefixLen");
 
     private LegacyContainerJson() {}

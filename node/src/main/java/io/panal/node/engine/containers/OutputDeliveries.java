@@ -16,12 +16,15 @@ final class OutputDeliveries {
     /// receiving the exit status.
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    /// The transfers of container output to attached clients that are still in progress.
     private final Set<Delivery> open = ConcurrentHashMap.newKeySet();
 
     /// The transfer of a container's output to one attached client. Close the delivery when the last byte is
     /// written to the socket, or when the client has disconnected.
     final class Delivery implements AutoCloseable {
+        /// The ID of the container whose output is being sent.
         private final String container;
+        /// The client's connection to the container's standard streams.
         private final Attachment attachment;
 
         private Delivery(String container, Attachment attachment) {
@@ -45,7 +48,7 @@ final class OutputDeliveries {
         return delivery;
     }
 
-    /// Returns a snapshot of the deliveries that are in progress.
+    /// Returns a snapshot of the unfinished transfers of container output to attached clients.
     Set<Delivery> openDeliveries() {
         return Set.copyOf(open);
     }

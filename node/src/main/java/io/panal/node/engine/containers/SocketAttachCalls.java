@@ -28,6 +28,7 @@ public final class SocketAttachCalls {
 
     private final Containers containers;
     private final ContainerLookup lookup;
+    /// Publishes the `attach` event for `docker events`.
     private final ContainerEventPublisher watch;
 
     /// Creates the WebSocket attach handler for this host's containers.
@@ -42,6 +43,7 @@ public final class SocketAttachCalls {
         router.on("GET", "/containers/{name}/attach/ws", this::attach);
     }
 
+    /// Upgrades the request to a WebSocket, and relays the container's standard streams.
     private void attach(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
         try (Attachment attachment = containers.attach(container.id());

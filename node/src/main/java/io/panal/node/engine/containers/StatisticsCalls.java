@@ -38,18 +38,24 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Handles `docker top`, `stats` and `diff`: the processes, resource usage and changed files of containers.
 public final class StatisticsCalls {
+    /// The time between the samples of `docker stats`.
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+    /// The size limit for the process list of `docker top`.
     private static final int TOP_OUTPUT_BYTES_MAX = 2 << 20;
+    /// The length at which `docker top` truncates a line of `ps` output.
     private static final int TOP_LINE_BYTES_MAX = 128 << 10;
     /// The first minor API version whose stats have the field `os_type`.
     private static final int WITH_OS_TYPE = 52;
+    /// The unit of CPU times in `/proc/stat`, known as `USER_HZ`.
     private static final long TICKS_PER_SECOND = 100;
     /// Go's zero time, which is reported as the time of a missing sample.
     private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
+    /// Looks up the container for `docker top`.
     private final ContainerServices host;
     private final Containers containers;
     private final ContainerLookup lookup;
+    /// Publishes the `top` event for `docker events`.
     private final ContainerEventPublisher watch;
 
     /// Creates the handlers that report on this host's containers.
@@ -67,6 +73,7 @@ public final class StatisticsCalls {
                 .on("GET", "/containers/{name}/stats", this::stats);
     }
 
+    /// Handles `docker diff`, which lists the changes in a container's writable layer.
     private void listChangedFiles(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
         ArrayNode list = JsonBodies.object().putArray("changes");
@@ -78,6 +85,7 @@ public final class StatisticsCalls {
         JsonBodies.respondJson(call, 200, list);
     }
 
+    /// Handles `docker top`: runs `ps` on the host, and keeps the rows of the container's processes.
     private void top(Call call) throws IOException, InterruptedException {
         Container container = host.requireSettled(call.name("name"));
         if (!container.state().isRunning()) {
@@ -145,6 +153,7 @@ public final class StatisticsCalls {
         return next < 0 && line.size() == 0 ? Optional.empty() : Optional.of(line.toString(StandardCharsets.UTF_8));
     }
 
+    /// Handles `docker stats`: sends a container's resource usage once, or every second.
     private void stats(Call call) throws IOException, InterruptedException {
         Container container = lookup.require(call.name("name"));
         boolean stream = call.query().isSet("stream", true);
@@ -201,6 +210,7 @@ public final class StatisticsCalls {
         }
     }
 
+    /// Returns the host's CPU time since boot, summed over all cores and including idle time.
     private static long hostCpuNanos() throws IOException {
         String total = Files.readAllLines(Path.of("/proc/stat")).getFirst();
         long ticks = Arrays.stream(total.split("\\s+"))

@@ -30,6 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class UpdateCalls {
     private final Containers containers;
     private final ContainerLookup lookup;
+    /// Publishes the `update` event for `docker events`.
     private final ContainerEventPublisher watch;
 
     /// Creates the update handler for this host's containers.
@@ -44,6 +45,7 @@ public final class UpdateCalls {
         router.on("POST", "/containers/{name}/update", this::update);
     }
 
+    /// Handles `docker update`, which changes a container's resource limits and restart policy.
     private void update(Call call) throws IOException {
         HostRequests.ParsedBody<UpdateContainer> request = HostRequests.readContainerUpdate(
                 JsonBodies.readString(call), call.version().minor());
@@ -92,6 +94,8 @@ public final class UpdateCalls {
         rejectConflictingOptions(id, requested.cpuQuota() > 0 && usesNanoCpus, "CPU Quota", "NanoCPUs");
     }
 
+    /// Fails with 409 if `conflicts` is true, naming the requested option and the option that the container
+    /// already has.
     private static void rejectConflictingOptions(String id, boolean conflicts, String requested, String present)
             throws IOException {
         if (conflicts) {
@@ -102,6 +106,7 @@ public final class UpdateCalls {
         }
     }
 
+    /// Builds the 409 error for a rejected container update.
     private static HttpRefusal conflict(String id, String reason) {
         return new HttpRefusal(409, "Cannot update container %s: %s".formatted(id, reason));
     }

@@ -25,13 +25,16 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the `/volumes` routes for this host's volumes, which all use the driver `local`.
 public final class VolumeCalls {
+    /// The filter names that `docker volume ls` accepts.
     private static final List<String> FILTERS = List.of("dangling", "driver", "label", "name");
     /// The first minor API version in which a prune keeps named volumes by default.
     private static final int PRUNE_KEEPS_NAMED_SINCE = 42;
 
     private final Volumes volumes;
     private final Containers containers;
+    /// Creates and removes volumes, and reports why a volume must not be removed.
     private final ContainerVolumes containerVolumes;
+    /// Receives the prune events for `docker events`.
     private final EventFeed events;
 
     /// Creates the handlers for this host's volumes.
@@ -53,6 +56,7 @@ public final class VolumeCalls {
                 .on("DELETE", "/volumes/{name}", this::remove);
     }
 
+    /// Handles `docker volume ls` for this host.
     private void list(Call call) throws IOException {
         Filters filters = Filters.of(call.query(), FILTERS);
         ObjectNode node = JsonBodies.object();
@@ -84,6 +88,7 @@ public final class VolumeCalls {
         return node;
     }
 
+    /// Handles `docker volume create`, with a random name by default.
     private void create(Call call) throws IOException {
         CreateVolume body = JsonBodies.read(call, CreateVolume.class);
         String name = body.name().isEmpty() ? Volumes.randomName() : body.name();
@@ -111,6 +116,7 @@ public final class VolumeCalls {
                 .toList();
     }
 
+    /// Handles `docker volume rm`, and fails with 409 if the volume is in use or protected.
     private void remove(Call call) throws IOException {
         String name = call.name("name");
         if (call.query().isSet("force") && volumes.find(name).isEmpty()) {
@@ -132,10 +138,12 @@ public final class VolumeCalls {
 
     /// Removes the unused volumes that match the filters, and responds with the names and the reclaimed space.
     ///
-    /// Only anonymous volumes, whose names have 64 digits, are removed unless the request sets `all`. Volumes with
-    /// options stay, as in Docker: the data is elsewhere, and only the options record where. A replaced copy of a
-    /// pinned volume stays too: a nightly prune would delete the copy's last writes before an operator could
-    /// react.
+    /// Only anonymous volumes, whose names have 64 digits, are removed unless the request sets `all`. Two kinds
+    /// always stay:
+    ///
+    /// - Volumes with driver options, as in Docker. Only the options record where the data is.
+    /// - Replaced copies of a pinned (node-bound) volume. A nightly prune would delete the copy's last writes
+    ///   before an operator could react.
     private void prune(Call call) throws IOException {
         Filters filters = Filters.of(call.query(), List.of("all", "label", "label!"));
         PruneFilters pruneFilters = new PruneFilters(filters, Optional.empty());

@@ -29,10 +29,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Reads JSON request bodies and writes JSON responses.
 public final class JsonBodies {
-    /// The size from which a JSON array is streamed instead of buffered.
+    /// Limits how much of a JSON array is buffered for a response. A larger array is streamed.
     private static final int BUFFERED_BYTES = 64 << 10;
     /// The number of array elements that a thread streams before yielding the CPU.
     private static final int ELEMENTS_PER_YIELD = 500;
+    /// The closing bracket and newline of a JSON array response.
     private static final byte[] LIST_END = {']', '\n'};
 
     private JsonBodies() {}
@@ -140,6 +141,7 @@ public final class JsonBodies {
         }
     }
 
+    /// Serializes the next array element, followed by a comma if more elements remain.
     private static void writeNext(Iterator<? extends JsonNode> elements, OutputStream to) throws IOException {
         byte[] json = Codec.JSON.write(elements.next());
         boolean _ = Caller.chargeDocument(json.length);

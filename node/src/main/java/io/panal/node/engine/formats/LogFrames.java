@@ -23,13 +23,17 @@ public final class LogFrames {
     /// The media type of a terminal's stream, which has no frames.
     public static final String RAW = "application/vnd.docker.raw-stream";
 
+    /// The stream type of a frame with a daemon error, in Docker's multiplexed format.
     private static final int DAEMON_ERROR_STREAM = 3;
+    /// The size of a frame header, which holds the stream type and the payload length.
     private static final int HEADER_BYTES = 8;
-    /// The largest payload that is copied behind the frame header, for a single write. Logs split lines at 16 KiB;
-    /// the rest is for the timestamp and the attributes.
+    /// The largest log payload that is sent together with the frame header in a single write. Fits a full log line
+    /// of 16 KiB, plus the timestamp and the attributes.
     private static final int LONGEST_LINE_BYTES = 20 << 10;
 
+    /// The response stream to the client.
     private final OutputStream out;
+    /// Omits the frame headers if true, as for a container with a terminal.
     private final boolean raw;
 
     /// Creates a writer on a response stream.
@@ -57,8 +61,8 @@ public final class LogFrames {
         void send() throws IOException;
     }
 
-    /// Runs a source, and sends an I/O failure to the client as an error frame, so that the client fails too.
-    /// Disconnects and interrupts are rethrown.
+    /// Runs a callback that writes logs, and reports an I/O failure to the client as an error frame, so that the
+    /// client fails too. Disconnects and interrupts are rethrown.
     public void runReportingErrors(Source source) throws IOException {
         try {
             source.send();
@@ -116,6 +120,7 @@ public final class LogFrames {
     /// @param context the attributes to add to each line, besides the log's own attributes
     public LogReceiver logReceiver(LogOptions options, Map<String, String> context) {
         return new LogReceiver() {
+            /// The `name=value,...` prefix of each log line for `docker logs --details`.
             private String attributes = LogPlan.details(context);
 
             @Override

@@ -18,8 +18,11 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// The response begins only with the first line, so that an earlier error can still set the HTTP status.
 public final class ProgressLines {
+    /// The HTTP request whose response receives the progress.
     private final Exchange exchange;
+    /// The response body; empty until the first line is sent.
     private Optional<OutputStream> out = Optional.empty();
+    /// The first error in writing to the client, after which further lines are dropped.
     private Optional<IOException> writeFailure = Optional.empty();
 
     /// Creates a progress stream for a request, without beginning the response.
@@ -32,6 +35,7 @@ public final class ProgressLines {
         send(line.json());
     }
 
+    /// Writes and flushes a JSON line. Interrupts the calling thread if the client has disconnected.
     private synchronized void send(String json) {
         try {
             if (writeFailure.isEmpty()) {
@@ -96,6 +100,9 @@ public final class ProgressLines {
         sendErrorAndClose(refusal, 0);
     }
 
+    /// Ends the progress stream with an error line.
+    ///
+    /// @param code the failed command's exit code; 0 if no command failed
     private void sendErrorAndClose(HttpRefusal refusal, int code) throws IOException {
         ObjectNode node = JsonBodies.object();
         ObjectNode detail = node.putObject("errorDetail");

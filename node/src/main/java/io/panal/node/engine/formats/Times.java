@@ -11,6 +11,7 @@ import java.util.Optional;
 
 /// Parses and formats timestamps in the formats of Docker's clients.
 public final class Times {
+    /// The RFC 3339 format of log timestamps, in UTC with nine decimal digits.
     private static final DateTimeFormatter NANOSECONDS =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'").withZone(ZoneOffset.UTC);
 

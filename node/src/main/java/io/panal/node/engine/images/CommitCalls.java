@@ -37,11 +37,15 @@ import tools.jackson.databind.node.ObjectNode;
 /// Handles `docker commit` and `docker import`, which create an image from a container or from a tar archive.
 public final class CommitCalls {
     private static final Logger LOG = System.getLogger(CommitCalls.class.getName());
+    /// Matches the names of the request fields that `docker commit` applies to the new image.
     private static final Pattern IMAGE_CONFIG_FIELDS = Pattern.compile(
             "(?i)Entrypoint|Cmd|Env|WorkingDir|User|StopSignal|ExposedPorts|Volumes|Labels|Healthcheck");
 
+    /// Gives access to this host's containers and container events.
     private final ContainerServices host;
+    /// Receives the image `import` event for `docker events`.
     private final EventFeed events;
+    /// The temporary storage for the archives of `docker import`.
     private final UploadedArchives uploads;
 
     /// Creates the commit and import handlers for this host.
@@ -86,6 +90,7 @@ public final class CommitCalls {
                 names);
     }
 
+    /// Creates an image from a container, which is paused meanwhile by default.
     private void commit(Call call) throws IOException {
         Stopwatch stopwatch = Stopwatch.start();
         ContainerConfig settings = parseImageConfig(call);

@@ -24,8 +24,10 @@ final class ImageAncestry {
     private final Map<String, ImageJson.NamedImage> imagesByHistory = new HashMap<>();
     /// Maps each image ID to the digests of all prefixes of the image's history, shortest first.
     private final Map<String, List<String>> historyDigestsById = new HashMap<>();
+    /// The IDs of the images that have a child image.
     private final Set<String> parentIds = new HashSet<>();
 
+    /// The IDs of the images that BuildKit created, which have no parents.
     private final Set<String> buildKitImageIds = new HashSet<>();
     private final Map<String, ImageJson.NamedImage> imagesById = new HashMap<>();
     /// Maps each image ID to the parent ID that the last commit has recorded. Needed because several images can
@@ -65,6 +67,7 @@ final class ImageAncestry {
         return steps;
     }
 
+    /// Reads an image's config JSON; a missing node if the image was removed or is damaged.
     private static JsonNode configuration(ImageStore store, ImageJson.NamedImage image) throws ContainersException {
         try {
             return ConfigurationDocument.read(store.readConfigurationJson(image.image()));
@@ -94,7 +97,8 @@ final class ImageAncestry {
         return line;
     }
 
-    /// Returns the image whose history has the digest `step`, preferring the recorded parent of `image`.
+    /// Finds the ancestor of `image` that an earlier build step has produced. `step` is the digest of the history
+    /// up to that step. Among several matches, the recorded parent wins.
     private Optional<ImageJson.NamedImage> ancestorAt(String step, ImageJson.NamedImage image) {
         String recorded = recordedParents.getOrDefault(id(image), "");
         List<String> recordedSteps = historyDigestsById.getOrDefault(recorded, List.of());
@@ -102,6 +106,7 @@ final class ImageAncestry {
         return Optional.ofNullable(isRecorded ? imagesById.get(recorded) : imagesByHistory.get(step));
     }
 
+    /// Returns the image's nearest ancestor that is stored on this host.
     Optional<ImageJson.NamedImage> parent(ImageJson.NamedImage image) {
         return lineage(image).stream().skip(1).flatMap(Optional::stream).findFirst();
     }

@@ -42,16 +42,25 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the `/images` routes, which list, pull, inspect, tag, push, remove and prune this host's images.
 public final class ImageCalls {
+    /// The filter names that `docker image ls` accepts.
     private static final List<String> FILTERS = List.of("before", "dangling", "label", "reference", "since", "until");
 
+    /// Pulls and pushes this host's images.
     private final LocalImages images;
     private final ImageStore store;
+    /// This host's containers, for checking which images are in use.
     private final Containers containers;
+    /// Resolves image names and IDs in the local store.
     private final ImageNames names;
+    /// Groups the stored images by ID for list and inspect responses.
     private final ImageJson imageJson;
+    /// Builds the `Descriptor` and `Manifests` fields of responses.
     private final ManifestJson manifests;
+    /// Receives the image events for `docker events`.
     private final EventFeed events;
+    /// Handles `docker import`, which shares an endpoint with pull.
     private final CommitCalls commits;
+    /// Identifies the images that a prune must keep for swarm services.
     private final ServiceImages services;
 
     /// Creates the handlers for this host's images.
@@ -87,6 +96,7 @@ public final class ImageCalls {
         events.publishLocal("image", action, id, Map.of("name", name), Instant.now());
     }
 
+    /// Handles `docker image ls`, with the requested filters.
     private void list(Call call) throws IOException {
         Filters filters = Filters.of(call.query(), FILTERS);
         List<String> requested = new ArrayList<>(filters.all("reference"));
@@ -146,6 +156,7 @@ public final class ImageCalls {
         return times.stream();
     }
 
+    /// Returns the local image with this name or ID, or fails with 404.
     private StoredImage require(String name) throws IOException {
         return names.find(name).orElseThrow(() -> new HttpRefusal(404, "No such image: " + ImageNames.familiar(name)));
     }
@@ -178,6 +189,7 @@ public final class ImageCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
+    /// Handles `docker history`, which lists an image's build steps.
     private void history(Call call) throws IOException {
         String name = call.name("name");
         ImageJson.NamedImage image = imageJson.withAllNames(require(name));
@@ -190,6 +202,7 @@ public final class ImageCalls {
                 call, 200, ImageJson.history(image, source, new ImageAncestry(store, imageJson.all()).lineage(image)));
     }
 
+    /// Handles `POST /images/create`: pulls `fromImage`, or else imports the uploaded archive.
     private void pullOrImport(Call call) throws IOException {
         String from = call.query().text("fromImage");
         if (from.isEmpty()) {
@@ -231,6 +244,7 @@ public final class ImageCalls {
         }
     }
 
+    /// Handles `docker tag`, which adds a name to a local image.
     private void tag(Call call) throws IOException {
         String source = call.name("name");
         StoredImage image = require(source);
@@ -364,10 +378,13 @@ public final class ImageCalls {
                         .toList();
     }
 
+    /// Removes a name from an image, and appends an `Untagged` entry to the response array `deleted`.
     private void untag(StoredImage image, String name, ArrayNode deleted) throws IOException {
         untag(image.configuration().id(), name, deleted);
     }
 
+    /// Removes a name from the image with this ID. Unless the name is internal, publishes an event and appends an
+    /// `Untagged` entry to `deleted`.
     private void untag(String id, String name, ArrayNode deleted) throws IOException {
         store.remove(name);
         if (!ImageStore.isInternal(name)) {
@@ -417,6 +434,7 @@ public final class ImageCalls {
         return image.configuration().id().replaceFirst("^sha256:", "").substring(0, 12);
     }
 
+    /// Builds Docker's 409 error for removing an image that a container uses.
     private static HttpRefusal inUseError(String nameOrId, boolean byName, StoredImage image, Container container) {
         String id = container.id().substring(0, 12);
         if (byName) {
@@ -432,6 +450,7 @@ public final class ImageCalls {
                 409, "conflict: unable to delete %s (%s container %s".formatted(shortId(image), how, id));
     }
 
+    /// Handles `docker image prune`, but keeps the images that swarm services need.
     private void prune(Call call) throws IOException {
         PruneFilters filters = PruneFilters.of(call.query(), Instant.now(), "dangling");
         boolean all = !filters.filters().flag("dangling").orElse(true);
@@ -460,6 +479,7 @@ public final class ImageCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
+    /// Returns whether the image's digest or any of the image's names is in the set that swarm services need.
     private static boolean isNeededByService(ImageJson.NamedImage image, Set<String> needed) {
         return needed.contains(image.image().digest())
                 || image.names().stream().map(NeededImages::key).anyMatch(needed::contains);

@@ -37,6 +37,7 @@ public final class ImageJson {
     ///
     /// @param names the names in the image store, including digest names and internal names
     public record NamedImage(StoredImage image, List<String> names) {
+        /// Returns the image's `RepoTags`, such as `nginx:latest`.
         List<String> tags() {
             return names.stream()
                     .filter(name -> !name.contains("@") && !ImageStore.isInternal(name))
@@ -61,6 +62,7 @@ public final class ImageJson {
             return names.stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP));
         }
 
+        /// Returns the image's `RepoDigests`, in the form `repository@digest`.
         List<String> digests() {
             return names.stream()
                     .filter(name -> name.contains("@"))
@@ -87,6 +89,7 @@ public final class ImageJson {
                 .toList();
     }
 
+    /// Pairs an image with every stored name that refers to the same image ID.
     NamedImage withAllNames(StoredImage image) throws ContainersException {
         return all().stream()
                 .filter(one -> one.image()
@@ -115,10 +118,12 @@ public final class ImageJson {
         return node;
     }
 
+    /// Returns the image ID, or an empty string without an image.
     private static String id(Optional<NamedImage> image) {
         return image.map(namedImage -> namedImage.image().configuration().id()).orElse("");
     }
 
+    /// Returns an image's labels as JSON, or JSON null without labels.
     private static JsonNode labels(ImageConfiguration image) {
         return image.labels().isEmpty() ? Codec.JSON.tree(Optional.empty()) : Codec.JSON.tree(image.labels());
     }
@@ -186,6 +191,7 @@ public final class ImageJson {
         return node;
     }
 
+    /// Returns whether a JSON value is null, false, or an empty string, array or object.
     private static boolean isEmpty(JsonNode value) {
         return value.isNull()
                 || (value.isContainer() && value.isEmpty())
@@ -217,6 +223,7 @@ public final class ImageJson {
         return list;
     }
 
+    /// Converts a timestamp to Unix seconds; 0 if missing or invalid.
     private static long parseEpochSeconds(String text) {
         try {
             return Times.parse(text).map(at -> at.getEpochSecond()).orElse(0L);

@@ -24,10 +24,14 @@ public final class LegacyImageJson {
     private static final int WITH_USERS = 51;
     /// The first minor API version that omits empty fields from an inspected image.
     private static final int WITHOUT_BLANKS = 52;
+    /// The image `Config` fields that APIs before 1.52 report as an empty string when unset.
     private static final List<String> EMPTY_STRING_FIELDS = List.of("User", "WorkingDir");
+    /// The image `Config` fields that APIs before 1.52 report as null when unset.
     private static final List<String> NULL_BY_DEFAULT_FIELDS =
             List.of("Cmd", "Entrypoint", "Env", "Labels", "OnBuild", "Volumes");
+    /// The container-only string fields that APIs before 1.50 include in an image's `Config`.
     private static final List<String> CONTAINER_STRING_FIELDS = List.of("Domainname", "Hostname", "Image");
+    /// The container-only boolean fields that APIs before 1.50 include in an image's `Config`.
     private static final List<String> CONTAINER_BOOLEAN_FIELDS =
             List.of("AttachStderr", "AttachStdin", "AttachStdout", "OpenStdin", "StdinOnce", "Tty");
 
@@ -88,6 +92,7 @@ public final class LegacyImageJson {
         }
     }
 
+    /// Fills an image's `Config` with the blank fields that older API versions always include.
     private static void addEmptyFields(ObjectNode config, ApiVersion version) {
         EMPTY_STRING_FIELDS.forEach(name -> putEmptyIfAbsent(config, name));
         NULL_BY_DEFAULT_FIELDS.stream().filter(name -> !config.has(name)).forEach(config::putNull);
@@ -103,6 +108,7 @@ public final class LegacyImageJson {
         }
     }
 
+    /// Adds `VirtualSize` and a default `Created` for clients before API 1.44.
     private static void addVirtualSize(ObjectNode image, ApiVersion version) {
         if (!version.isAtLeast(WITHOUT_VIRTUAL_SIZE)) {
             if (!image.has("Created")) {

@@ -21,7 +21,9 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// The field names are from `OCIDescriptor` and `ImageManifestSummary` in Docker's Engine API 1.52.
 public record ManifestJson(LocalImages images) {
+    /// The annotation that marks an entry of an image index as an attestation.
     private static final String REFERENCE_TYPE_ANNOTATION = "vnd.docker.reference.type";
+    /// The annotation that names the image manifest to which an attestation applies.
     private static final String REFERENCE_DIGEST_ANNOTATION = "vnd.docker.reference.digest";
 
     /// Returns an image's `Descriptor` field, which describes the index or manifest that the image's names refer
@@ -99,6 +101,9 @@ public record ManifestJson(LocalImages images) {
         return all;
     }
 
+    /// Appends an entry to an image's `Manifests` array, and returns the entry.
+    ///
+    /// @param isAvailable whether this host stores the manifest's content
     private static ObjectNode addSummary(ArrayNode all, Descriptor descriptor, boolean isAvailable) {
         ObjectNode node = all.addObject().put("ID", descriptor.digest().toString());
         node.set("Descriptor", toJson(descriptor));
@@ -107,6 +112,10 @@ public record ManifestJson(LocalImages images) {
         return node;
     }
 
+    /// Adds the platform and sizes to a manifest summary, and returns the new `ImageData` object.
+    ///
+    /// @param content the size of the blobs in bytes
+    /// @param unpacked the size of the extracted layers in bytes
     private static ObjectNode putImageData(ObjectNode node, Platform platform, long content, long unpacked) {
         node.put("Kind", "image");
         node.putObject("Size").put("Content", content).put("Total", content + unpacked);
@@ -117,6 +126,7 @@ public record ManifestJson(LocalImages images) {
         return data;
     }
 
+    /// Adds a local image's platform, sizes and container IDs to a manifest summary.
     private void putStoredImageData(ObjectNode node, StoredImage image, ImageManifest manifest, List<Container> users)
             throws IOException {
         long content = manifest.sizeBytes() + images.store().readConfigurationJson(image).length;

@@ -27,6 +27,7 @@ public final class Platforms {
         }
     }
 
+    /// Returns the OS and architecture in an image's configuration.
     private static Platform of(StoredImage image) {
         return new Platform(
                 image.configuration().operatingSystem(), image.configuration().architecture(), "");
@@ -42,6 +43,7 @@ public final class Platforms {
         }
     }
 
+    /// Fails with 404 if the image cannot run on the requested platform.
     static void check(Platform requested, StoredImage image, String name) throws HttpRefusal {
         Platform actual = of(image);
         if (!actual.architecture().isEmpty() && !requested.canRun(actual)) {

@@ -24,8 +24,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// Handles `/distribution` and `/auth`, which query a registry on the client's behalf. Also parses image
 /// references and registry credentials.
 public final class RegistryCalls {
+    /// Resolves image names at registries, without downloading layers.
     private final Puller puller;
+    /// Verifies the credentials of `docker login` at the registry.
     private final RegistryClient registries;
+    /// Resolves the images that exist only on this manager.
     private final ServiceImages services;
 
     /// Creates the handlers that query registries.
@@ -67,6 +70,7 @@ public final class RegistryCalls {
         }
     }
 
+    /// Handles `GET /distribution/{name}/json`, which reports an image's digest and platforms.
     private void inspectDistribution(Call call) throws IOException {
         Puller.Resolved resolved = resolve(
                 parseReference(call.name("name")),
@@ -88,6 +92,7 @@ public final class RegistryCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
+    /// Handles `docker login` by verifying the credentials at the registry.
     private void login(Call call) throws IOException {
         ObjectNode body = JsonBodies.body(call);
         String server = body.path("serveraddress").asString("");

@@ -37,8 +37,11 @@ public final class SaveCalls {
     private static final int WITH_MULTIPLE_PLATFORMS = 52;
 
     private final ImageStore store;
+    /// Resolves image names and IDs in the local store.
     private final ImageNames names;
+    /// Provides temporary directories for `docker load`.
     private final UploadedArchives uploads;
+    /// Receives the `save` and `load` events for `docker events`.
     private final EventFeed events;
 
     /// Creates the save and load handlers for an image store.
@@ -64,15 +67,19 @@ public final class SaveCalls {
 
     /// Collects the images to save in one archive, with the tags to record for each image.
     private static final class ImageSelection {
+        /// The images to export, by image ID.
         private final Map<String, StoredImage> images = new LinkedHashMap<>();
+        /// The tags to record in the archive, by image ID.
         private final Map<String, Set<Reference>> tags = new LinkedHashMap<>();
 
+        /// Includes an image in the `docker save` archive, optionally under a tag.
         void add(StoredImage image, Optional<Reference> tag) {
             String id = image.configuration().id();
             images.putIfAbsent(id, image);
             tag.ifPresent(tags.computeIfAbsent(id, _ -> new LinkedHashSet<>())::add);
         }
 
+        /// Returns each selected image once, with the tags to record.
         List<ArchiveSave.TaggedImage> all() {
             return images.entrySet().stream()
                     .map(entry -> new ArchiveSave.TaggedImage(
@@ -81,6 +88,7 @@ public final class SaveCalls {
         }
     }
 
+    /// Streams the named images to the client as a tar archive, for `docker save`.
     private void save(Call call, List<String> requestedNames) throws IOException {
         call.exchange().allowHalfClose();
         ImageSelection selection = new ImageSelection();
@@ -104,6 +112,7 @@ public final class SaveCalls {
         }
     }
 
+    /// Returns the requested platform as a list, which may be empty. Rejects several platforms with 400.
     private static List<PlatformSpec> platforms(Call call) throws HttpRefusal {
         List<PlatformSpec> platforms = call.read(ImageParameters.Archive.class).platforms();
         RequestedPlatforms.rejectMultiple(platforms, call.version().isAtLeast(WITH_MULTIPLE_PLATFORMS));
@@ -131,6 +140,7 @@ public final class SaveCalls {
         }
     }
 
+    /// Parses an image name; empty for a digest or an invalid name.
     private static Optional<Reference> tryParseReference(String text) {
         if (Digest.isDigest(text)) {
             return Optional.empty();
@@ -142,6 +152,7 @@ public final class SaveCalls {
         }
     }
 
+    /// Imports the images of an uploaded tar archive, for `docker load`.
     private void load(Call call) throws IOException {
         List<PlatformSpec> requestedPlatforms = platforms(call);
         Platform platform = requestedPlatforms.isEmpty()

@@ -27,7 +27,8 @@ public final class ServiceImages {
 
     /// Resolves an image name to a digest in this manager's store; empty on a worker, or if the image is missing.
     ///
-    /// Clients request the digest to pin in a service, and no registry has an image that was built or loaded here.
+    /// Clients need the digest to pin a service's image. A registry cannot supply the digest of an image that was
+    /// built or loaded here.
     Optional<Puller.Resolved> resolve(Reference name) throws IOException {
         Optional<StoredImage> here =
                 swarm.localView().isEmpty() ? Optional.empty() : images.store().find(name.storeName());
@@ -47,8 +48,8 @@ public final class ServiceImages {
         return images.store().findIntact(tag.storeName()).map(StoredImage::digest);
     }
 
-    /// Returns the keys of the images that services and rollbacks need. A prune keeps these images, because no
-    /// other node may have a copy.
+    /// Identifies the images that a prune must keep, because services need the images now or for a rollback. This
+    /// node may have the only copy.
     Set<String> neededImageKeys() {
         return swarm.localView().<Set<String>>map(NeededImages::of).orElse(Set.of());
     }

@@ -33,8 +33,10 @@ import tools.jackson.databind.node.ObjectNode;
 /// Looks up the networks that a container is attached to, and builds the network settings for `docker inspect`.
 public final class AttachedNetworks {
     private static final Logger LOG = System.getLogger(AttachedNetworks.class.getName());
+    /// The bridge network that gives tasks outbound access.
     private static final String GATEWAY_NETWORK = "docker_gwbridge";
 
+    /// Supplies the network endpoints of this host's containers.
     private final ContainerNetworks networks;
     private final Swarm swarm;
     /// Caches the names of swarm networks. A network's name never changes, and reading the cluster state costs a
@@ -88,8 +90,8 @@ public final class AttachedNetworks {
         return name.orElse(id);
     }
 
-    /// Returns whether the container's network is routed, without host ports, for the IP family of a host address.
-    /// See [ContainerNetworks#isRouted].
+    /// Returns whether the container's network uses Docker's gateway mode `routed`, and so maps no host ports.
+    /// `address` is a host address that selects IPv4 or IPv6. See [ContainerNetworks#isRouted].
     public boolean isRouted(ContainerDetails details, String address) {
         return networks.isRouted(details, address.contains(":"));
     }
@@ -130,6 +132,7 @@ public final class AttachedNetworks {
                         network.id().value(), network.spec().labels()));
     }
 
+    /// Resolves a name or ID to the name of a user-created swarm network; empty on a worker.
     private Optional<String> findSwarmNetworkName(String text) {
         return view().flatMap(state -> Lookup.findNetwork(state, text))
                 .filter(network -> !network.isPredefined())
@@ -174,6 +177,9 @@ public final class AttachedNetworks {
         return json;
     }
 
+    /// Writes a standalone container's settings on a network, for `docker inspect`.
+    ///
+    /// @param endpoint the live endpoint; null if not attached
     private void putUserEndpoint(
             ObjectNode node, Container container, EndpointSettings settings, Sandbox.@Nullable Endpoint endpoint) {
         putEndpointFields(node, container, Optional.ofNullable(endpoint), settings.network());
@@ -212,6 +218,8 @@ public final class AttachedNetworks {
         node.putArray("DNSNames").add(container.plan().name()).add(shortId).add(hostname);
     }
 
+    /// Writes the fields common to all entries of `NetworkSettings.Networks`, with blanks if the container is not
+    /// attached.
     private static void putEndpointFields(
             ObjectNode node, Container container, Optional<Sandbox.Endpoint> endpoint, String network) {
         node.putNull("IPAMConfig");
@@ -229,6 +237,7 @@ public final class AttachedNetworks {
         node.putNull("DNSNames");
     }
 
+    /// Writes an endpoint's IPv4 and IPv6 addresses, prefix lengths and gateways.
     private static void putAddresses(ObjectNode node, Optional<Sandbox.Endpoint> endpoint) {
         String[] address =
                 endpoint.map(Sandbox.Endpoint::addressCidr).orElse("").split("/", 2);

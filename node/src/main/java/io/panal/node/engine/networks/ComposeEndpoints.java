@@ -15,6 +15,8 @@ final class ComposeEndpoints {
     /// Limits the cached endpoint settings, because most disconnected containers never reconnect.
     private static final int ENDPOINTS_MAX = 1024;
 
+    /// Preserves containers' aliases and addresses while Docker Compose replaces a network. Holds the settings of
+    /// the disconnected endpoints, oldest first.
     private final SequencedMap<Key, Endpoint> disconnected = new LinkedHashMap<>();
 
     /// A network that Docker Compose has created.
@@ -30,7 +32,8 @@ final class ComposeEndpoints {
         }
     }
 
-    /// Identifies a container's endpoint across replacements of its network.
+    /// Identifies a container's attachment to a Compose network, and stays the same when Compose recreates the
+    /// network.
     private record Key(String containerId, String project, String networkKey) {}
 
     /// The settings that a container had on a network.
@@ -46,8 +49,8 @@ final class ComposeEndpoints {
         }
     }
 
-    /// Returns the container's cached endpoint settings from the network that `network` replaces, or empty if
-    /// there is no such predecessor.
+    /// Returns the aliases and addresses that a container had before Docker Compose recreated `network`; empty if
+    /// the container was on no earlier version of the network.
     synchronized Optional<EndpointConfig> findPrevious(String containerId, Network network) {
         return Optional.ofNullable(disconnected.get(new Key(containerId, network.project(), network.key())))
                 .filter(endpoint -> !endpoint.networkId().equals(network.id()))

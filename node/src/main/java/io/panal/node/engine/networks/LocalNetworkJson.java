@@ -57,6 +57,7 @@ final class LocalNetworkJson {
         return status;
     }
 
+    /// Writes a subnet as an entry of `IPAM.Config`.
     private static void putSubnet(ObjectNode node, NetworkRequest.Subnet subnet) {
         node.put("Subnet", subnet.subnet());
         putIfNotEmpty(node, "IPRange", subnet.ipRange());

@@ -7,7 +7,9 @@ import java.util.List;
 
 /// Validates the request body of `POST /networks/create`.
 final class NetworkBodies {
+    /// The drivers of the predefined networks `host` and `none`, with which users cannot create networks.
     private static final List<String> SINGLE_INSTANCE_DRIVERS = List.of("host", "null");
+    /// The network drivers that attach containers directly to a host interface.
     private static final List<String> HOST_INTERFACE_DRIVERS = List.of("macvlan", "ipvlan");
 
     private NetworkBodies() {}

@@ -45,15 +45,22 @@ import tools.jackson.databind.node.ObjectNode;
 public final class NetworkCalls {
     /// The first minor API version in which an inspected network has a `Status`.
     private static final int WITH_STATUS = 52;
+    /// The valid values of `docker network create --scope`.
     private static final List<String> SCOPES = List.of("", "local", "swarm", "global");
 
     private final Swarm swarm;
+    /// Handles the requests that create or remove swarm networks.
     private final ClusterCalls cluster;
     private final Containers containers;
+    /// Looks up the network endpoints of a container.
     private final AttachedNetworks attached;
+    /// The networks that exist only on this host.
     private final LocalNetworks local;
+    /// Looks up `host`, `none` and `docker_gwbridge`.
     private final BuiltInNetworks builtIn;
+    /// Lists the swarm networks that this node has joined.
     private final SwarmAttachments attachments;
+    /// Receives the network events for `docker events`.
     private final EventFeed events;
 
     /// Creates the network handlers.
@@ -80,6 +87,9 @@ public final class NetworkCalls {
                 .on("DELETE", "/networks/{name...}", this::remove);
     }
 
+    /// Builds the inspect response for a local network.
+    ///
+    /// @param hasStatus whether to include the address usage
     private ObjectNode toJson(LocalNetwork network, boolean hasStatus) {
         ObjectNode node = LocalNetworkJson.toJson(network, attachedContainers(network.name()));
         if (hasStatus) {
@@ -96,6 +106,7 @@ public final class NetworkCalls {
         return local.find(nameOrId);
     }
 
+    /// Returns the `Containers` JSON of the named network: this host's containers, with addresses.
     private ObjectNode attachedContainers(String network) {
         return attachedContainers(_ -> true, network);
     }
@@ -133,6 +144,7 @@ public final class NetworkCalls {
         }
     }
 
+    /// Handles `docker network ls`, covering swarm, local and predefined networks.
     private void list(Call call) throws IOException {
         Filters filters = ClusterNetworkCalls.parseFilters(call.query());
         ArrayNode list = JsonBodies.object().putArray("list");
@@ -174,6 +186,7 @@ public final class NetworkCalls {
         }
     }
 
+    /// Handles `docker network inspect` for a swarm, local or predefined network.
     private void inspect(Call call) throws IOException {
         String name = call.name("name");
         String scope = call.query().text("scope");
@@ -232,6 +245,7 @@ public final class NetworkCalls {
                 .findFirst();
     }
 
+    /// Handles `docker network create`, locally or through the leader, depending on the scope.
     private void create(Call call) throws IOException {
         String text = JsonBodies.readString(call);
         HostRequests.ParsedBody<CreateNetwork> read =
@@ -276,6 +290,7 @@ public final class NetworkCalls {
         }
     }
 
+    /// Creates a network on this host only, and responds with the ID and warnings.
     private void createLocal(Call call, HostRequests.ParsedBody<CreateNetwork> read) throws IOException {
         NetworkBodies.validateLocal(read.body());
         NetworkRequest request = local.parseRequest(read.body());
@@ -307,6 +322,7 @@ public final class NetworkCalls {
         publishEvent(network, "destroy");
     }
 
+    /// Handles `docker network rm`, locally or through the leader.
     private void remove(Call call) throws IOException {
         String name = call.name("name");
         Optional<String> predefined = BuiltInNetworks.findPredefinedName(name);

@@ -28,10 +28,15 @@ import java.util.Optional;
 public final class NetworkConnections {
     private final Containers containers;
     private final ContainerLookup lookup;
+    /// Looks up the networks that this host's containers can join.
     private final ContainerNetworks networks;
+    /// Applies a changed set of networks to a running container.
     private final ContainerStarts starts;
+    /// Publishes the `connect` and `disconnect` events for `docker events`.
     private final ContainerEventPublisher watch;
+    /// Resolves the names and IDs of local and swarm networks.
     private final AttachedNetworks attached;
+    /// Preserves containers' aliases and addresses while Docker Compose replaces a network.
     private final ComposeEndpoints composeEndpoints = new ComposeEndpoints();
 
     /// Creates the connect and disconnect handlers for this host's containers.
@@ -59,6 +64,7 @@ public final class NetworkConnections {
         ContainerDetails apply(Container container, ContainerDetails details) throws IOException;
     }
 
+    /// Handles `docker network connect` for a running or stopped container.
     private void connect(Call call) throws IOException {
         ConnectContainer body = JsonBodies.read(call, ConnectContainer.class);
         String id = lookup.require(body.container()).id();
@@ -92,8 +98,9 @@ public final class NetworkConnections {
         JsonBodies.respondEmpty(call, 200);
     }
 
-    /// Returns a container's endpoint settings from the network that Docker Compose has replaced with `network`,
-    /// if any. Drops the static addresses if the new local network rejects an address.
+    /// Returns the endpoint settings that a container should keep when Docker Compose replaces a network with
+    /// `network`; empty if there are none. Drops the static addresses if an address is invalid in the new local
+    /// network.
     private Optional<EndpointConfig> findInheritedSettings(String containerId, String network) throws IOException {
         Optional<EndpointConfig> previous = attached.findComposeNetwork(network)
                 .flatMap(replacement -> composeEndpoints.findPrevious(containerId, replacement));
@@ -110,6 +117,7 @@ public final class NetworkConnections {
         }
     }
 
+    /// Fails with 400 for the `host` network, which containers can neither join nor leave after creation.
     private static void rejectHostNetwork(String network) throws HttpRefusal {
         if (network.equals("host")) {
             throw new HttpRefusal(
@@ -143,6 +151,7 @@ public final class NetworkConnections {
                         : "container cannot be connected to multiple networks with one of the networks in private (none) mode");
     }
 
+    /// Handles `docker network disconnect` for a running or stopped container.
     private void disconnect(Call call) throws IOException {
         DisconnectContainer body = JsonBodies.read(call, DisconnectContainer.class);
         String containerName = body.container();

@@ -39,8 +39,10 @@ public final class NetworkHealthCalls {
     /// unreachable.
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
+    /// Checks and repairs this host's kernel network state.
     private final ContainerNetworks local;
     private final Swarm swarm;
+    /// Runs the network check on other nodes.
     private final NodeNetworks others;
 
     /// Creates the handlers of the network check.
@@ -61,6 +63,8 @@ public final class NetworkHealthCalls {
     /// A node to examine, with the call that checks the node's network state.
     private record NodeCheck(String id, String hostname, Callable<NetworkHealth> check) {}
 
+    /// Compares the nodes' kernel network state with the desired state, optionally repairs the state, and responds
+    /// with the differences.
     private void checkNodes(Call call, boolean repair) throws IOException, InterruptedException {
         List<String> requested = Filters.of(call.query(), List.of("node")).all("node");
         // Uses this manager's own copy, because the check is most useful when there is no leader.
@@ -117,6 +121,7 @@ public final class NetworkHealthCalls {
         return new NodeCheck(id, hostname, () -> local.health(repair));
     }
 
+    /// Writes the outcome of a node's network check into the JSON: differences, problems or an error.
     private static void putNodeResult(ObjectNode node, NodeCheck check, Future<NetworkHealth> response)
             throws IOException, InterruptedException {
         node.put("ID", check.id()).put("Hostname", check.hostname());

@@ -60,6 +60,7 @@ final class OverlayJson {
                 .toList();
     }
 
+    /// Counts the used and free addresses of an overlay subnet, treating reserved addresses as used.
     private static SubnetUsage usage(View view, Network network, Network.Subnet config, Subnet subnet) {
         Subnet ipRange = Subnet.parse(config.ipRange()).orElse(subnet);
         Set<Long> reserved = new HashSet<>(List.of(subnet.base(), subnet.base() + subnet.size() - 1));
@@ -96,6 +97,7 @@ final class OverlayJson {
         return members;
     }
 
+    /// Builds the `Services` object of `docker network inspect --verbose`.
     private static ObjectNode services(View view, Network network) {
         NavigableMap<String, Service> named = new TreeMap<>();
         for (Service service : view.services().all()) {
@@ -115,6 +117,7 @@ final class OverlayJson {
         return services;
     }
 
+    /// Writes a service's virtual IP, ports and tasks, for `docker network inspect --verbose`.
     private static void putService(ObjectNode node, Service service, View view, Network network) {
         node.put(
                 "VIP",
@@ -139,6 +142,7 @@ final class OverlayJson {
         }
     }
 
+    /// Writes a task's name, endpoint and host address, for `docker network inspect --verbose`.
     private static void putTask(ObjectNode node, Task task, View view, Network network) {
         String container = task.status().containerId().orElse("");
         node.put("Name", ApiJson.taskName(view, task));

@@ -13,13 +13,14 @@ import java.util.stream.Stream;
 /// @param commit the abbreviated commit ID; empty if the program was not built in a repository
 /// @param time the build time in RFC 3339; empty if the program runs from class files
 public record BuildFacts(String commit, String time) {
+    /// The empty commit and build time of a program that does not run from a jar.
     private static final BuildFacts UNKNOWN = new BuildFacts("", "");
 
-    /// Reads the commit and build time of the installed program that this process runs.
+    /// Reads the commit and build time of the running Panal installation, located through the class path.
     ///
-    /// The installation is located through the class path. A class's code source is unreliable: for a class from
-    /// the class cache, the code source is the place where the cache was made, or is missing if that place no
-    /// longer exists (`findings/java-class-caches-remember-where-jars-were.sh`).
+    /// A class's code source cannot be used instead. With the JVM's class cache, the code source is the place
+    /// where the cache was made, or is missing if that place is gone
+    /// (`findings/java-class-caches-remember-where-jars-were.sh`).
     public static BuildFacts read() throws IOException {
         Optional<Path> jar = Stream.of(System.getProperty("java.class.path").split(":"))
                 .map(Path::of)
@@ -28,6 +29,7 @@ public record BuildFacts(String commit, String time) {
         return jar.isEmpty() ? UNKNOWN : of(jar.get());
     }
 
+    /// Reads the installation's `commit` file, and takes the jar's modification time as the build time.
     static BuildFacts of(Path jar) throws IOException {
         Path commit = jar.resolveSibling("..").resolve("commit");
         Instant built = Files.getLastModifiedTime(jar).toInstant();

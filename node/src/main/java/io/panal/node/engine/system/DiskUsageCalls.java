@@ -32,9 +32,12 @@ import tools.jackson.databind.node.ObjectNode;
 public final class DiskUsageCalls {
     /// The first minor API version that reports totals, such as `ImageUsage`.
     private static final int WITH_TOTALS = 52;
+    /// The valid values of the `type` parameter of `GET /system/df`.
     private static final List<String> TYPES = List.of("container", "image", "volume", "build-cache");
+    /// The container states whose disk space counts as reclaimable.
     private static final List<String> INACTIVE_STATES = List.of("created", "exited", "dead");
 
+    /// The directories in the data root that `docker system df` reports as build cache.
     private static final List<BuildCacheDirectory> CACHES = List.of(
             new BuildCacheDirectory("build-caches", "exec.cachemount", true),
             new BuildCacheDirectory("build-contexts", "source.local", true),
@@ -49,6 +52,7 @@ public final class DiskUsageCalls {
 
     private final Containers containers;
     private final Volumes volumes;
+    /// Builds the container entries of the response, including sizes.
     private final ContainerJson containerJson;
     private final Path dataRoot;
 
@@ -86,6 +90,7 @@ public final class DiskUsageCalls {
             long bytes,
             Predicate<JsonNode> isActive,
             ToLongFunction<JsonNode> reclaimableBytes) {
+        /// Adds this category's objects and totals to a disk usage response, as the format requires.
         void writeTo(ObjectNode node, ArrayNode items, ResponseFormat form) {
             if (form.isOlder()) {
                 node.set(legacyField, items);
@@ -108,6 +113,7 @@ public final class DiskUsageCalls {
         }
     }
 
+    /// Handles `docker system df` for the requested object types.
     private void usage(Call call) throws IOException {
         SystemParameters.Usage parameters = call.read(SystemParameters.Usage.class);
         for (String type : parameters.types()) {
@@ -160,10 +166,12 @@ public final class DiskUsageCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
+    /// Sums a numeric field over the objects of a JSON array.
     private static long totalOfField(ArrayNode all, String field) {
         return all.valueStream().mapToLong(one -> one.path(field).asLong(0)).sum();
     }
 
+    /// Returns whether a listed container is running, paused or restarting.
     private static boolean isActive(JsonNode container) {
         return !INACTIVE_STATES.contains(container.path("State").asString(""));
     }
@@ -194,6 +202,7 @@ public final class DiskUsageCalls {
                 .writeTo(node, all, form);
     }
 
+    /// Returns all containers as JSON with sizes, counting log files toward `SizeRw`.
     private ArrayNode containers(Call call) throws IOException {
         ArrayNode all = JsonBodies.object().putArray("all");
         ContainerJson.Listing listing = containerJson.listing();
@@ -230,6 +239,7 @@ public final class DiskUsageCalls {
         return all;
     }
 
+    /// Returns all volumes as JSON, each with size and container count.
     private ArrayNode volumes() throws IOException {
         ArrayNode all = JsonBodies.object().putArray("all");
         List<Container> existing = containers.list();

@@ -23,8 +23,10 @@ import java.util.stream.Stream;
 
 /// Handles `GET /events`, which streams the daemon's past and live events to a client.
 public final class EventCalls {
+    /// The object types that are also event filter names, as in `--filter service=web`.
     private static final List<String> TYPES =
             List.of("config", "container", "image", "network", "node", "secret", "service", "volume");
+    /// The longest wait for an event before the `until` time is checked again.
     private static final long POLL_INTERVAL_MILLIS = 1000;
     /// The first minor API version that has `create` events for images.
     private static final int WITH_IMAGE_CREATE_EVENTS = 46;
@@ -35,6 +37,7 @@ public final class EventCalls {
     /// The first character of each record in a JSON sequence (RFC 7464).
     private static final String RECORD_SEPARATOR = "\u001e";
 
+    /// The source of past and live Docker events.
     private final EventFeed feed;
     private final Clock clock;
 
@@ -51,6 +54,7 @@ public final class EventCalls {
         router.on("GET", "/events", this::events);
     }
 
+    /// Handles `docker events`: streams the matching events that the caller may see.
     private void events(Call call) throws IOException, InterruptedException {
         Filters filters = Filters.of(call.query());
         Optional<Instant> until = Times.parse(call.query().text("until"));
@@ -136,6 +140,7 @@ public final class EventCalls {
                 && TYPES.stream().allMatch(type -> matchesObjectFilter(type, event, filters));
     }
 
+    /// Evaluates the `event` filter against the whole action, or the part before a colon.
     private static boolean matchesAction(EngineEvent event, Filters filters) {
         String word = event.action().split(":", 2)[0];
         return filters.matchesExactly("event", event.action()) || filters.matchesExactly("event", word);

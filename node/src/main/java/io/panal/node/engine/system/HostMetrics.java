@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed events) {
     private static final Path PROC_SELF = Path.of("/proc/self");
 
+    /// Appends all of this host's metrics to a Prometheus response.
     void write(Exposition out) throws IOException {
         writeEngineMetrics(out);
         writeContainerMetrics(out);
@@ -29,6 +30,7 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
         writeDaemonMetrics(out);
     }
 
+    /// Writes dockerd's metrics for version, CPUs, memory and events.
     private void writeEngineMetrics(Exposition out) throws IOException {
         HostFacts here = HostFacts.read();
         Map<String, String> labels = new HashMap<>();
@@ -69,6 +71,7 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
                 host.containers().failedHealthCheckCount());
     }
 
+    /// Writes the daemon's standard Prometheus `process_*` metrics.
     private static void writeProcessMetrics(Exposition out) throws IOException {
         List<String> status = Files.readAllLines(PROC_SELF.resolve("status"));
         ProcessHandle.Info self = ProcessHandle.current().info();
@@ -93,6 +96,7 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
                 .sum();
     }
 
+    /// Writes Panal's metrics for heap, memory accounting, disk space, resource pressure and network problems.
     private void writeDaemonMetrics(Exposition out) {
         Runtime heap = Runtime.getRuntime();
         out.value(Metric.PANAL_HEAP_USED_BYTES, heap.totalMemory() - heap.freeMemory());

@@ -15,6 +15,7 @@ import java.util.Set;
 /// @param parts the sizes in bytes of each image's parts, by image ID
 /// @param users the number of images that contain each part
 record ImageDiskUsage(long bytes, Map<String, Map<String, Long>> parts, Map<String, Integer> users) {
+    /// Measures the blobs and unpacked layers of all images in the store.
     static ImageDiskUsage of(ImageStore store) throws IOException {
         Map<String, Map<String, Long>> parts = new HashMap<>();
         Set<StoredImage.Layer> unpacked = new HashSet<>();
@@ -37,15 +38,18 @@ record ImageDiskUsage(long bytes, Map<String, Map<String, Long>> parts, Map<Stri
         return new ImageDiskUsage(bytes, parts, users);
     }
 
+    /// Returns an image's disk usage, including the data shared with other images.
     long bytesOf(StoredImage image) {
         return bytesOfPartsUsedBy(image, 1);
     }
 
+    /// Returns the size of the blobs and layers that an image shares with other images.
     long sharedBytesOf(StoredImage image) {
         return bytesOfPartsUsedBy(image, 2);
     }
 
-    /// Returns the total size of the image's parts that at least `minImages` images contain.
+    /// Sums the sizes of an image's blobs and unpacked layers, counting only data used by at least `minImages`
+    /// images.
     private long bytesOfPartsUsedBy(StoredImage image, int minImages) {
         return parts.getOrDefault(image.configuration().id(), Map.of()).entrySet().stream()
                 .filter(part -> users.getOrDefault(part.getKey(), 0) >= minImages)

@@ -37,11 +37,15 @@ import tools.jackson.databind.node.ObjectNode;
 public final class InfoCalls {
     private static final String DOCKER_HUB_INDEX_URL = "https://index.docker.io/v1/";
 
+    /// The daemon's ID, versions and settings.
     private final EngineFacts facts;
     private final Swarm swarm;
     private final Containers containers;
+    /// Supplies the network warnings of `docker info`.
     private final ContainerNetworks networks;
+    /// Supplies the number of `docker events` listeners.
     private final EventFeed events;
+    /// Supplies the warning about a failure of this node's HTTP reverse proxy.
     private final NodeProxies proxies;
 
     /// Creates the handler of `docker info` for this daemon.
@@ -59,6 +63,7 @@ public final class InfoCalls {
         router.on("GET", "/info", this::info);
     }
 
+    /// Handles `docker info`, in the format of the client's API version.
     private void info(Call call) throws IOException {
         HostFacts host = HostFacts.read();
         ObjectNode node = JsonBodies.object();
@@ -121,6 +126,7 @@ public final class InfoCalls {
         }
     }
 
+    /// Adds warnings about the disk, swarm, kernel, networks and proxy to the `docker info` response.
     private void putWarnings(ObjectNode node) {
         List<String> warnings = new ArrayList<>();
         long free = facts.dataRoot().toFile().getUsableSpace();
@@ -151,6 +157,7 @@ public final class InfoCalls {
         }
     }
 
+    /// Counts the daemon's open file descriptors.
     private static long openFiles() throws IOException {
         try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
             return open.count();
@@ -173,6 +180,7 @@ public final class InfoCalls {
         node.put("ContainersStopped", all.size() - running - paused);
     }
 
+    /// Lists the built-in volume, network and log drivers for `docker info`.
     private static void putPlugins(ObjectNode node) {
         node.putArray("Volume").add(Drivers.VOLUME_DRIVER);
         ArrayNode network = node.putArray("Network");
@@ -182,6 +190,7 @@ public final class InfoCalls {
         Drivers.LOG_DRIVERS.forEach(drivers::add);
     }
 
+    /// Adds the OS, hardware, registry settings, proxies and labels to the `docker info` response.
     private void putHostAndSettings(ObjectNode node, HostFacts host) {
         node.put("KernelVersion", host.kernel());
         node.put("OperatingSystem", host.system());
@@ -277,6 +286,7 @@ public final class InfoCalls {
         return node;
     }
 
+    /// Adds the node count, manager count and cluster object to the `Swarm` section of `docker info`.
     private static void addState(ObjectNode node, View view) {
         node.put("Nodes", view.nodes().size());
         node.put("Managers", view.managers().size());

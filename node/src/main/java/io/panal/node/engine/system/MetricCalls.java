@@ -21,8 +21,11 @@ import java.util.Optional;
 public final class MetricCalls {
     private final HostMetrics host;
     private final SwarmMetrics swarm;
+    /// Supplies the current health problems of this node and the swarm.
     private final Diagnosis.Source health;
+    /// The latest list of problems, reused for a second by `/metrics` and `/healthz`.
     private Optional<Diagnosis> cachedDiagnosis = Optional.empty();
+    /// The time at which the cached list of health problems becomes stale.
     private Deadline cacheExpiry = Deadline.after(Duration.ZERO);
 
     /// Creates the handlers for metrics and health.
@@ -45,6 +48,9 @@ public final class MetricCalls {
                 .on("POST", "/panal/alerts/{name}/test", this::testAlert);
     }
 
+    /// Registers `/metrics` and `/healthz`.
+    ///
+    /// @param isUntrusted whether callers are unauthenticated, so that sensitive details are hidden
     private void addPublicRoutes(Router router, boolean isUntrusted) {
         router.on("GET", "/metrics", this::metrics).on("GET", "/healthz", call -> health(call, isUntrusted));
     }
@@ -57,6 +63,7 @@ public final class MetricCalls {
         return router;
     }
 
+    /// Responds with all metrics in the Prometheus text format.
     private void metrics(Call call) throws IOException, InterruptedException {
         var out = new Exposition();
         host.write(out);
@@ -65,6 +72,7 @@ public final class MetricCalls {
         call.exchange().respond(200, Exposition.CONTENT_TYPE, out.text().getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Writes the number of health problems per severity, and the start time of each problem.
     private static void writeProblemMetrics(Diagnosis diagnosis, Exposition out) {
         Exposition.Family counts = out.family(Metric.PANAL_PROBLEMS);
         for (Condition.Severity severity : Condition.Severity.values()) {
@@ -128,6 +136,7 @@ public final class MetricCalls {
         return cachedDiagnosis.orElseThrow();
     }
 
+    /// Has the leader send a test message to the named alert webhook.
     private void testAlert(Call call) throws IOException, InterruptedException {
         health.testAlert(call.name("name"));
         JsonBodies.respondJson(call, 200, Map.of());

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 ///
 /// A manager reads the local copy of the cluster state, so the metrics are available without a leader too.
 public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
+    /// Appends this node's swarm metrics to a Prometheus response. A manager adds the cluster-wide metrics.
     void write(Exposition out) {
         Swarm.Membership membership = swarm.membership();
         Optional<Swarm.Metrics> measures = swarm.metrics();
@@ -113,6 +114,7 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
                         .orElse(0L)));
     }
 
+    /// Writes the ready tasks, certificate expiry and failure flag of each HTTPS route.
     private static void writeRouteMetrics(Exposition out, View view) {
         List<RouteStatus> routes = RouteStatus.all(view);
         Exposition.Family ready = out.family(Metric.PANAL_ROUTE_READY_TASKS);
@@ -124,14 +126,17 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
         routes.forEach(route -> failing.sample(labels(route), route.problem().isEmpty() ? 0 : 1));
     }
 
+    /// Returns the Prometheus labels that identify an HTTPS route.
     private static Map<String, String> labels(RouteStatus route) {
         return Map.of("route", route.name(), "service", route.service());
     }
 
+    /// Returns the Prometheus labels that identify a volume and the volume's node.
     private static Map<String, String> labels(Volume volume) {
         return Map.of("volume", volume.name(), "node", volume.home().hostname());
     }
 
+    /// Formats a state in lower case, as a Prometheus label value.
     private static String labelValue(Enum<?> state) {
         return state.name().toLowerCase(Locale.ROOT);
     }

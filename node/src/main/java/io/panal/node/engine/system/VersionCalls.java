@@ -26,6 +26,7 @@ public final class VersionCalls {
     /// which is listed among the components, is lower.
     private static final String COMPATIBLE_DOCKER_VERSION = "29.0.0";
 
+    /// The versions and build details that `docker version` reports.
     private final EngineFacts facts;
     private final Swarm swarm;
 
@@ -87,6 +88,7 @@ public final class VersionCalls {
         throw new HttpRefusal(404, "plugin \"%s\" not found".formatted(call.name("name")));
     }
 
+    /// Handles `/_ping`, with headers for the default builder and the node's swarm status.
     private void ping(Call call) throws IOException {
         call.exchange().responseHeader("Cache-Control", "no-cache, no-store, must-revalidate");
         call.exchange().responseHeader("Pragma", "no-cache");
@@ -129,6 +131,7 @@ public final class VersionCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
+    /// Appends a program, such as containerd, to the `Components` of `docker version`.
     private static void addComponent(ArrayNode components, String name, String version, Map<String, String> details) {
         ObjectNode node = components.addObject();
         node.put("Name", name);
