@@ -10,7 +10,7 @@ addWords({
     'freshness.stale': ['not live', 'desactualizado'],
     'freshness.age': ['{state} · {age} old', '{state} · de hace {age}'],
     'freshness.why.live': ['This is the present state.', 'Este es el estado actual.'],
-    'freshness.why.slow': ['The manager answers slowly, so changes appear late.', 'El manager responde despacio: los cambios aparecen con retraso.'],
+    'freshness.why.slow': ['The manager responds slowly, so changes appear late.', 'El manager responde despacio: los cambios aparecen con retraso.'],
     'freshness.why.stale': ['No manager responds; this is the last known state.', 'Ningún manager responde; este es el último estado conocido.'],
     'freshness.why.server': ['The server of this page does not respond; this is the last known state.', 'El servidor de esta página no responde; este es el último estado conocido.'],
 });

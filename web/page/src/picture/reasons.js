@@ -70,7 +70,7 @@ const REASONS = [
     ['task belonged to a node that was down too long', 'su nodo estuvo demasiado tiempo sin responder'],
     ['the node gave no reason', 'el nodo no dio ningún motivo'],
 
-    ["no manager of this session's swarm answers", 'no hay respuesta del swarm de esta sesión'],
+    ["no manager of this session's swarm responds", 'no hay respuesta del swarm de esta sesión'],
 
     ["task {} listens on {}, not on the label's port {}", 'la tarea $1 escucha en el puerto $2, no en el $3 de la etiqueta'],
     ['task {} does not listen on port {} yet, or only on {}', 'la tarea $1 aún no escucha en el puerto $2, o solo en $3'],

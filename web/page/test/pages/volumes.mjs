@@ -80,8 +80,8 @@ describe('volumes', () => {
         await open('volumes/volumes-data');
         await page.locator('.page-facts div', { hasText: 'Standby' + home }).locator('time').waitFor();
         await run('data=$(docker volume inspect -f "{{.Mountpoint}}" volumes-data); mv $data $data.lost', owner);
-        await click('Take over');
-        await confirm('Take over');
+        await click('Fail over');
+        await confirm('Fail over');
         await until('/volumes', (known) => own(known)?.hostname === home && own(known)?.state === 'ready');
         await run('grep rows $(docker volume inspect -f "{{.Mountpoint}}" volumes-data)/dump', home);
     });

@@ -277,7 +277,7 @@ public final class HttpServer implements Closeable {
                 if (exchange.isClientGone()) {
                     throw new ClientGoneException();
                 }
-                throw new IllegalStateException("not responded: " + exchange);
+                throw new IllegalStateException("no response to: " + exchange);
             }
             exchange.finish();
         } catch (ClientGoneException | InterruptedIOException gone) {

@@ -141,7 +141,7 @@ final class SimulatedEngine implements EngineTransport {
             case ApiResult.Costly costly ->
                 response(costly.response().apply(swarm.world().now()));
             case ApiResult.ForHost _ -> json(404, Map.of("message", "page not found"));
-            case ApiResult.Submit submit -> throw new IllegalStateException("not responded: " + submit);
+            case ApiResult.Submit submit -> throw new IllegalStateException("no response to: " + submit);
         };
     }
 

@@ -67,7 +67,7 @@ await_daemon() {
     tries=0
     until state=$(ask info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) && [ "$state" != pending ]; do
         tries=$((tries + 1))
-        [ "$tries" -lt 60 ] || fail "its daemon does not respond, or no manager answers it: journalctl -u panal tells why"
+        [ "$tries" -lt 60 ] || fail "its daemon does not respond, or no manager responds to it: journalctl -u panal tells why"
         sleep 1
     done
 }
@@ -77,7 +77,7 @@ join() {
         inactive)
             # A swarm beside Docker's has another port than 2377, probably on all hosts.
             echo "$token" | ask swarm join --listen-addr "0.0.0.0:${manager##*:}" --token - "$manager" >&2 ||
-                fail "this host has not joined; once that is mended, run the same line again"
+                fail "this host has not joined; once that is fixed, run the same line again"
             ;;
         active)
             case " $(ask info --format '{{range .Swarm.RemoteManagers}}{{.Addr}} {{end}}')" in
