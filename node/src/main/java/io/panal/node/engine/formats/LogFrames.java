@@ -120,7 +120,7 @@ public final class LogFrames {
     /// @param context the attributes to add to each line, besides the log's own attributes
     public LogReceiver logReceiver(LogOptions options, Map<String, String> context) {
         return new LogReceiver() {
-            /// The `name=value,...` prefix of each log line for `docker logs --details`.
+            // The `name=value,...` prefix of each log line for `docker logs --details`.
             private String attributes = LogPlan.details(context);
 
             @Override
