@@ -9,6 +9,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Session.Dependencies;
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Subcommand;
+import io.panal.cli.system.ShellCompletion;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.StandardStreams;
 import io.panal.core.codec.Release;
@@ -135,7 +136,9 @@ public final class Cli {
             streams.out().print(commandLine.rootHelp());
             return 0;
         }
-        Arguments globals = commandLine.parseGlobals(words);
+        boolean isCompletion = !words.isEmpty() && words.getFirst().equals(ShellCompletion.COMMAND);
+        Arguments globals = commandLine.parseGlobals(
+                isCompletion ? ShellCompletion.hoistGlobalOptions(ROOT, words.subList(1, words.size())) : words);
         if (globals.isOn("version")) {
             streams.out().println("Panal version " + Release.CURRENT);
             return 0;

@@ -64,7 +64,7 @@ final class Commands implements Subcommand.Lookup {
     public Optional<Subcommand> find(String name) {
         Subcommand subcommand = switch (name) {
             case "completion" -> new ShellCompletion(commandLine).group();
-            case "__complete" -> new ShellCompletion(commandLine).completeCommand();
+            case ShellCompletion.COMMAND -> new ShellCompletion(commandLine).completeCommand();
             case "address" -> AddressCommands.group();
             case "alert" -> AlertCommands.group();
             case "user" -> UserCommands.group();

@@ -53,7 +53,11 @@ class TranscriptTest {
                     printer(err),
                     transcript.isTrue("tty"));
             exitCode = new Cli(List.of()).run(words, Map.of("HOME", directory.toString()), streams);
-            mismatches = daemon.mismatches();
+            mismatches = new ArrayList<>(daemon.mismatches());
+        }
+        // After an error about a missing service or stack, panal lists the services to suggest a name.
+        if (transcript.text("stderr").matches("(?s).*(service:? nope|nothing found in stack).*")) {
+            mismatches.removeIf(request -> request.matches("GET /v[0-9.]+/services"));
         }
 
         assertThat(mismatches).as(file.getFileName() + " " + recorded).isEmpty();

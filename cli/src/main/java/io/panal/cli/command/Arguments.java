@@ -209,7 +209,14 @@ public final class Arguments {
             String name = equals < 0 ? word : word.substring(0, equals);
             Flag flag = find(name);
             if (flag == null) {
-                throw CommandFailure.because("unknown flag: --" + name);
+                throw CommandFailure.because("unknown flag: --" + name
+                        + Hints.format(
+                                Hints.findSimilar(
+                                                name,
+                                                flags.stream().map(Flag::name).toList())
+                                        .map("--"::concat)
+                                        .stream()
+                                        .toList()));
             }
             if (equals >= 0) {
                 put(flag, word.substring(equals + 1));

@@ -1,11 +1,13 @@
 package io.panal.cli.command;
 
+import io.panal.client.engine.RefusedException;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.StandardStreams;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Finds and runs the command for a list of words.
 public final class CommandLine {
@@ -33,6 +35,17 @@ public final class CommandLine {
         return Arguments.read(root, words);
     }
 
+    /// Parses the options and positional arguments of a command line that is still being typed.
+    ///
+    /// @return empty if an option is invalid or lacks its value
+    public static Optional<Arguments> tryParse(CommandUsage usage, List<String> words) {
+        try {
+            return Optional.of(Arguments.read(usage, words));
+        } catch (CommandFailure _) {
+            return Optional.empty();
+        }
+    }
+
     /// Runs the command that follows the global options, and returns the exit code. Prints the help if there is no
     /// command.
     public int run(List<String> words, Session session) throws CommandFailure, IOException {
@@ -45,8 +58,33 @@ public final class CommandLine {
         }
         String word = words.getFirst();
         Subcommand command = lookup.find(word)
-                .orElseThrow(() -> DockerOnlyCommands.unknownCommandError(root.path(), words, session));
+                .orElseThrow(() ->
+                        DockerOnlyCommands.unknownCommandError(root.path(), words, suggestCommands(word), session));
         return run(command, words.subList(1, words.size()), session);
+    }
+
+    /// Returns the full commands that an unknown first word may mean: subcommands of that name, or else the most
+    /// similar command.
+    private List<String> suggestCommands(String word) {
+        List<String> names = completions(List.of());
+        List<String> subcommands = new ArrayList<>();
+        List<String> exact = new ArrayList<>();
+        // Stacks come first, because most everyday commands are theirs.
+        for (String name : Stream.concat(Stream.of("stack", "service"), names.stream())
+                .distinct()
+                .toList()) {
+            if (lookup.find(name).orElse(null) instanceof Subcommand.Group group) {
+                subcommands.addAll(group.names());
+                group.lookup().find(word).ifPresent(command -> exact.add(group.path() + " " + command.name()));
+            }
+        }
+        if (!exact.isEmpty() || DockerOnlyCommands.contains(word)) {
+            return exact;
+        }
+        return Hints.findSimilar(word, names)
+                .map(name -> List.of(root.path() + " " + name))
+                .or(() -> Hints.findSimilar(word, subcommands).map(this::suggestCommands))
+                .orElse(List.of());
     }
 
     /// Runs a command or command group with the remaining arguments, and returns the exit code.
@@ -66,7 +104,13 @@ public final class CommandLine {
         }
         Arguments arguments = Arguments.read(leaf.usage(), words);
         arguments.checkArity();
-        return leaf.action().run(arguments, session);
+        try {
+            return leaf.action().run(arguments, session);
+        } catch (CommandFailure failure) {
+            throw CommandFailure.withExitCode(failure.exitCode(), Hints.addSimilarObjects(failure.text(), session));
+        } catch (RefusedException refusal) {
+            throw CommandFailure.because(Hints.addSimilarObjects(String.valueOf(refusal.getMessage()), session));
+        }
     }
 
     /// Returns whether the command's own arguments contain `--help` or `-h`, and prints a deprecation warning for
@@ -118,7 +162,10 @@ public final class CommandLine {
         }
         Optional<Subcommand> found = group.lookup().find(word);
         if (found.isEmpty()) {
-            throw CommandFailure.because(root.path() + ": unknown command: " + group.path() + " " + word + tail);
+            String hint =
+                    Hints.format(Hints.findSimilar(word, group.names()).map(name -> group.path() + " " + name).stream()
+                            .toList());
+            throw CommandFailure.because(root.path() + ": unknown command: " + group.path() + " " + word + hint + tail);
         }
         return run(found.get(), words.subList(1, words.size()), session);
     }
@@ -169,7 +216,8 @@ public final class CommandLine {
         var out = new StringBuilder(root.line())
                 .append("\n\n")
                 .append(root.summary())
-                .append('\n');
+                .append("\n\n")
+                .append(Examples.EVERYDAY);
         for (int i = 0; i < sections.titles().size(); i++) {
             out.append('\n').append(sections.titles().get(i)).append(":\n");
             Help.appendCommands(out, sections.names().get(i), lookup);
@@ -193,25 +241,26 @@ public final class CommandLine {
         return command;
     }
 
-    /// Returns the argument part of the selected command's usage line; an empty string if the words select no
-    /// runnable command.
-    public String operands(List<String> words) {
-        return !words.isEmpty() && findCommand(words).orElse(null) instanceof Subcommand.Leaf leaf
-                ? leaf.usage().operands()
-                : "";
+    /// Returns the definition of the command that the words select: the program's for no words, and empty for a
+    /// group or an unknown command.
+    public Optional<CommandUsage> findUsage(List<String> words) {
+        if (words.isEmpty()) {
+            return Optional.of(root);
+        }
+        return findCommand(words).orElse(null) instanceof Subcommand.Leaf leaf
+                ? Optional.of(leaf.usage())
+                : Optional.empty();
     }
 
-    /// Returns the candidates for shell completion: the subcommands of a group, or the options of a command.
+    /// Returns the names of the commands that may follow the words: the top-level commands, or those of a group.
     public List<String> completions(List<String> words) {
         var found = new ArrayList<String>();
         if (words.isEmpty()) {
             sections.names().forEach(found::addAll);
             return found;
         }
-        switch (findCommand(words).orElse(null)) {
-            case Subcommand.Group group -> found.addAll(group.names());
-            case Subcommand.Leaf leaf -> leaf.usage().flags().forEach(flag -> found.add("--" + flag.name()));
-            case null -> {}
+        if (findCommand(words).orElse(null) instanceof Subcommand.Group group) {
+            found.addAll(group.names());
         }
         return found;
     }

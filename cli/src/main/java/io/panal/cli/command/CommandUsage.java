@@ -44,6 +44,9 @@ public record CommandUsage(
         public static final Arity NONE = new Arity(0, 0, false);
         /// The arity of a command with zero or more positional arguments.
         public static final Arity ANY = new Arity(0, Integer.MAX_VALUE, false);
+        /// The arity of a command with one optional positional argument.
+        public static final Arity OPTIONAL = new Arity(0, 1, false);
+
         public static final Arity ONE = new Arity(1, 1, false);
         public static final Arity TWO = new Arity(2, 2, false);
         /// The arity of a command that needs at least one argument.

@@ -18,13 +18,22 @@ final class DockerOnlyCommands {
 
     private DockerOnlyCommands() {}
 
+    /// Returns whether only the docker client has a top-level command of this name.
+    static boolean contains(String name) {
+        return COMMAND_NAMES.contains(name);
+    }
+
     /// Returns the error for an unknown command. For a docker-only command, the message includes the `docker`
     /// invocation for the same daemon.
-    static CommandFailure unknownCommandError(String program, List<String> words, Session session) {
+    ///
+    /// @param suggestions the full commands of `panal` that the user may have meant
+    static CommandFailure unknownCommandError(
+            String program, List<String> words, List<String> suggestions, Session session) {
         String first = words.getFirst();
         if (!COMMAND_NAMES.contains(first)) {
-            return CommandFailure.because("%1$s: unknown command: %1$s %2$s\n\nRun '%1$s --help' for more information"
-                    .formatted(program, first));
+            return CommandFailure.because(
+                    "%1$s: unknown command: %1$s %2$s%3$s\n\nRun '%1$s --help' for more information"
+                            .formatted(program, first, Hints.format(suggestions)));
         }
         String host =
                 session.variable("DOCKER_HOST").isEmpty() ? "DOCKER_HOST=%s ".formatted(session.defaultHost()) : "";
@@ -37,6 +46,7 @@ final class DockerOnlyCommands {
         }
         return CommandFailure.because(
                 "%s has no command %s. Use the docker client with the same daemon:\n\n  %sdocker %s"
-                        .formatted(program, first, host, String.join(" ", words)));
+                                .formatted(program, first, host, String.join(" ", words))
+                        + Hints.format(suggestions));
     }
 }

@@ -8,7 +8,7 @@ package io.panal.cli.command;
 /// @param help the description, with the default at the end; may contain line feeds
 public record Flag(String name, String shorthand, String type, String help) {
     /// Returns whether this is a boolean option, which needs no value.
-    boolean isSwitch() {
+    public boolean isSwitch() {
         return type.isEmpty();
     }
 

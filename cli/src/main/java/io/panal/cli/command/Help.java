@@ -17,6 +17,10 @@ public final class Help {
                     .append(String.join(", ", usage.aliases()))
                     .append('\n');
         }
+        List<String> examples = Examples.find(usage.path());
+        if (!examples.isEmpty()) {
+            out.append("\nExamples:\n  ").append(String.join("\n  ", examples)).append('\n');
+        }
         List<Flag> flags = usage.flags();
         if (!flags.isEmpty()) {
             out.append("\nOptions:\n");

@@ -102,6 +102,11 @@ public final class Session implements ClientSession, AutoCloseable {
         this.dependencies = dependencies;
     }
 
+    /// Returns a session with the same streams and options, but without this session's connection and redaction.
+    public Session copy() {
+        return new Session(environment, streams, options, dependencies);
+    }
+
     /// The stdin, stdout and stderr of a command.
     ///
     /// @param isTerminal whether stdout is a terminal

@@ -81,7 +81,7 @@ record StackFile(ReadResult.Read read, FileSource disk) {
     }
 
     /// Returns a source for local files and stdin that can decrypt SOPS files.
-    private static FileSource disk(Session session) {
+    static FileSource disk(Session session) {
         return new SopsFiles(new DiskFiles(session.in()), session);
     }
 

@@ -28,10 +28,10 @@ import java.util.concurrent.Future;
 final class StackLogs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack logs",
-            "[OPTIONS] STACK",
+            "[OPTIONS] [STACK]",
             "Fetch the logs of all services in the stack",
             ServiceLogs.OPTIONS,
-            CommandUsage.Arity.ONE);
+            CommandUsage.Arity.OPTIONAL);
 
     private StackLogs() {}
 
@@ -41,10 +41,11 @@ final class StackLogs implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        String stack = StackNames.resolve(arguments.operands(), session);
         List<JsonObject> services =
-                session.engine().list(StackPaths.listInStack(Operation.SERVICE_LIST, arguments.operand(0), Map.of()));
+                session.engine().list(StackPaths.listInStack(Operation.SERVICE_LIST, stack, Map.of()));
         if (services.isEmpty()) {
-            throw CommandFailure.because("nothing found in stack: " + arguments.operand(0));
+            throw CommandFailure.because("nothing found in stack: " + stack);
         }
         List<InputStream> streams = new ArrayList<>();
         long replicas = 1;

@@ -16,14 +16,14 @@ import java.util.List;
 final class StackPs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack ps",
-            "[OPTIONS] STACK",
+            "[OPTIONS] [STACK]",
             "List the tasks in the stack",
             "-f, --filter filter   Filter output based on conditions provided\n" + CommandUsage.TABLE_FORMAT + """
                     --no-resolve   Do not map IDs to Names
                     --no-trunc   Do not truncate output
                     -q, --quiet   Only display task IDs
                     """,
-            CommandUsage.Arity.ONE);
+            CommandUsage.Arity.OPTIONAL);
 
     private StackPs() {}
 
@@ -33,7 +33,7 @@ final class StackPs implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        String stack = arguments.operand(0);
+        String stack = StackNames.resolve(arguments.operands(), session);
         List<JsonObject> tasks =
                 session.engine().list(StackPaths.listInStack(Operation.TASK_LIST, stack, arguments.filters()));
         if (tasks.isEmpty()) {

@@ -24,10 +24,10 @@ final class StackReleases implements Subcommand.Action {
     private static final int CHANGES_SHOWN = 3;
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack history",
-            "[OPTIONS] STACK",
+            "[OPTIONS] [STACK]",
             "List the releases of a stack, the newest first",
             CommandUsage.TABLE_FORMAT + "--no-trunc   Show all changed services, and whole digests\n",
-            CommandUsage.Arity.ONE);
+            CommandUsage.Arity.OPTIONAL);
     /// The default table format and column headers of `stack history`.
     private static final ListKind LISTING = new ListKind(
             "*formatter.releaseContext",
@@ -57,7 +57,7 @@ final class StackReleases implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        String stack = arguments.operands().getFirst();
+        String stack = StackNames.resolve(arguments.operands(), session);
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject release :
                 session.engine().get(Operation.STACK_RELEASES, stack).trees("Releases")) {

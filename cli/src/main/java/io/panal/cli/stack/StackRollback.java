@@ -11,6 +11,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.StackPaths;
 import io.panal.core.access.Operation;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,14 +24,14 @@ import java.util.TreeSet;
 final class StackRollback implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack rollback",
-            "[OPTIONS] STACK [RELEASE]",
+            "[OPTIONS] [STACK] [RELEASE]",
             "Return a whole stack to its previous good release, or to a given one",
             """
             -d, --detach   Exit immediately instead of waiting for all tasks to run
             -q, --quiet   Suppress progress output
             --timeout duration   Give up waiting after this time (default 10m)
             """,
-            new CommandUsage.Arity(1, 2, false));
+            new CommandUsage.Arity(0, 2, false));
 
     private StackRollback() {}
 
@@ -40,7 +41,7 @@ final class StackRollback implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        List<String> operands = arguments.operands();
+        List<String> operands = addDefaultStack(arguments.operands(), session);
         String stack = operands.getFirst();
         Map<String, JsonObject> before = specs(stack, session);
         RequestPath path = RequestPath.of(Operation.STACK_ROLLBACK, stack)
@@ -61,6 +62,20 @@ final class StackRollback implements Subcommand.Action {
             Rollout.await(session, stack, changed, StackDeploy.timeout(arguments), arguments.isOn("quiet"));
         }
         return 0;
+    }
+
+    /// Returns the positional arguments with the stack first. A single number is a release of the working
+    /// directory's stack, unless a stack has that number as its name.
+    private static List<String> addDefaultStack(List<String> operands, Session session)
+            throws CommandFailure, IOException {
+        boolean isOnlyRelease = operands.size() == 1
+                && operands.getFirst().matches("[0-9]+")
+                && specs(operands.getFirst(), session).isEmpty();
+        List<String> complete = new ArrayList<>(operands);
+        if (operands.isEmpty() || isOnlyRelease) {
+            complete.addFirst(StackNames.resolve(List.of(), session));
+        }
+        return complete;
     }
 
     /// Fetches the current specs of a stack's services, by service name.

@@ -16,12 +16,12 @@ import java.util.List;
 final class StackServices implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack services",
-            "[OPTIONS] STACK",
+            "[OPTIONS] [STACK]",
             "List the services in the stack",
             "-f, --filter filter   Filter output based on conditions provided\n"
                     + CommandUsage.TABLE_FORMAT
                     + "-q, --quiet   Only display IDs\n",
-            CommandUsage.Arity.ONE);
+            CommandUsage.Arity.OPTIONAL);
 
     private StackServices() {}
 
@@ -31,7 +31,7 @@ final class StackServices implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        String stack = arguments.operand(0);
+        String stack = StackNames.resolve(arguments.operands(), session);
         List<JsonObject> services = session.engine()
                 .list(StackPaths.listInStack(Operation.SERVICE_LIST, stack, arguments.filters())
                         .with("status", true));

@@ -1,74 +1,98 @@
 package io.panal.cli.system;
 
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
-import io.panal.client.json.JsonObject;
+import io.panal.cli.stack.StackNames;
 import io.panal.client.session.CommandFailure;
+import io.panal.compose.stack.StackPlan;
 import io.panal.core.access.Operation;
 import io.panal.core.access.Operation.Verb;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
-/// Fetches object names from the daemon, for shell completion of a command's arguments.
+/// Fetches object names from the daemon, for shell completion of a command's arguments and option values.
+///
+/// A failed request yields no candidates, because a shell that completes a word has no place for an error.
 final class OperandCompletions {
-    /// A kind of object whose names can be completed.
-    ///
-    /// @param word the placeholder in the usage line, such as `SERVICE`
-    /// @param name the JSON path of an object's name
-    private record Kind(String word, String name) {}
-
-    private static final String STACK_LABEL = "com.docker.stack.namespace";
-    /// The object types whose names the shell can complete, such as services and nodes.
-    private static final List<Kind> KINDS = List.of(
-            new Kind("SERVICE", "Spec.Name"),
-            new Kind("NODE", "Description.Hostname"),
-            new Kind("SECRET", "Spec.Name"),
-            new Kind("CONFIG", "Spec.Name"),
-            new Kind("NETWORK", "Name"));
-
     private OperandCompletions() {}
 
-    /// Returns the completion candidates for a command's arguments.
+    /// Returns the candidates for the next positional argument, by the placeholders of the command's usage line.
     ///
-    /// @param operands the argument part of the usage line: `[OPTIONS] SERVICE [SERVICE...]`
-    /// @return empty if the line has no known placeholder, or no daemon responds
-    static List<String> of(String operands, Session session) {
-        if (operands.contains("(worker|manager)")) {
-            return List.of("worker", "manager");
+    /// @param arguments the arguments that are complete already
+    static List<String> listOperands(Arguments arguments, Session session) {
+        CommandUsage usage = arguments.usage();
+        List<String> operands = arguments.operands();
+        if (operands.size() >= usage.arity().most()) {
+            return List.of();
         }
-        if (operands.contains("STACK")) {
-            return stacks(session);
+        String[] placeholders = usage.operands().replace("[OPTIONS] ", "").split(" ", -1);
+        String placeholder = placeholders[Math.min(operands.size(), placeholders.length - 1)];
+        List<String> candidates = new ArrayList<>();
+        for (String choice : placeholder.replaceAll("=.*|[\\[\\]().]", "").split("\\|", -1)) {
+            // NAME stands for an object of the command's group, such as a user.
+            String kind = choice.equals("NAME") ? usage.path().split(" ", -1)[1].toUpperCase(Locale.ROOT) : choice;
+            boolean isLiteral = choice.matches("[a-z]+") && !choice.equals("file");
+            candidates.addAll(isLiteral ? List.of(choice) : listNames(kind, operands, session));
         }
-        for (Kind kind : KINDS) {
-            if (operands.contains(kind.word())) {
-                return names(kind, session);
-            }
+        if (operands.isEmpty() && usage.operands().endsWith("[RELEASE]")) {
+            candidates.addAll(listNames("RELEASE", operands, session));
         }
-        return List.of();
+        return candidates;
     }
 
-    /// Returns the stack names found in the services' labels; empty if the request fails.
-    private static List<String> stacks(Session session) {
+    /// Returns the candidates for the value of an option; empty if the value is not an object's name.
+    ///
+    /// @param option the option's long name, without dashes
+    static List<String> listOptionValues(String option, Session session) {
+        return switch (option) {
+            case "context", "network", "node", "secret", "stack", "user" ->
+                listNames(option.toUpperCase(Locale.ROOT), List.of(), session);
+            case "deploy", "view" -> listNames("STACK", List.of(), session);
+            default -> List.of();
+        };
+    }
+
+    /// Fetches the names of all objects of a kind.
+    ///
+    /// @param kind the placeholder in the usage line, such as `SERVICE`
+    /// @param operands the earlier positional arguments, of which the first names the stack of a release
+    private static List<String> listNames(String kind, List<String> operands, Session session) {
         try {
-            return session.engine().list(Operation.SERVICE_LIST).stream()
-                    .map(service -> service.strings("Spec.Labels").getOrDefault(STACK_LABEL, ""))
-                    .filter(stack -> !stack.isEmpty())
-                    .distinct()
-                    .toList();
-        } catch (IOException | CommandFailure failure) {
-            // A shell that completes a word has no place for an error.
+            return switch (kind) {
+                case "SERVICE", "SECRET", "CONFIG" -> fetchNames(Verb.LIST.of(kind), "Spec.Name", session);
+                case "NODE" -> fetchNames(Operation.NODE_LIST, "Description.Hostname", session);
+                case "NETWORK" -> fetchNames(Operation.NETWORK_LIST, "Name", session);
+                case "VOLUME" -> fetchNames(Operation.VOLUME_LIST, "Name", session);
+                case "USER" -> fetchNames(Operation.USER_LIST, "Name", session);
+                case "STACK" ->
+                    session.engine().list(Operation.SERVICE_LIST).stream()
+                            .map(service -> service.strings("Spec.Labels").getOrDefault(StackPlan.LABEL, ""))
+                            .filter(stack -> !stack.isEmpty())
+                            .distinct()
+                            .toList();
+                case "RELEASE" ->
+                    session
+                            .engine()
+                            .get(Operation.STACK_RELEASES, StackNames.resolve(operands, session))
+                            .trees("Releases")
+                            .stream()
+                            .map(release -> Long.toString(release.number("Number")))
+                            .toList();
+                default -> List.of();
+            };
+        } catch (IOException | CommandFailure _) {
             return List.of();
         }
     }
 
-    /// Fetches the names of all objects of a type for shell completion; empty if the request fails.
-    private static List<String> names(Kind kind, Session session) {
-        try {
-            return session.engine().list(Verb.LIST.of(kind.word())).stream()
-                    .map((JsonObject object) -> object.text(kind.name()))
-                    .toList();
-        } catch (IOException | CommandFailure failure) {
-            // Shells do not show errors of completions.
-            return List.of();
-        }
+    /// Sends a list request, and returns the value at a JSON path of each object.
+    private static List<String> fetchNames(Operation list, String namePath, Session session)
+            throws CommandFailure, IOException {
+        return session.engine().list(list).stream()
+                .map(object -> object.text(namePath))
+                .toList();
     }
 }

@@ -3,6 +3,7 @@ package io.panal.client.stack;
 import io.panal.client.engine.RequestPath;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.access.Operation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,10 +14,12 @@ public final class StackPaths {
 
     /// Returns the path of a list request that is restricted to the objects with a stack's label.
     ///
-    /// @param filters the user's additional filters; a `label` filter is replaced
+    /// @param filters the user's additional filters
     public static RequestPath listInStack(Operation list, String stack, Map<String, List<String>> filters) {
         Map<String, List<String>> all = new TreeMap<>(filters);
-        all.put("label", List.of(StackPlan.LABEL + "=" + stack));
+        List<String> labels = new ArrayList<>(filters.getOrDefault("label", List.of()));
+        labels.add(StackPlan.LABEL + "=" + stack);
+        all.put("label", labels);
         return RequestPath.of(list).filters(all);
     }
 }

@@ -70,6 +70,30 @@ public final class Projects {
                 : result.orElseThrow(() -> new IllegalStateException("neither project nor problem: " + request));
     }
 
+    /// Reads only a project's name. Errors in the services, such as a missing variable, do not matter here.
+    ///
+    /// @return a project that has only the key `name`, or the problems that leave the name unknown
+    public static ReadResult readName(Request request, FileSource files) {
+        return new Projects(request, files, Long.MAX_VALUE).readName();
+    }
+
+    private ReadResult readName() {
+        FileSelection selection = FileSelection.of(request, texts, findings);
+        if (findings.hasProblems()) {
+            return new ReadResult.Refused(findings.problems());
+        }
+        var serviceFiles = new ServiceFiles(texts, findings, sizeBudget, new Profiles(List.of()));
+        String name =
+                resolveProjectName(selection, new ProjectLoader(texts, findings, sizeBudget, serviceFiles), findings);
+        Place start = new Place(selection.files().getFirst(), 1, 1);
+        return findings.hasProblems()
+                ? new ReadResult.Refused(findings.problems())
+                : new ReadResult.Read(
+                        Mapping.empty(start).with("name", Scalar.ofString(start, name)),
+                        selection.surroundings().environment(),
+                        findings.warnings());
+    }
+
     /// Returns the paths of the keys whose values differ between two projects. Ignores the user's top-level `x-`
     /// sections.
     public static List<String> differingKeys(Mapping one, Mapping other) {
@@ -104,7 +128,8 @@ public final class Projects {
         Profiles profiles = new Profiles(activeProfiles(surroundings));
         ProjectLoader models =
                 new ProjectLoader(texts, findings, sizeBudget, new ServiceFiles(texts, findings, sizeBudget, profiles));
-        String name = resolveProjectName(selection, models);
+        // The loader reports the errors of the name's variables again.
+        String name = resolveProjectName(selection, models, new Diagnostics());
         ReadContext named = surroundings.withProjectName(PROJECT_NAME_VARIABLE, name);
         Place start = new Place(selection.files().getFirst(), 1, 1);
         Mapping model = models.read(selection.files(), named, start, List.of());
@@ -146,12 +171,14 @@ public final class Projects {
 
     /// Determines and validates the project's name: the name from the request, otherwise `COMPOSE_PROJECT_NAME`,
     /// otherwise the last `name` in the files, otherwise the name of the project directory.
-    private String resolveProjectName(FileSelection selection, ProjectLoader models) {
+    ///
+    /// @param variableErrors the receiver of errors from the variables in `name`
+    private String resolveProjectName(FileSelection selection, ProjectLoader models, Diagnostics variableErrors) {
         ReadContext surroundings = selection.surroundings();
         String directory = surroundings.directory();
         String name = request.name()
                 .or(() -> surroundings.variable(PROJECT_NAME_VARIABLE).filter(value -> !value.isEmpty()))
-                .or(() -> nameInFiles(selection, models).map(Projects::normalizeName))
+                .or(() -> nameInFiles(selection, models, variableErrors).map(Projects::normalizeName))
                 .orElseGet(() -> normalizeName(directory.substring(directory.lastIndexOf('/') + 1)));
         if (!name.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
             findings.addError(
@@ -170,8 +197,8 @@ public final class Projects {
     }
 
     /// Returns the last top-level `name` in the compose files, with variables interpolated.
-    private Optional<String> nameInFiles(FileSelection selection, ProjectLoader models) {
-        Substitution substitution = new Substitution(selection.surroundings(), new Diagnostics());
+    private Optional<String> nameInFiles(FileSelection selection, ProjectLoader models, Diagnostics variableErrors) {
+        Substitution substitution = new Substitution(selection.surroundings(), variableErrors);
         List<Tree> names = new ArrayList<>();
         for (String file : selection.files()) {
             for (Document document : models.rawDocuments(file, new Place(file, 1, 1), KeyPath.of())) {

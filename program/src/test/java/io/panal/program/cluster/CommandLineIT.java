@@ -243,14 +243,22 @@ class CommandLineIT {
     @CsvSource({
         "service rm bes, beside beside-all",
         "node inspect work, worker-1 worker-2",
+        "--context=default node inspect work, worker-1 worker-2",
         "service ps --no-t, --no-trunc",
         "swarm join-token man, manager",
         "service cr, create"
     })
     void shellCompletionOffersTheSwarmsObjects(String begun, String completed) {
-        String[] words = Stream.concat(Stream.of("__complete"), Stream.of(begun.split(" ")))
-                .toArray(String[]::new);
-        assertThat(place.panal(MANAGER, words).requireSuccess().lines())
+        String script = """
+                panal() { "$0" "$@"; }
+                eval "$(panal completion bash)"
+                COMP_LINE=$1 COMP_POINT=${#1} _panal
+                printf '%s\\n' "${COMPREPLY[@]}"
+                """;
+        List<String> words = List.of("bash", "-c", script, place.launcher().toString(), "panal " + begun);
+        assertThat(Commands.run(place.clientEnvironment(MANAGER), words)
+                        .requireSuccess()
+                        .lines())
                 .containsExactlyInAnyOrder(completed.split(" "));
     }
 
