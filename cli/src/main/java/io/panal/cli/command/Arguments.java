@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -264,9 +265,9 @@ public final class Arguments {
 
         /// Validates a value against the option's type, and appends the value to the option's list.
         private void put(Flag flag, String value) throws CommandFailure {
-            String wrong = OptionValues.validationError(flag.type(), value);
-            if (!wrong.isEmpty()) {
-                throw invalid(flag, value, wrong);
+            Optional<String> error = OptionValues.findError(flag.type(), value);
+            if (error.isPresent()) {
+                throw invalid(flag, value, error.get());
             }
             List<String> all = values.get(flag.name());
             if (all == null) {

@@ -5,6 +5,7 @@ import io.panal.core.text.Durations;
 import io.panal.core.text.Sizes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.Optional;
 
 /// Validates option values with Go's parsing rules and error messages.
 final class OptionValues {
@@ -13,27 +14,30 @@ final class OptionValues {
 
     private OptionValues() {}
 
-    /// Returns Go's error message if a value is invalid for the option type, or an empty string if valid.
-    static String validationError(String type, String value) {
+    /// Returns Go's error message if a value is invalid for the option type; empty if the value is valid.
+    static Optional<String> findError(String type, String value) {
         return switch (type) {
-            case "" -> Booleans.parse(value).isPresent() ? "" : Booleans.parseError(value);
-            case "uint", "uint32" -> integerError("ParseUint", value, false);
-            case "int" -> integerError("ParseInt", value, true);
-            case "float" -> isDecimal(value) ? "" : syntaxError("ParseFloat", value);
-            case "duration" -> Durations.parseError(value).orElse("");
-            case "bytes" -> Sizes.parse(value).isEmpty() ? "invalid size: '" + value + "'" : "";
+            case "" -> Booleans.parse(value).isPresent() ? Optional.empty() : Optional.of(Booleans.parseError(value));
+            case "uint", "uint32" -> findIntegerError("ParseUint", value, false);
+            case "int" -> findIntegerError("ParseInt", value, true);
+            case "float" -> isDecimal(value) ? Optional.empty() : Optional.of(syntaxError("ParseFloat", value));
+            case "duration" -> Durations.parseError(value);
+            case "bytes" ->
+                Sizes.parse(value).isEmpty() ? Optional.of("invalid size: '" + value + "'") : Optional.empty();
             case "decimal" ->
-                isDecimal(value) ? precisionError(value) : "failed to parse " + value + " as a rational number";
-            default -> "";
+                isDecimal(value)
+                        ? findPrecisionError(value)
+                        : Optional.of("failed to parse " + value + " as a rational number");
+            default -> Optional.empty();
         };
     }
 
-    /// Returns an error message if a number has more than nine decimal places; otherwise an empty string.
-    private static String precisionError(String value) {
-        return new BigDecimal(value).scale() > 9
-                        && new BigDecimal(value).stripTrailingZeros().scale() > 9
-                ? "value is too precise"
-                : "";
+    /// Returns an error message if a number has more than nine decimal places.
+    private static Optional<String> findPrecisionError(String value) {
+        var number = new BigDecimal(value);
+        return number.scale() > 9 && number.stripTrailingZeros().scale() > 9
+                ? Optional.of("value is too precise")
+                : Optional.empty();
     }
 
     /// Returns the "invalid syntax" message of a Go `strconv` function, as the docker client prints.
@@ -41,18 +45,18 @@ final class OptionValues {
         return "strconv." + function + ": parsing \"" + value + "\": invalid syntax";
     }
 
-    /// Returns the error message of Go's `strconv` for an invalid integer, or an empty string if valid.
-    private static String integerError(String function, String value, boolean signed) {
+    /// Returns the error message of Go's `strconv` for an invalid integer; empty if the integer is valid.
+    private static Optional<String> findIntegerError(String function, String value, boolean signed) {
         try {
             var number = new BigInteger(value);
             if ((number.signum() < 0 || value.startsWith("+") || value.startsWith("-")) && !signed) {
-                return syntaxError(function, value);
+                return Optional.of(syntaxError(function, value));
             }
             return number.compareTo(UINT64_LIMIT) < 0
-                    ? ""
-                    : "strconv." + function + ": parsing \"" + value + "\": value out of range";
+                    ? Optional.empty()
+                    : Optional.of("strconv." + function + ": parsing \"" + value + "\": value out of range");
         } catch (NumberFormatException _) {
-            return syntaxError(function, value);
+            return Optional.of(syntaxError(function, value));
         }
     }
 

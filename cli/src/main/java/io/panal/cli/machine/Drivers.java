@@ -6,6 +6,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.machines.host.Requirements;
 import io.panal.machines.model.Driver;
 import io.panal.machines.virtual.VirtualBox;
+import java.util.Optional;
 import java.util.Set;
 
 /// Chooses a machine's driver. For an unknown driver the error message contains the command to type instead.
@@ -51,30 +52,30 @@ final class Drivers {
     private static void validateOptions(Arguments arguments, String driver) throws CommandFailure {
         for (var flag : arguments.usage().flags()) {
             if (arguments.has(flag.name())) {
-                var reason = refusal(flag.name(), driver);
-                if (!reason.isEmpty()) {
-                    throw CommandFailure.because("--%s: %s".formatted(flag.name(), reason));
+                var reason = findRefusal(flag.name(), driver);
+                if (reason.isPresent()) {
+                    throw CommandFailure.because("--%s: %s".formatted(flag.name(), reason.get()));
                 }
             }
         }
     }
 
-    /// Returns the reason why an option does not apply to the driver, or an empty string if the option applies.
-    private static String refusal(String flag, String driver) {
+    /// Returns the reason why an option does not apply to the driver; empty if the option applies.
+    private static Optional<String> findRefusal(String flag, String driver) {
         var isGeneric = driver.equals(Driver.Generic.NAME);
         if (isGeneric && HARDWARE_OPTIONS.contains(flag.replaceFirst("^virtualbox-", ""))) {
-            return "the driver generic cannot change an existing server's hardware";
+            return Optional.of("the driver generic cannot change an existing server's hardware");
         }
         if (flag.startsWith("generic-") && !isGeneric) {
-            return "this option belongs to the driver generic: add --driver generic";
+            return Optional.of("this option belongs to the driver generic: add --driver generic");
         }
         if (flag.equals("qemu-image") && !driver.equals(QEMU)) {
-            return "this option belongs to the driver qemu: add --driver qemu";
+            return Optional.of("this option belongs to the driver qemu: add --driver qemu");
         }
         if (flag.equals("panal-package") && driver.equals(Driver.Local.NAME)) {
-            return "a machine of namespaces always runs this host's Panal";
+            return Optional.of("a machine of namespaces always runs this host's Panal");
         }
-        return "";
+        return Optional.empty();
     }
 
     /// Returns the user's command line with the driver replaced by `local`, as a suggestion.

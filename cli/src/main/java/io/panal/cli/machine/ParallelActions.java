@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
@@ -26,17 +27,14 @@ final class ParallelActions {
     ///
     /// @throws CommandFailure if any action failed, with one line per failure
     static void apply(List<MachineName> names, MachineAction action) throws CommandFailure {
-        var futures = new ArrayList<Future<String>>();
+        var futures = new ArrayList<Future<Optional<IOException>>>();
         var reasons = new ArrayList<String>();
         try (var threads = CommandThreads.perTask()) {
             for (var name : names) {
                 futures.add(threads.submit(() -> runAndCaptureError(name, action)));
             }
             for (var done : futures) {
-                var reason = done.get();
-                if (!reason.isEmpty()) {
-                    reasons.add(reason);
-                }
+                done.get().ifPresent(failure -> reasons.add(String.valueOf(failure.getMessage())));
             }
         } catch (ExecutionException bug) {
             throw new IllegalStateException(bug.getCause());
@@ -49,13 +47,13 @@ final class ParallelActions {
         }
     }
 
-    /// Runs the action on one machine, and returns the error message, or an empty string on success.
-    private static String runAndCaptureError(MachineName name, MachineAction action) {
+    /// Runs the action on one machine, and returns the failure; empty on success.
+    private static Optional<IOException> runAndCaptureError(MachineName name, MachineAction action) {
         try {
             action.apply(name);
-            return "";
+            return Optional.empty();
         } catch (IOException failure) {
-            return String.valueOf(failure.getMessage());
+            return Optional.of(failure);
         }
     }
 

@@ -75,7 +75,7 @@ public final class AuditLog {
     /// The end of the current minute, at which the per-user request counts are reset.
     private Deadline rateLimitWindow = Deadline.after(Duration.ofMinutes(1));
     /// The reason why the last write to disk failed; empty after a successful write.
-    private String failure = "";
+    private Optional<String> failure = Optional.empty();
 
     /// Creates an audit log that writes to files in `directory`. The directory is created at the first write.
     public AuditLog(Path directory) {
@@ -152,15 +152,15 @@ public final class AuditLog {
             for (; !pendingLines.isEmpty(); pendingLines.remove()) {
                 append(pendingLines.element());
             }
-            failure = "";
+            failure = Optional.empty();
         } catch (IOException full) {
             String reason = "the audit log %s cannot be written: %s".formatted(directory, full.getMessage());
             if (failure.isEmpty()) {
                 LOG.log(WARNING, reason);
             }
-            failure = reason;
+            failure = Optional.of(reason);
         }
-        return Optional.of(failure).filter(reason -> !reason.isEmpty());
+        return failure;
     }
 
     /// Appends a line to the log file, after rotating a full file.

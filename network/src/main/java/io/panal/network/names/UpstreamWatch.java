@@ -51,7 +51,7 @@ public final class UpstreamWatch {
     /// Indicates that a test query to the host's DNS servers is in progress.
     private boolean isProbing;
     /// The reason why the last test of the host's DNS servers failed; empty after a success.
-    private String probeError = "";
+    private Optional<String> probeError = Optional.empty();
 
     UpstreamWatch(UpstreamServers upstream) {
         this.upstream = upstream;
@@ -75,7 +75,7 @@ public final class UpstreamWatch {
     private synchronized void recordSuccess(DnsMessage query) {
         lastSuccessfulQuery = Optional.of(query);
         healthyUntil = Deadline.after(SUCCESS_VALIDITY);
-        probeError = "";
+        probeError = Optional.empty();
     }
 
     /// Records a failed external DNS query, and updates whether the failures count as sustained.
@@ -100,37 +100,37 @@ public final class UpstreamWatch {
                 ? Optional.empty()
                 : Optional.of(Condition.warning(
                                 Kind.NETWORKS,
-                                "tasks cannot resolve outside names: " + probeError,
+                                "tasks cannot resolve outside names: " + probeError.get(),
                                 Remedy.REPAIR_NAMES.text())
                         .withSubject("names"));
     }
 
     /// Stores the result of testing the host's DNS servers, unless a query has succeeded meanwhile. An empty
     /// message means success.
-    private synchronized void onProbeFinished(String errorMessage) {
+    private synchronized void onProbeFinished(Optional<String> errorMessage) {
         isProbing = false;
-        probeError = healthyUntil.isOver() ? errorMessage : "";
+        probeError = healthyUntil.isOver() ? errorMessage : Optional.empty();
     }
 
     /// Tests the host's DNS servers with a query for the root zone.
     ///
     /// @param fallbackQuery a query that succeeded earlier, because a corporate server may resolve only internal
     ///     names
-    /// @return the error message; an empty string if a server responds
-    private String probe(Optional<DnsMessage> fallbackQuery) {
+    /// @return the error message; empty if a server responds
+    private Optional<String> probe(Optional<DnsMessage> fallbackQuery) {
         List<UpstreamServers.Server> servers = upstream.servers();
         if (servers.isEmpty()) {
-            return "the host has no DNS server";
+            return Optional.of("the host has no DNS server");
         }
         Optional<ByteBuffer> response = upstream.forward(
                 DnsMessage.parseQuery(ByteBuffer.wrap(ROOT_NS_QUERY)).orElseThrow(), servers, true);
         if (isUseful(response) || isUseful(fallbackQuery.flatMap(query -> upstream.forward(query, servers, true)))) {
-            return "";
+            return Optional.empty();
         }
-        return "%s from the DNS server %s"
+        return Optional.of("%s from the DNS server %s"
                 .formatted(
                         response.isEmpty() ? "no response comes" : "only failures come",
-                        servers.stream().map(UpstreamServers.Server::address).collect(Collectors.joining(" or ")));
+                        servers.stream().map(UpstreamServers.Server::address).collect(Collectors.joining(" or "))));
     }
 
     /// Returns whether a response arrived and is neither SERVFAIL nor REFUSED.

@@ -73,7 +73,7 @@ public final class HttpsProxy implements AutoCloseable {
     private Optional<Thread> thread = Optional.empty();
     private boolean isClosed;
     /// The reason why this node does not serve all routes; empty if there is no problem.
-    private volatile String problem = "";
+    private volatile Optional<String> problem = Optional.empty();
     /// Indicates that the running HAProxy has failed the last liveness check.
     private volatile boolean isUnresponsive;
     /// The desired network state last received from the leader.
@@ -168,9 +168,7 @@ public final class HttpsProxy implements AutoCloseable {
     /// served.
     public Optional<String> problem() {
         String busy = "HAProxy is too busy to respond to the daemon: `panal route logs` shows its clients";
-        return Optional.of(problem)
-                .filter(text -> !text.isEmpty())
-                .or(() -> isUnresponsive ? Optional.of(busy) : Optional.empty());
+        return problem.or(() -> isUnresponsive ? Optional.of(busy) : Optional.empty());
     }
 
     /// Finds the routes whose backend port is closed in a ready task on this node.
@@ -308,21 +306,21 @@ public final class HttpsProxy implements AutoCloseable {
                         : Optional.empty();
                 setProblem(
                         haproxy.hostsWithRejectedCertificates().isEmpty()
-                                ? ""
-                                : "HAProxy cannot load the certificate of %s: the daemon's log says why"
-                                        .formatted(String.join(", ", haproxy.hostsWithRejectedCertificates())));
+                                ? Optional.empty()
+                                : Optional.of("HAProxy cannot load the certificate of %s: the daemon's log says why"
+                                        .formatted(String.join(", ", haproxy.hostsWithRejectedCertificates()))));
             } catch (IOException | IllegalArgumentException failed) {
                 retry = Optional.of(Deadline.after(RETRY_DELAY));
-                setProblem("this node does not serve its routes: " + failed.getMessage());
+                setProblem(Optional.of("this node does not serve its routes: " + failed.getMessage()));
             }
             return gone;
         }
 
-        /// Stores why this node does not serve all routes, and logs a new reason. An empty string clears the
+        /// Stores why this node does not serve all routes, and logs a new reason. An empty value clears the
         /// problem.
-        private void setProblem(String next) {
-            if (!next.isEmpty() && !next.equals(problem)) {
-                LOG.log(WARNING, next);
+        private void setProblem(Optional<String> next) {
+            if (next.isPresent() && !next.equals(problem)) {
+                LOG.log(WARNING, next.get());
             }
             problem = next;
         }

@@ -86,7 +86,7 @@ final class Keepalived {
     /// The time at which this node acquired the floating IP address; empty while the node lacks the address.
     private Optional<Instant> heldSince = Optional.empty();
     /// The reason why the last attempt to run keepalived failed; empty after a success.
-    private String error = "";
+    private Optional<String> error = Optional.empty();
     /// The number of pings in a row to which a peer replied, as evidence that this node is not partitioned.
     private int consecutivePingReplies;
     /// The number of unanswered or skipped pings, used to rotate to the next peer.
@@ -139,19 +139,20 @@ final class Keepalived {
             checkReachability();
             if (retry.isOver()) {
                 ensureRunning((hasLeader ? 1 : 0) + (probePeers(witnesses) ? 2 : 0));
-                error = "";
+                error = Optional.empty();
             }
             return readState();
         } catch (IOException failed) {
-            if (!error.equals(failed.getMessage())) {
+            String reason = String.valueOf(failed.getMessage());
+            if (!error.equals(Optional.of(reason))) {
                 LOG.log(
                         WARNING,
                         () -> "cannot run keepalived address=%s reason=%s".formatted(name, failed.getMessage()));
             }
-            error = String.valueOf(failed.getMessage());
+            error = Optional.of(reason);
             retry = Deadline.after(RETRY_DELAY);
             isConfigWritten = false;
-            return new AddressReport.State(name, heldSince, false, error);
+            return new AddressReport.State(name, heldSince, false, reason);
         }
     }
 
@@ -290,22 +291,23 @@ final class Keepalived {
         String state = files.read("state");
         String hook = files.read("hook-error");
         boolean isWorking = state.equals(heldSince.isPresent() ? "MASTER" : "BACKUP");
-        if (isWorking || !error.isEmpty()) {
+        if (isWorking || error.isPresent()) {
             startDeadline = Deadline.after(START_TIMEOUT);
         }
-        String reason = error;
+        Optional<String> reason = error;
         if (hook.contains(" ")) {
-            reason = describeHookError(hook.split(" ", 2));
+            reason = Optional.of(describeHookError(hook.split(" ", 2)));
         } else if (startDeadline.isOver()) {
-            reason = state.equals("FAULT")
-                    ? "its interface is down"
-                    : "keepalived does not work: see " + files.path("log");
+            reason = Optional.of(
+                    state.equals("FAULT")
+                            ? "its interface is down"
+                            : "keepalived does not work: see " + files.path("log"));
         }
         return new AddressReport.State(
                 desired.order().address(),
                 heldSince,
                 isWorking && hook.isEmpty() && reason.isEmpty(),
-                reason,
+                reason.orElse(""),
                 blockedPorts,
                 conflictingMac);
     }

@@ -91,14 +91,13 @@ final class FileSyncSource implements AutoCloseable {
             }
         }
         Request.RSYNC.write(wire);
-        String localFailure = Rsync.senderProgram(pass, root, tree).tryRun(wire, _ -> {});
-        String failure = (localFailure + " "
-                        + TransferConnection.printable(wire.in.readUTF().getBytes(UTF_8)))
-                .strip();
+        Optional<String> localFailure = Rsync.senderProgram(pass, root, tree).tryRun(wire, _ -> {});
+        String remoteMessage = TransferConnection.printable(wire.in.readUTF().getBytes(UTF_8));
+        boolean hasFailed = localFailure.isPresent() || !remoteMessage.isBlank();
         // rsync can break off when files change under it; the next round goes on from there.
-        failures = failure.isEmpty() ? 0 : failures + 1;
+        failures = hasFailed ? failures + 1 : 0;
         if (failures > (pass == Pass.FIRST ? FIRST_PASS_RSYNC_FAILURES_MAX : 0)) {
-            throw new IOException(failure);
+            throw new IOException((localFailure.orElse("") + " " + remoteMessage).strip());
         }
         return isMissing;
     }

@@ -239,8 +239,8 @@ final class FileSyncTarget {
     /// @param root the directory for the [Sandbox]
     void rsync(Pass pass, Path root) throws IOException, InterruptedException {
         List<SavedChecksum> savedChecksums = collectLargeFileChecksums();
-        String failure = Rsync.receiverProgram(pass, root, tree.top()).tryRun(wire, progress::add);
-        wire.out.writeUTF(failure);
+        Optional<String> failure = Rsync.receiverProgram(pass, root, tree.top()).tryRun(wire, progress::add);
+        wire.out.writeUTF(failure.orElse(""));
         for (FileEntry entry :
                 pass == Pass.LAST && failure.isEmpty() ? entriesWithPrivilegedAttributes : List.<FileEntry>of()) {
             try (FileHandle file = tree.require(entry.path())) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -63,15 +64,15 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
     /// connection usable. A full disk still throws.
     ///
     /// @return the error message; empty after success
-    String tryRun(TransferConnection wire, LongConsumer onReceived) throws IOException, InterruptedException {
+    Optional<String> tryRun(TransferConnection wire, LongConsumer onReceived) throws IOException, InterruptedException {
         return run(wire, onReceived, true);
     }
 
-    /// Runs the program with stdin and stdout relayed to the other node. Returns an error message, or an empty
-    /// string after success.
+    /// Runs the program with stdin and stdout relayed to the other node. Returns an error message; empty
+    /// after success.
     ///
     /// @param mayFail whether a bad exit status is returned as a message, and not thrown
-    private String run(TransferConnection wire, LongConsumer onReceived, boolean mayFail)
+    private Optional<String> run(TransferConnection wire, LongConsumer onReceived, boolean mayFail)
             throws IOException, InterruptedException {
         wire.out.flush();
         List<String> line = new ArrayList<>(DIE_WITH_PARENT_PREFIX);
@@ -103,7 +104,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
             wire.out.writeInt(0);
             wire.out.flush();
             input.get();
-            return harmless.contains(status) ? "" : failure;
+            return harmless.contains(status) ? Optional.empty() : Optional.of(failure);
         } catch (ExecutionException broken) {
             throw new IOException(String.valueOf(broken.getCause()), broken);
         } finally {

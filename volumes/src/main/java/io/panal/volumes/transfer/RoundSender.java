@@ -122,12 +122,12 @@ public final class RoundSender {
     private void run(BlockReader blocks) throws IOException, InterruptedException {
         boolean isWhole = begin(blocks);
         scanLiveVolumes();
+        boolean equalsPreviousRound = isWhole && scans.stream().allMatch(StandbyRoundScanner.Scan::isUnchanged);
         if (source.isStopped()) {
             for (StandbyRoundScanner.Scan scan : scans) {
                 scan.requireUnchanged();
             }
-        } else if (!(isWhole && scans.stream().allMatch(StandbyRoundScanner.Scan::isUnchanged))
-                && !isUnchangedOnRescan()) {
+        } else if (!equalsPreviousRound && !isUnchangedOnRescan()) {
             boolean hasSnapshots = true;
             for (RoundVolume part : parts) {
                 hasSnapshots &= Subvolumes.isSubvolume(part.place().data());

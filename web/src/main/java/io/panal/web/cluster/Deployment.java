@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 
 /// Deploys a stack for the dashboard. The deployment runs in the server, and so continues when the page is closed.
@@ -73,15 +74,15 @@ public final class Deployment {
 
     /// Applies a validated stack through the manager, waits for the changed services, and records the outcome.
     private void run(DaemonAddress manager, StackEditing.AcceptedChange accepted) {
-        String reason = "the server could not follow the deployment: see its log";
+        Optional<String> reason = Optional.of("the server could not follow the deployment: see its log");
         try (var session = new ServerSession(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
             var stacks = new StackEditing(session);
             Set<String> changed = stacks.apply(accepted);
             markWaiting();
             stacks.await(accepted, changed);
-            reason = "";
+            reason = Optional.empty();
         } catch (CommandFailure | IOException failed) {
-            reason = String.valueOf(failed.getMessage());
+            reason = Optional.of(String.valueOf(failed.getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
@@ -95,9 +96,9 @@ public final class Deployment {
     }
 
     /// Records the deployment's end: a success if `reason` is empty, and otherwise a failure.
-    private synchronized void markEnded(String reason) {
+    private synchronized void markEnded(Optional<String> reason) {
         state = reason.isEmpty() ? "deployed" : "failed";
-        failure = reason;
+        failure = reason.orElse("");
         endedAt = Instant.now().toString();
     }
 

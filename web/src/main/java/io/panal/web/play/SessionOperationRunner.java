@@ -91,13 +91,15 @@ final class SessionOperationRunner {
     /// Executes a playground session's background action. After a failure, stores the error and offers
     /// `retryOperation` to the user.
     private void run(BackgroundOperation operation, BackgroundOperation retryOperation) {
+        // The operation counts as failed until it returns, so that an unchecked exception is no success.
+        retry = Optional.of(retryOperation);
         try {
             operation.run();
             statusMessage = "";
+            retry = Optional.empty();
         } catch (IOException failed) {
             LOG.log(Level.WARNING, () -> "session not created reason=" + failed.getMessage());
             statusMessage = String.valueOf(failed.getMessage());
-            retry = Optional.of(retryOperation);
         } finally {
             onOperationEnd();
         }
@@ -134,7 +136,7 @@ final class SessionOperationRunner {
             }
             Thread.sleep(POLL_INTERVAL);
         }
-        if (!statusMessage.isEmpty()) {
+        if (retry.isPresent()) {
             throw new IOException(statusMessage);
         }
     }
