@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -111,9 +112,9 @@ public final class FormatTemplates {
             throw TemplateFailure.executionError(
                     "error calling join: expected a list; got " + GoText.typeOf(arguments.getFirst()));
         }
-        var out = new StringBuilder();
+        var out = new StringJoiner(stringArgument(arguments, 1));
         for (Object element : list) {
-            out.append(out.isEmpty() ? "" : stringArgument(arguments, 1)).append(GoText.format(element));
+            out.add(GoText.format(element));
         }
         return out.toString();
     }

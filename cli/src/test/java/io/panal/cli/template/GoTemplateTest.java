@@ -45,6 +45,7 @@ class GoTemplateTest {
             {{printf "%-6s|%6s|" .Name .Name | println}}                       ¦ ~web   |   web|\n~
             {{printf "%q %v %T" .Name .Up .Replicas}}                          ¦ "web" true int
             {{join (split "a,b,c" ",") "-"}}                                   ¦ a-b-c
+            {{join (split ",b" ",") "-"}}                                      ¦ -b
             {{.Name | upper | printf "%s!"}}                                   ¦ WEB!
             {{title "hello world"}} {{lower "ABC"}}                            ¦ Hello World abc
             {{pad .Name 1 2}}.                                                 ¦ ~ web  .~

@@ -1,5 +1,6 @@
 package io.panal.client.session;
 
+import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,13 +62,13 @@ public final class StandardStreams {
             setEcho(false);
         }
         try {
-            var line = new StringBuilder();
+            var line = new ByteArrayOutputStream();
             int next = in.read();
             while (next >= 0 && next != '\n') {
-                line.append((char) next);
+                line.write(next);
                 next = in.read();
             }
-            return line.toString().strip();
+            return line.toString(StandardCharsets.UTF_8).strip();
         } finally {
             if (hidden) {
                 setEcho(true);

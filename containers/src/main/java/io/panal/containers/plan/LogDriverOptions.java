@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /// A container's `--log-driver` and `--log-opt` values, before validation.
 ///
@@ -172,13 +173,19 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
 
     /// Copies to `chosen` the entries that the log option `labels` or `env` selects, by name or by the `-regex`
     /// variant.
-    private void copySelectedAttributes(Map<String, String> chosen, Map<String, String> from, String option) {
+    private void copySelectedAttributes(Map<String, String> chosen, Map<String, String> from, String option)
+            throws ContainersException {
         List<String> names = List.of(options.getOrDefault(option, "").split(","));
         String pattern = options.getOrDefault(option + "-regex", "");
+        Pattern regex;
+        try {
+            regex = Pattern.compile(pattern);
+        } catch (PatternSyntaxException malformed) {
+            throw invalid("invalid log opt %s-regex: %s".formatted(option, malformed.getDescription()));
+        }
         from.forEach((name, value) -> {
             if (names.contains(name)
-                    || (!pattern.isEmpty()
-                            && Pattern.compile(pattern).matcher(name).find())) {
+                    || (!pattern.isEmpty() && regex.matcher(name).find())) {
                 chosen.put(name, value);
             }
         });

@@ -81,7 +81,7 @@ public final class MountTargets {
         }
         for (MountPlan mount : MountPlan.outerFirst(plan.mounts())) {
             if (!isGranted(mount)) {
-                add(mount.target(), source(mount, directory));
+                add(mount.target(), source(plan, mount, directory));
             }
         }
         if (plan.host().init()) {
@@ -103,10 +103,10 @@ public final class MountTargets {
     /// Returns the host path that backs a mount; empty for a tmpfs.
     ///
     /// @param directory the container's state directory
-    private static Optional<Path> source(MountPlan mount, Path directory) {
+    private static Optional<Path> source(ContainerPlan plan, MountPlan mount, Path directory) {
         return switch (mount) {
             case MountPlan.Bind bind -> Optional.of(Path.of(bind.source()));
-            case MountPlan.Volume volume -> Optional.of(VolumeMounts.source(volume, directory));
+            case MountPlan.Volume volume -> Optional.of(VolumeMounts.source(plan, volume, directory));
             case MountPlan.Image image -> Optional.of(ImageMounts.mountPoint(image, directory));
             case MountPlan.Memory _ -> Optional.empty();
         };

@@ -193,7 +193,7 @@ public record RuntimeSpecification(
             }
             case MountPlan.Volume volume -> {
                 var access = volume.readOnly() ? "ro" : "rw";
-                var source = VolumeMounts.source(volume, directory).toString();
+                var source = VolumeMounts.source(this.plan, volume, directory).toString();
                 addMount(mounts, volume.target(), "bind", source, List.of("rbind", access, "rprivate"));
             }
             case MountPlan.Image image ->

@@ -51,12 +51,20 @@ public final class VolumeMounts {
     /// requested subpath.
     ///
     /// @param directory the container's state directory
-    static Path source(MountPlan.Volume volume, Path directory) {
-        return volume.subpathOrEmpty().isEmpty()
-                ? Path.of(volume.source())
-                : directory
-                        .resolve(SUBPATH_DIRECTORY)
-                        .resolve(Integer.toHexString(volume.target().hashCode()));
+    static Path source(ContainerPlan plan, MountPlan.Volume volume, Path directory) {
+        if (volume.subpathOrEmpty().isEmpty()) {
+            return Path.of(volume.source());
+        }
+        // Containers of earlier releases are mounted under the bare hash, so only a collision adds a suffix.
+        int hash = volume.target().hashCode();
+        long collisions = volumes(plan).stream()
+                .takeWhile(other -> !other.equals(volume))
+                .filter(other ->
+                        !other.subpathOrEmpty().isEmpty() && other.target().hashCode() == hash)
+                .count();
+        return directory
+                .resolve(SUBPATH_DIRECTORY)
+                .resolve(Integer.toHexString(hash) + (collisions == 0 ? "" : "-" + collisions));
     }
 
     /// Returns a container's mounts of type `volume`.
@@ -122,7 +130,7 @@ public final class VolumeMounts {
         images.acquire(plan, plan.id());
         for (MountPlan.Volume volume : volumes(plan)) {
             acquire(Path.of(volume.source()), plan.id());
-            Path place = source(volume, settings.directory(plan.id()));
+            Path place = source(plan, volume, settings.directory(plan.id()));
             if (!volume.subpathOrEmpty().isEmpty() && !HostMounts.isMounted(place)) {
                 try {
                     HostMounts.bindBelow(Path.of(volume.source()), volume.subpathOrEmpty(), place);
@@ -149,7 +157,7 @@ public final class VolumeMounts {
         }
         for (MountPlan.Volume volume : volumes(plan)) {
             try {
-                unmountSubpath(volume, plan.id());
+                unmountSubpath(plan, volume);
                 release(Path.of(volume.source()), plan.id());
             } catch (IOException failed) {
                 LOG.log(Level.WARNING, "cannot unmount volume path=" + volume.source(), failed);
@@ -163,14 +171,14 @@ public final class VolumeMounts {
         SharedNamespaces.unmount(plan, settings.directory(plan.id()));
         images.release(plan, plan.id());
         for (MountPlan.Volume volume : volumes(plan)) {
-            unmountSubpath(volume, plan.id());
+            unmountSubpath(plan, volume);
         }
     }
 
-    /// Detaches the host's bind mount of a volume subpath, if any, for the container with this ID.
-    private void unmountSubpath(MountPlan.Volume volume, String id) throws IOException {
+    /// Detaches the host's bind mount of a volume subpath, if any.
+    private void unmountSubpath(ContainerPlan plan, MountPlan.Volume volume) throws IOException {
         if (!volume.subpathOrEmpty().isEmpty()) {
-            HostMounts.detach(source(volume, settings.directory(id)));
+            HostMounts.detach(source(plan, volume, settings.directory(plan.id())));
         }
     }
 

@@ -78,6 +78,10 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
                     throw unreachable;
                 }
             }
+            if (System.nanoTime() > deadline) {
+                throw new MachineFailure(
+                        "the host has accepted `shutdown -r now`, but has not rebooted: see its journal");
+            }
             Polling.sleep(POLL_INTERVAL);
         }
     }

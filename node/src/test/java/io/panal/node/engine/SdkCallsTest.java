@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -295,5 +297,21 @@ class SdkCallsTest extends SharedEngineFixture {
         host.awaitOutput("restarting", "inspect", "-f", "{{.State.Status}}", NAME);
 
         assertThat(host.docker.run("rm", NAME).err()).containsAnyOf("container is restarting", "container is running");
+    }
+
+    @Test
+    void execsThatNobodyStartsDoNotPileUp() throws Exception {
+        startContainer("sleep 999");
+        List<String> ids = new ArrayList<>();
+        for (int i = 0; i < 1010; i++) {
+            ids.add(json(sendRequest("POST", "/containers/%s/exec".formatted(NAME), "{\"Cmd\":[\"true\"]}"))
+                    .path("Id")
+                    .asString());
+        }
+
+        assertThat(sendRequest("GET", "/exec/%s/json".formatted(ids.getFirst()), ""))
+                .contains(" 404 ");
+        assertThat(sendRequest("GET", "/exec/%s/json".formatted(ids.getLast()), ""))
+                .contains(" 200 ");
     }
 }

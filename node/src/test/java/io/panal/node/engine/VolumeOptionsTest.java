@@ -145,6 +145,20 @@ class VolumeOptionsTest extends SharedEngineFixture {
         assertThat(docker("run", "--rm", "--mount", part + "out", "busybox", "ls", "/p")
                         .err())
                 .contains("escapes the base directory");
+        assertThat(docker(
+                                "run",
+                                "--rm",
+                                "--mount",
+                                part.replace("/p", "/Aa") + "a",
+                                "--mount",
+                                part.replace("/p", "/BB") + "a/b",
+                                "busybox",
+                                "cat",
+                                "/Aa/b/c",
+                                "/BB/c")
+                        .out())
+                .as("two targets with the same hash code")
+                .isEqualTo("in\nin\n");
         String filled = "type=volume,src=whole,dst=/tmp,volume-subpath=empty";
         docker("run", "--name", "linker", "busybox", "sh", "-c", "echo 1 > /tmp/a; busybox ln /tmp/a /tmp/b");
         docker("commit", "linker", "linked");

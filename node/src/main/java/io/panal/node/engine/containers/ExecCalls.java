@@ -119,9 +119,15 @@ public final class ExecCalls {
         execsById.put(exec.id(), exec);
         notifyAll();
         if (execsById.size() > EXEC_INSTANCES_MAX) {
+            // An instance that nobody has started goes only if a client keeps creating such instances.
+            boolean isFlooded = execsById.values().stream()
+                            .filter(old -> !old.isStartAttempted())
+                            .count()
+                    > EXEC_INSTANCES_MAX / 2;
             // Running processes are kept, because clients will ask for their exit code.
             execsById.values().stream()
-                    .filter(old -> old.failure().isPresent() || old.isEnded())
+                    .filter(old ->
+                            isFlooded ? !old.isStartAttempted() : (old.failure().isPresent() || old.isEnded()))
                     .findFirst()
                     .map(ExecInstance::id)
                     .ifPresent(execsById::remove);
