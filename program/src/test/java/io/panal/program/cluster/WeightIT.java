@@ -12,7 +12,11 @@ import org.junit.jupiter.api.Test;
 class WeightIT {
     private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     private static final String DAEMON = "$(pgrep -o -x java)";
+    /// The limit for a worker's daemon after a restart.
     private static final int WORKER_MEGABYTES = 160;
+    /// The limit for a worker's daemon that has served the other tests: builds, pulls, logs and the Engine API.
+    private static final int USED_WORKER_MEGABYTES = 230;
+
     private static final int MANAGER_MEGABYTES = 250;
 
     private final Cluster cluster;
@@ -24,9 +28,11 @@ class WeightIT {
     }
 
     @Test
-    void aWorkerLoadsNothingOfAManagersLibraries() {
+    void anIdleWorkerStaysBelowItsMemoryLimitAndLoadsNothingOfAManagersLibraries() {
         for (String worker : Cluster.WORKERS) {
+            Eventually.untilAsserted(() -> assertThat(residentMegabytes(worker)).isLessThan(USED_WORKER_MEGABYTES));
             restartDaemon(worker);
+            Eventually.untilAsserted(() -> assertThat(residentMegabytes(worker)).isLessThan(WORKER_MEGABYTES));
             List<String> loaded = Eventually.awaitMatch(
                     "the classes of " + worker,
                     () -> place.runInside(worker, "%s %s VM.classes".formatted(JCMD, DAEMON))
@@ -44,10 +50,7 @@ class WeightIT {
     }
 
     @Test
-    void anIdleDaemonStaysBelowItsMemoryLimit() {
-        for (String worker : Cluster.WORKERS) {
-            Eventually.untilAsserted(() -> assertThat(residentMegabytes(worker)).isLessThan(WORKER_MEGABYTES));
-        }
+    void anIdleManagerStaysBelowItsMemoryLimit() {
         for (String manager : Cluster.MANAGERS) {
             Eventually.untilAsserted(
                     () -> assertThat(residentMegabytes(manager)).isLessThan(MANAGER_MEGABYTES));
