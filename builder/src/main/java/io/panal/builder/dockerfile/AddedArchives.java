@@ -30,17 +30,26 @@ final class AddedArchives implements Closeable {
 
     /// The decompressed stream of each `ADD` source that is a tar archive.
     private final Map<CopiedFiles.Source, InputStream> open = new HashMap<>();
+    /// The owner of the build, which decides the limits.
+    private final BuildScope scope;
+
+    AddedArchives(BuildScope scope) {
+        this.scope = scope;
+    }
 
     /// Keeps a source open for extraction if the content is a tar archive. Any other file, even if compressed, is
     /// closed and later copied unchanged.
     void open(CopiedFiles.Source source, InputStream file) throws IOException {
-        PlainArchive plain = PlainArchive.of(file);
+        InputStream plain = scope.guard().isPresent()
+                ? scope.guard().get().watch(PlainArchive.ofDeployer(file))
+                : PlainArchive.of(file);
         var content = new BufferedInputStream(plain, 1 << 16);
         if (isArchive(content)) {
             open.put(source, content);
         } else {
             content.close();
         }
+        scope.requireWithin(BuildLimit.SOURCES, open.size());
         if (open.size() > ARCHIVES_MAX) {
             throw new BuildException(
                     "ADD unpacks at most %d archives: use several instructions".formatted(ARCHIVES_MAX));

@@ -94,7 +94,14 @@ public record Build(
     /// The services of this host that a build uses.
     ///
     /// @param scratch a directory for temporary files
-    public record Environment(Containers containers, BaseImageResolver bases, CommandRunner runner, Path scratch) {}
+    /// @param scope the owner of the build's cache and images
+    public record Environment(
+            Containers containers, BaseImageResolver bases, CommandRunner runner, Path scratch, BuildScope scope) {
+        /// Creates the environment of an administrator's build outside any stack.
+        public Environment(Containers containers, BaseImageResolver bases, CommandRunner runner, Path scratch) {
+            this(containers, bases, runner, scratch, BuildScope.HOST);
+        }
+    }
 
     /// Resolves the images that `FROM` and `--from` refer to.
     @FunctionalInterface

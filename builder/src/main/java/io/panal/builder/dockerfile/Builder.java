@@ -4,6 +4,7 @@ import io.panal.containers.store.Accounts;
 import io.panal.containers.store.StoredImage;
 import io.panal.images.archive.FileNames;
 import io.panal.images.manifest.Platform;
+import io.panal.kernel.memory.MemoryOwner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,9 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
@@ -67,7 +70,7 @@ public final class Builder {
         this.listener = listener;
         this.plan = plan;
         this.images =
-                new StepImages(environment.containers(), environment.runner().keepsContainers());
+                new StepImages(environment.containers(), environment.runner().keepsContainers(), environment.scope());
     }
 
     /// Parses, lints and builds a Dockerfile.
@@ -76,8 +79,20 @@ public final class Builder {
     /// @throws IOException with a message for users
     public static StoredImage run(Build build, Build.Environment environment, Build.ProgressListener listener)
             throws IOException, InterruptedException {
+        environment
+                .scope()
+                .requireWithin(
+                        BuildLimit.DOCKERFILE_CHARACTERS, build.dockerfile().length());
+        environment
+                .scope()
+                .requireWithin(
+                        BuildLimit.PATTERN_CHARACTERS,
+                        String.join(" ", build.ignored()).length());
         try (FileSet context = FileSet.open(build.context())) {
             Dockerfile.ParseResult read = Dockerfile.read(build.dockerfile());
+            environment
+                    .scope()
+                    .requireWithin(BuildLimit.STEPS, read.instructions().size());
             BuildPlan plan = BuildPlan.of(read.instructions(), build.options());
             Checks.of(read, plan).withArguments(build.options().arguments()).report(listener);
             context.exclude(Globs.Exclusions.of(build.ignored()));
@@ -170,11 +185,12 @@ public final class Builder {
             listener.onStepStarted(heading).onCompleted(false);
         }
         try (MountedFiles mounted = new MountedFiles(images, environment.scratch(), context);
-                ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
+                ExecutorService scope = newStageExecutor()) {
+            MemoryOwner owner = MemoryOwner.current();
             for (int index : plan.needed()) {
                 BuildPlan.StagePlan part = plan.stages().get(index);
                 Stage stage = new Stage(this, part, new Stage.StepNumbers(number, total), context, mounted);
-                stages.put(index, new FutureTask<>(() -> run(stage, scope)));
+                stages.put(index, new FutureTask<>(() -> owner.call(() -> run(stage, scope))));
                 number += 1 + part.steps().size();
             }
             synchronized (stages) {
@@ -191,8 +207,24 @@ public final class Builder {
                         .orElseThrow(() -> new BuildException("No image was generated. Is your Dockerfile empty?"));
             } finally {
                 // All stages have ended, unless one has failed or the build was cancelled.
-                var _ = scope.shutdownNow();
+                cancelStages(scope);
             }
+        }
+    }
+
+    /// Creates the executor for the stages. A deployer's stages run in order, so that one container at a time uses
+    /// the quota, and on a platform thread, because Java does not preempt a virtual thread.
+    private ExecutorService newStageExecutor() {
+        return environment.scope().isConfined()
+                ? Executors.newSingleThreadExecutor(
+                        Thread.ofPlatform().daemon().name("build-stages").factory())
+                : Executors.newVirtualThreadPerTaskExecutor();
+    }
+
+    /// Interrupts the running stages, and cancels the stages that have not started.
+    private static void cancelStages(ExecutorService scope) {
+        for (Runnable waiting : scope.shutdownNow()) {
+            boolean _ = ((Future<?>) waiting).cancel(false);
         }
     }
 
@@ -214,7 +246,7 @@ public final class Builder {
             if (failure.compareAndSet(Optional.empty(), Optional.of(failed))) {
                 // A scope that is shut down would refuse the stages that have not started yet.
                 synchronized (stages) {
-                    var _ = scope.shutdownNow();
+                    cancelStages(scope);
                 }
             }
             throw failed;
@@ -230,7 +262,7 @@ public final class Builder {
         }
         try {
             return stage.get();
-        } catch (ExecutionException failed) {
+        } catch (ExecutionException | CancellationException failed) {
             switch (failure.get().orElse(failed)) {
                 case IOException known -> throw known;
                 case InterruptedException stopped -> throw stopped;

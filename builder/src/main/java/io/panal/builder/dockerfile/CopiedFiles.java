@@ -169,8 +169,8 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
     }
 
     /// Opens the sources that are tar archives to be extracted. The caller must close the result.
-    AddedArchives openArchives() throws IOException {
-        var archives = new AddedArchives();
+    AddedArchives openArchives(BuildScope scope) throws IOException {
+        var archives = new AddedArchives(scope);
         try {
             for (Source source : sources) {
                 if (source.unpacks() && !source.isDirectory()) {

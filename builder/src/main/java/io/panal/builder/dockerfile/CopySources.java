@@ -1,6 +1,7 @@
 package io.panal.builder.dockerfile;
 
 import io.panal.images.archive.FileNames;
+import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,8 @@ final class CopySources implements AutoCloseable {
     /// The open archives and files to close together with this object.
     private final List<FileSet> opened = new ArrayList<>();
     private final List<Path> temporaryFiles = new ArrayList<>();
+    /// Limits the memory for the sources, because each pattern may match every file again.
+    private final ListBudget budget = new ListBudget();
 
     CopySources(Instruction instruction, Path scratch) {
         this.instruction = instruction;
@@ -62,6 +65,7 @@ final class CopySources implements AutoCloseable {
                 && !instruction.flag("unpack").equals("false");
         for (String path : found) {
             String real = files.resolve(path).orElse(path);
+            budget.spend(real, path);
             sources.add(new CopiedFiles.Source(files, real, destinationName(files, pattern, path, real), unpacks));
         }
     }
@@ -120,6 +124,7 @@ final class CopySources implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        budget.close();
         for (FileSet files : opened) {
             files.close();
         }

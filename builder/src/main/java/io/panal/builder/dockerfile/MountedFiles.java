@@ -96,7 +96,7 @@ final class MountedFiles implements AutoCloseable {
             }
             Path from = source instanceof Builder.Source.Archive(Path sourceArchive) ? sourceArchive : archive;
             try (FileSet files = FileSet.open(from)) {
-                UnpackedFiles.write(files, path, directory, true);
+                UnpackedFiles.write(files, path, directory, true, images.scope());
             }
         } finally {
             Files.delete(archive);
@@ -113,7 +113,7 @@ final class MountedFiles implements AutoCloseable {
         }
         Path place = Files.createTempDirectory(scratch, "mounted-");
         extractedByKey.put(shared ? key : place.toString(), place.resolve("files"));
-        UnpackedFiles.write(files, path, place.resolve("files"), keepsOwners);
+        UnpackedFiles.write(files, path, place.resolve("files"), keepsOwners, images.scope());
         return place.resolve("files");
     }
 

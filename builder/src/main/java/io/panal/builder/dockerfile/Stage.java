@@ -3,6 +3,7 @@ package io.panal.builder.dockerfile;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.text.Printable;
+import io.panal.core.text.StackImageNames;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.manifest.Platform;
 import java.io.IOException;
@@ -196,6 +197,10 @@ final class Stage {
         }
         reportStatus(" ---> " + image.map(Builder::shortId).orElse(""));
         stagePlan.from().budget().spend(draft.document());
+        if (image.isPresent() && !builder.environment().scope().stack().isEmpty()) {
+            // Even a Dockerfile with only FROM yields an image of the stack, and not the shared base image.
+            pendingSettings.add("stack");
+        }
         List<String> triggers = draft.takeTriggers();
         if (!triggers.isEmpty()) {
             // This text distinguishes the next step from the same step on the image with its triggers.
@@ -220,6 +225,17 @@ final class Stage {
 
     /// Executes a Dockerfile instruction other than `FROM`, updating the stage's image or configuration.
     private void execute(Instruction instruction) throws IOException, InterruptedException {
+        BuildScope owner = builder.environment().scope();
+        if (owner.guard().isPresent()) {
+            owner.guard().get().countStep();
+        }
+        owner.requireWithin(
+                BuildLimit.SOURCES,
+                instruction.documents().size()
+                        + (long) instruction
+                                .flags()
+                                .getOrDefault("mount", List.of())
+                                .size());
         switch (instruction.keyword()) {
             case "RUN" -> executeRun(instruction);
             case "COPY", "ADD" -> executeCopy(instruction);
@@ -311,14 +327,18 @@ final class Stage {
     /// @param keys the alternative cache keys of the step, cheapest to compute first
     private void reuseOrCreateImage(List<String> keys, ImageFactory factory) throws IOException, InterruptedException {
         List<String> names = keys.stream()
-                .map(key -> StepImages.cacheName(image, pendingSettings, key))
+                .map(key -> builder.images().cacheName(image, pendingSettings, key))
                 .toList();
         Optional<StoredImage> stepImage = findCached(names);
         completePendingSteps(stepImage.isPresent());
         if (stepImage.isEmpty()) {
+            BuildScope owner = builder.environment().scope();
+            if (!owner.stack().isEmpty()) {
+                draft.setLabel(StackImageNames.STACK_LABEL, owner.stack());
+            }
             builder.stepPermits().acquire();
             try {
-                stepImage = Optional.of(factory.create(ImageStore.BUILD_RESULT + UUID.randomUUID()));
+                stepImage = Optional.of(factory.create(ImageStore.BUILD_RESULT + owner.prefix() + UUID.randomUUID()));
             } finally {
                 builder.stepPermits().release();
             }
@@ -333,6 +353,7 @@ final class Stage {
                 builder.images().tag(stepImage.get(), name);
             }
         }
+        builder.images().count(stepImage.get());
         image = stepImage;
         draft = ImageDraft.of(builder.environment().containers().images(), image.orElseThrow());
         pendingSettings = new ArrayList<>();
@@ -385,7 +406,7 @@ final class Stage {
             Optional<String> quick = copies.quickKey();
             if (quick.isPresent()) {
                 Optional<StoredImage> known =
-                        findCached(List.of(StepImages.cacheName(image, pendingSettings, quick.get())));
+                        findCached(List.of(builder.images().cacheName(image, pendingSettings, quick.get())));
                 if (known.isPresent()) {
                     reuseOrCreateImage(List.of(quick.get()), _ -> known.get());
                     return;
@@ -397,7 +418,8 @@ final class Stage {
             List<String> keys = new ArrayList<>(quick.stream().toList());
             keys.add(what);
             reuseOrCreateImage(keys, name -> {
-                try (AddedArchives archives = all.openArchives()) {
+                try (AddedArchives archives =
+                        all.openArchives(builder.environment().scope())) {
                     return builder.images().createWithLayer(image, draft, name, layer -> all.write(layer, archives));
                 }
             });

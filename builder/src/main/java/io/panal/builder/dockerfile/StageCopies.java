@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Prepares one `COPY` or `ADD` of a stage, and collects the source files. Not thread-safe.
 final class StageCopies implements AutoCloseable {
@@ -23,6 +24,8 @@ final class StageCopies implements AutoCloseable {
     private final Optional<Builder.Source> from;
     /// Collects the files to copy, and owns the temporary downloads.
     private final CopySources sources;
+    /// The number of here-documents collected so far, each of which is an open file.
+    private int documentCount;
 
     /// Expands the instruction's arguments and resolves `--from`, which may wait for another stage.
     ///
@@ -34,6 +37,13 @@ final class StageCopies implements AutoCloseable {
         this.instruction = instruction;
         this.variables = variables;
         this.words = instruction.words(variables);
+        builder.environment()
+                .scope()
+                .requireWithin(
+                        BuildLimit.PATTERN_CHARACTERS,
+                        Stream.concat(words.stream(), instruction.flags().getOrDefault("exclude", List.of()).stream())
+                                .mapToLong(word -> word.length() + 1L)
+                                .sum());
         String source = instruction.flag("from");
         this.from = source.isEmpty() ? Optional.empty() : Optional.of(builder.resolveSource(source, stage));
         this.sources = new CopySources(instruction, builder.environment().scratch());
@@ -94,11 +104,16 @@ final class StageCopies implements AutoCloseable {
                                     instruction.place().escape(),
                                     instruction.budget())
                             : hereDocument.text();
+                    builder.environment().scope().requireWithin(BuildLimit.SOURCES, ++documentCount);
                     sources.add(hereDocument.name(), text);
                 }
             }
         } else if (instruction.keyword().equals("ADD")
                 && (Downloads.isHttpUrl(word) || Repositories.parseAddress(word).isPresent())) {
+            if (builder.environment().scope().isConfined()) {
+                throw new BuildException(
+                        "the daemon fetches no URL or repository for a deployer: fetch it with RUN, or put it into the context");
+            }
             sources.fetch(word, builder.build().secrets());
         } else if (hasChecksum) {
             throw new BuildException("checksum requires HTTP(S) or Git sources");

@@ -24,11 +24,14 @@ final class StepImages {
     private final Containers containers;
     /// Controls whether a build container's files must stay intact when converted to a layer.
     private final boolean keepsContainers;
+    /// The owner of the cached steps.
+    private final BuildScope scope;
 
     /// Creates the step cache on this host's image store.
     ///
     /// @param keepsContainers whether a container's files must stay intact after [#createFromContainer]
-    StepImages(Containers containers, boolean keepsContainers) {
+    StepImages(Containers containers, boolean keepsContainers, BuildScope scope) {
+        this.scope = scope;
         this.keepsContainers = keepsContainers;
         this.containers = containers;
     }
@@ -41,14 +44,28 @@ final class StepImages {
     ///
     /// @param before the image that the step changes
     /// @param settings the metadata instructions since that image
-    static String cacheName(Optional<StoredImage> before, List<String> settings, String stepKey) {
+    String cacheName(Optional<StoredImage> before, List<String> settings, String stepKey) {
         String id = before.map(image -> image.configuration().id()).orElse("scratch");
-        return ImageStore.BUILD_STEP + Hashes.hex(id + "\n" + String.join("\n", settings) + "\n" + stepKey);
+        return ImageStore.BUILD_STEP
+                + scope.prefix()
+                + Hashes.hex(id + "\n" + String.join("\n", settings) + "\n" + stepKey);
     }
 
     /// Returns the cached result of a build step, by the name from [#cacheName].
     Optional<StoredImage> find(String name) throws IOException {
         return store().find(name);
+    }
+
+    /// Returns the owner of the cached steps.
+    BuildScope scope() {
+        return scope;
+    }
+
+    /// Counts a step's result against the limits of a deployer's build.
+    void count(StoredImage image) throws IOException {
+        if (scope.guard().isPresent()) {
+            scope.guard().get().countImage(image.digest(), store().memoryBytes(image));
+        }
     }
 
     /// Gives the result of a step another name.
@@ -73,7 +90,9 @@ final class StepImages {
     StoredImage createFromContainer(Optional<StoredImage> before, ImageDraft draft, String name, String container)
             throws IOException {
         try (var making = store().beginImport()) {
-            ImageLayer layer = keepsContainers
+            // All stacks share the unpacked layers, by digest. A container can have changes that its layer lacks,
+            // so a deployer's layer is unpacked again.
+            ImageLayer layer = keepsContainers || scope.isConfined()
                     ? containers.diffToLayer(container, making)
                     : containers.takeChanges(container, making);
             return making.createImage(ImageLayer.withTopLayer(layers(before), layer), draft.document(), List.of(name));
@@ -92,7 +111,7 @@ final class StepImages {
             throws IOException, InterruptedException {
         try (var making = store().beginImport()) {
             ImageLayer layer = making.addLayer(out -> {
-                TarWriter tar = new TarWriter(out);
+                TarWriter tar = new TarWriter(scope.watch(out));
                 boolean _ = containers.accessImageFiles(before, () -> {
                     files.write(tar);
                     return true;
@@ -153,7 +172,7 @@ final class StepImages {
     /// Writes an image's files to a tar archive, covering at least the requested paths and glob patterns.
     void exportFiles(StoredImage image, List<String> requested, Path archive) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
-            TarWriter tar = new TarWriter(out);
+            TarWriter tar = new TarWriter(scope.watch(out));
             containers.accessImageFiles(Optional.of(image), () -> {
                 ImageFiles.write(tar, requested);
                 return true;

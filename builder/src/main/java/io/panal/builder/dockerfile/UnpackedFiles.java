@@ -22,12 +22,18 @@ final class UnpackedFiles {
     /// Extracts the content of a directory into `target`, or a single file as `target`.
     ///
     /// @param keepsOwners whether to preserve owners; otherwise root owns the files
-    static void write(FileSet files, String path, Path target, boolean keepsOwners) throws IOException {
+    static void write(FileSet files, String path, Path target, boolean keepsOwners, BuildScope scope)
+            throws IOException {
         String real = files.resolve(path)
                 .orElseThrow(() -> new BuildException(
                         "failed to compute cache key: \"/%s\": not found".formatted(FileNames.clean(path))));
         Optional<FileSet.IndexedEntry> itself = files.find(real);
         if (!files.isDirectory(real)) {
+            // The runtime would follow a symlink on the host. The archive's root can be one, even after resolving.
+            if (files.standaloneEntry(itself.orElseThrow()).kind() != TarEntry.Kind.FILE) {
+                throw new BuildException("cannot mount \"/%s\": it is neither a regular file nor a directory"
+                        .formatted(FileNames.clean(path)));
+            }
             write(files, itself.orElseThrow(), target.toAbsolutePath().toString(), keepsOwners);
             return;
         }
@@ -35,6 +41,7 @@ final class UnpackedFiles {
         boolean _ = PrivateRoot.run(Files.createDirectories(target), List.of(), () -> {
             for (Map.Entry<String, FileSet.IndexedEntry> file :
                     files.listBelow(real).entrySet()) {
+                scope.requireRunning();
                 write(files, file.getValue(), file.getKey(), keepsOwners);
             }
             if (itself.isPresent()) {

@@ -4,6 +4,7 @@ import io.panal.cli.command.Session;
 import io.panal.client.deploy.RegistryImage;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RegistryLogin;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
@@ -31,15 +32,33 @@ final class StackImages {
 
     /// Prints which images a deployment would build, without building. Returns each image name mapped to an empty
     /// digest.
-    static Map<String, Optional<RegistryImage>> previewBuilds(List<ImageBuild> builds, Session session) {
+    static Map<String, Optional<RegistryImage>> previewBuilds(List<ImageBuild> builds, Session session)
+            throws CommandFailure {
         Map<String, Optional<RegistryImage>> images = new TreeMap<>();
         for (ImageBuild build : builds) {
+            checkRights(build, session);
             session.err()
                     .println("%s: a deployment builds %s, and replaces its tasks if the image changes"
                             .formatted(build.place(), build.image()));
             images.put(build.image(), Optional.empty());
         }
         return images;
+    }
+
+    /// Fails if the daemon would refuse this user's build. A daemon before 0.3.1 cannot tell.
+    private static void checkRights(ImageBuild build, Session session) throws CommandFailure {
+        RequestPath path = RequestPath.of(Operation.BUILD_CHECK);
+        build.parameters().forEach(parameter -> path.with(parameter.getKey(), parameter.getValue()));
+        if (build.isRemote()) {
+            path.with("remote", build.context());
+        }
+        try {
+            var _ = session.engine().post(path, null);
+        } catch (IOException failure) {
+            if (!(failure instanceof RefusedException refused && refused.isNotFound())) {
+                throw buildFailure(build, String.valueOf(failure.getMessage()));
+            }
+        }
     }
 
     /// Builds the images one after another, and returns the digest and platform by image name.
@@ -50,8 +69,13 @@ final class StackImages {
             session.out().println("Building image " + build.image());
             session.out().flush();
             try {
-                build(build, session, quiet);
-                images.put(build.image(), Optional.of(inspectLocalImage(session.engine(), build.image())));
+                JsonObject result = build(build, session, quiet);
+                images.put(
+                        build.image(),
+                        Optional.of(
+                                result.has("Digest")
+                                        ? readResult(result)
+                                        : inspectLocalImage(session.engine(), build.image())));
             } catch (AccessDeniedException denied) {
                 throw buildFailure(build, "you may not read %s: add it to .dockerignore".formatted(denied.getFile()));
             } catch (IOException failure) {
@@ -69,7 +93,8 @@ final class StackImages {
 
     /// Builds one image of a stack through the daemon's `POST /build`, uploading a local context and printing the
     /// output.
-    private static void build(ImageBuild build, Session session, boolean quiet) throws CommandFailure, IOException {
+    private static JsonObject build(ImageBuild build, Session session, boolean quiet)
+            throws CommandFailure, IOException {
         RequestPath query = RequestPath.of(Operation.BUILD);
         query.with("q", quiet).with("forcerm", true).with("likebuildkit", true);
         String headers = "Content-Type: application/x-tar\r\n" + RegistryLogin.headerOfAll(session.configuration());
@@ -87,7 +112,7 @@ final class StackImages {
             }
             String target = "/v" + session.engine().version() + requestTarget(query, build);
             var response = EngineClient.requireSuccess(connection.send("POST", target, headers, body, -1));
-            printBuildOutput(response.body(), session);
+            return printBuildOutput(response.body(), session);
         }
     }
 
@@ -102,17 +127,37 @@ final class StackImages {
         return target.toString();
     }
 
-    private static void printBuildOutput(InputStream response, Session session) throws IOException {
+    /// Prints a build's output, and returns the daemon's description of the last image.
+    private static JsonObject printBuildOutput(InputStream response, Session session) throws IOException {
+        JsonObject result = JsonObject.empty();
         try (Json.Sequence lines = Json.sequence(response)) {
             for (Object line = lines.next(); line != null; line = lines.next()) {
                 JsonObject message = JsonObject.of(line);
                 if (message.has("error")) {
                     throw new IOException(message.text("error"));
                 }
+                if (message.has("aux")) {
+                    result = message.tree("aux");
+                }
                 session.out().print(message.text("stream"));
                 session.out().flush();
             }
         }
+        return result;
+    }
+
+    /// Returns the digest, platform and name that the daemon has reported at the end of a build.
+    private static RegistryImage readResult(JsonObject result) {
+        return new RegistryImage(
+                result.text("Digest"),
+                List.of(platformOf(result)),
+                Optional.of(result.text("Name")).filter(name -> !name.isEmpty()));
+    }
+
+    private static JsonObject platformOf(JsonObject image) {
+        return JsonObject.empty()
+                .put("architecture", image.text("Architecture"))
+                .put("os", image.text("Os"));
     }
 
     /// Returns the digest and platform of an image on the daemon. Avoids `/distribution`, because a registry may
@@ -124,9 +169,7 @@ final class StackImages {
         if (digest.isEmpty()) {
             throw new IOException("the daemon does not tell its digest: use Panal's, with API 1.48 or later");
         }
-        JsonObject platform = JsonObject.empty()
-                .put("architecture", image.text("Architecture"))
-                .put("os", image.text("Os"));
-        return new RegistryImage(digest, List.of(platform));
+
+        return new RegistryImage(digest, List.of(platformOf(image)));
     }
 }

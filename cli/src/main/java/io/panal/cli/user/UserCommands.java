@@ -25,9 +25,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,6 +77,7 @@ public final class UserCommands {
     private static final String OPTIONS = """
             --address string   Name or address under which the user reaches a manager (default this manager's address)
             --admin   Allow everything; that is root on every node
+            --build   Let the user build the images of their stacks on a manager; short for --grant build
             --cert string   Enrol the key of this certificate (PEM); the file then has no key
             --expires string   How long the key is valid, such as 12h or 365d (default 90d)
             --max-cpus decimal   Most CPUs of each stack, as the sum of its tasks' limits; 0 for no quota
@@ -185,9 +188,12 @@ public final class UserCommands {
         if (!arguments.isOn("admin") && ROLES.stream().noneMatch(role -> arguments.has(role.flag()))) {
             throw CommandFailure.because("a user needs a role: --deploy STACK, --view STACK or --admin");
         }
+        if (arguments.isOn("build") && !arguments.isOn("admin") && !arguments.has("deploy")) {
+            throw CommandFailure.because("a user builds only for stacks that the user deploys: add --deploy STACK");
+        }
         JsonObject user = JsonObject.empty();
         applyRightOptions(arguments, user.make("Rights").put("Tasks", (long) DEFAULT_TASK_QUOTA));
-        if (!arguments.has("grant")) {
+        if (!grantsFeatures(arguments)) {
             user.tree("Rights.Grants").map().remove("Features");
         }
         storeWithNewKey(arguments, session, user, RequestPath.of(Operation.USER_CREATE, arguments.operand(0)));
@@ -230,7 +236,7 @@ public final class UserCommands {
             right.parentObject(user.tree("Rights")).put(right.field(), kept);
         }
         applyRightOptions(arguments, user.tree("Rights"));
-        if (!knowsFeatures && !arguments.has("grant")) {
+        if (!knowsFeatures && !grantsFeatures(arguments)) {
             // A manager of an earlier release refuses a field that it does not know.
             user.tree("Rights.Grants").map().remove("Features");
         }
@@ -247,6 +253,11 @@ public final class UserCommands {
         store(session, path, user);
         session.out().println(name);
         return 0;
+    }
+
+    /// Returns whether the command line grants a feature.
+    private static boolean grantsFeatures(Arguments arguments) {
+        return arguments.has("grant") || arguments.isOn("build");
     }
 
     /// Creates or updates a user through the Engine API, and prints the leader's warnings.
@@ -274,6 +285,14 @@ public final class UserCommands {
                                             commaSeparatedValues(arguments, right.flag()).stream())
                                     .distinct()
                                     .toList());
+        }
+        if (arguments.has("build")) {
+            Set<String> features = new LinkedHashSet<>(rights.texts("Grants.Features"));
+            features.remove(Grant.BUILD.word());
+            if (arguments.isOn("build")) {
+                features.add(Grant.BUILD.word());
+            }
+            rights.make("Grants").put("Features", List.copyOf(features));
         }
         if (arguments.has("admin")) {
             rights.put("Admin", arguments.isOn("admin"));

@@ -4,6 +4,7 @@ import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RegistryLogin;
 import io.panal.client.json.JsonObject;
 import io.panal.core.text.ImageNames;
+import io.panal.core.text.StackImageNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -120,12 +121,12 @@ public record ImagePinning(
     }
 
     /// Returns whether the deployed service already uses this image, ignoring the digest. A copy of the image that
-    /// was migrated from Docker also counts.
+    /// was migrated from Docker also counts, and so does a deployer's build of the image.
     private static boolean isRunning(String image, JsonObject spec, Map<String, JsonObject> currentServices) {
         JsonObject service = currentServices.getOrDefault(spec.text("Name"), JsonObject.empty());
         String deployed = service.text("Spec.TaskTemplate.ContainerSpec.Image");
         String written = service.strings("Spec.Labels").getOrDefault("com.docker.stack.image", "");
-        if (deployed.contains(":moved-")
+        if ((deployed.contains(":moved-") || deployed.startsWith(StackImageNames.DOMAIN + "/"))
                 && !written.isEmpty()
                 && RegistryImage.normalizeReference(written).equals(image)) {
             return true;

@@ -14,7 +14,13 @@ import java.util.Optional;
 /// An image's current digest and platforms in the registry, to which a service is pinned.
 ///
 /// @param digest the manifest digest; empty if the registry reports none
-public record RegistryImage(String digest, List<JsonObject> platforms) {
+/// @param assignedName the name that the daemon has given a deployer's image, in place of the requested name
+public record RegistryImage(String digest, List<JsonObject> platforms, Optional<String> assignedName) {
+    /// Describes an image that has the requested name.
+    public RegistryImage(String digest, List<JsonObject> platforms) {
+        this(digest, platforms, Optional.empty());
+    }
+
     /// Looks up an image in the registry, through the daemon.
     ///
     /// @param headers the registry credentials, or an empty string
@@ -31,7 +37,8 @@ public record RegistryImage(String digest, List<JsonObject> platforms) {
 
     /// Writes the image with this digest, and the supported platforms, into a task template.
     public void pin(JsonObject task, String image) {
-        String pinned = digest.isEmpty() || ImageNames.hasDigest(image) ? image : image + "@" + digest;
+        String pinned =
+                digest.isEmpty() || ImageNames.hasDigest(image) ? image : assignedName.orElse(image) + "@" + digest;
         task.make("ContainerSpec").put("Image", pinned);
         List<Object> desired = new ArrayList<>();
         for (JsonObject platform : platforms) {

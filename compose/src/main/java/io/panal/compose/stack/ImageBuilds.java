@@ -2,10 +2,10 @@ package io.panal.compose.stack;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.text.ImageNames;
+import io.panal.core.text.StackImageNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -28,14 +28,14 @@ final class ImageBuilds {
 
     /// Returns the image name for a service without `image`, as in Compose: `stack-service` in lower case.
     static String defaultImageName(String stack, String service) {
-        return (stack + "-" + service).toLowerCase(Locale.ROOT);
+        return StackImageNames.ofCompose(stack, service);
     }
 
     /// Returns the image build that a service needs before deployment; empty if nothing is built.
     ///
     /// A service with `image` is built only with `pull_policy: build`. Compose files for swarms name an image that
     /// a CI pipeline has built, and keep `build` for the pipeline.
-    static Optional<ImageBuild> plan(String image, ProjectPart service, ClientHost client) {
+    static Optional<ImageBuild> plan(String name, String image, ProjectPart service, Project project) {
         if (!service.has("build")) {
             return Optional.empty();
         }
@@ -48,15 +48,18 @@ final class ImageBuilds {
         }
         ProjectPart section = service.part("build");
         String tagged = ImageNames.withDefaultTag(ImageNames.familiar(image));
+        List<Map.Entry<String, String>> parameters = new ArrayList<>(buildQueryParameters(tagged, service));
+        parameters.add(Map.entry("stack", project.name()));
+        parameters.add(Map.entry("service", name));
         var build = new ImageBuild(
                 tagged,
                 section.text("context").orElse(""),
                 section.text("dockerfile").orElse("Dockerfile"),
                 section.text("dockerfile_inline"),
-                buildQueryParameters(tagged, service),
+                parameters,
                 service.place("build"));
         checkKeys(section);
-        checkFiles(build, section, client);
+        checkFiles(build, section, project.client());
         return Optional.of(build);
     }
 

@@ -86,7 +86,7 @@ final class PlannedServices {
             var binds = new BindMounts(project.serviceName(name), part, project);
             planned.put(name, services.plan(name, part, binds));
             binds.pin().ifPresent(onPin);
-            ImageBuilds.plan(services.image(name, part), part, project.client()).ifPresent(onBuild);
+            ImageBuilds.plan(name, services.image(name, part), part, project).ifPresent(onBuild);
         });
         StackPorts.reportConflicts(planned, project.root().part("services"));
         StackRoutes.reportConflicts(planned, project.root().part("services"));

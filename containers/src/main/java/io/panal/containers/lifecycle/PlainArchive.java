@@ -1,5 +1,6 @@
 package io.panal.containers.lifecycle;
 
+import io.panal.containers.plan.ContainersException;
 import io.panal.kernel.system.Interrupts;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -69,6 +70,17 @@ public final class PlainArchive extends FilterInputStream {
     /// @param archive the input, which stays open; decompression may read beyond the archive's end
     /// @throws IOException if this host lacks the decompression program
     public static PlainArchive of(InputStream archive) throws IOException {
+        return open(archive, true);
+    }
+
+    /// Opens an archive like [#of], but accepts only gzip as compression. The host's programs for the other
+    /// formats would run as root, with as much memory as the archive requests.
+    public static PlainArchive ofDeployer(InputStream archive) throws IOException {
+        return open(archive, false);
+    }
+
+    /// Opens the uncompressed stream, with one of the host's programs if that is needed and allowed.
+    private static PlainArchive open(InputStream archive, boolean allowsPrograms) throws IOException {
         var in = new BufferedInputStream(archive, BUFFER_BYTES);
         in.mark(MAGIC_BYTES_MAX);
         String head = HexFormat.of().formatHex(in.readNBytes(MAGIC_BYTES_MAX));
@@ -82,6 +94,11 @@ public final class PlainArchive extends FilterInputStream {
         }
         for (ExternalFormat kind : ExternalFormat.values()) {
             if (kind.magic.matcher(head).lookingAt()) {
+                if (!allowsPrograms) {
+                    throw ContainersException.invalid(
+                            "the daemon unpacks no %s for a deployer: use gzip, or COPY the file and unpack it with RUN"
+                                    .formatted(kind.program));
+                }
                 Decompressor running = start(kind, in);
                 return new PlainArchive(running.process().getInputStream(), Optional.of(running));
             }

@@ -23,6 +23,11 @@ public sealed interface Owner {
         return false;
     }
 
+    /// Returns the stack for which the container runs; empty for none.
+    default String stack() {
+        return "";
+    }
+
     /// Returns the name of the group with which the container shares a containerd shim; empty for a dedicated
     /// shim.
     default String shim() {
@@ -33,16 +38,16 @@ public sealed interface Owner {
     record User() implements Owner {}
 
     /// Marks a container that runs a command of an image build.
-    record Build() implements Owner {}
+    record Build(boolean isConfined, String stack) implements Owner {}
 
     /// Marks a container that runs a task's `pre_start` hook.
     ///
     /// @param container the ID of the task's container
-    record PreStart(String container, boolean isConfined) implements Owner {}
+    record PreStart(String container, boolean isConfined, String stack) implements Owner {}
 
     /// Marks a container that tests a backup, by running a service's program on the restored data outside the
     /// swarm.
-    record Trial(boolean isConfined) implements Owner {}
+    record Trial(boolean isConfined, String stack) implements Owner {}
 
     /// Marks a container that runs a swarm task.
     ///

@@ -65,7 +65,7 @@ public final class MountTargets {
     }
 
     /// Returns whether a path is at or below `/dev`, `/proc` or `/sys`.
-    static boolean isKernelPath(Path path) {
+    public static boolean isKernelPath(Path path) {
         return KERNEL_DIRECTORIES.stream().anyMatch(path.normalize()::startsWith);
     }
 

@@ -444,6 +444,14 @@ public final class ImageImport implements AutoCloseable {
     @Override
     public void close() throws ContainersException {
         store.onImportClosed(this);
-        deleteLease(containerd, DeleteRequest.newBuilder().setId(lease).build());
+        // A cancelled import must free its disk space too, but an interrupted thread cannot call containerd.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            deleteLease(containerd, DeleteRequest.newBuilder().setId(lease).build());
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 }

@@ -224,6 +224,11 @@ public final class ImageStore {
         return parts;
     }
 
+    /// Returns the estimated heap size of an image's cached metadata.
+    public long memoryBytes(StoredImage image) throws ContainersException {
+        return cachedMetadata(image.digest()).memoryBytes();
+    }
+
     /// Returns the total size of all blobs, including incomplete blobs and blobs that only the swarm's registry
     /// uses.
     public long blobBytes() throws IOException {

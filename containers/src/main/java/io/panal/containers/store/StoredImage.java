@@ -1,5 +1,8 @@
 package io.panal.containers.store;
 
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.Owner;
+import io.panal.core.text.StackImageNames;
 import java.time.Instant;
 import java.util.List;
 
@@ -43,5 +46,17 @@ public record StoredImage(
     /// Returns the total size of the unpacked files in all layers.
     public long sizeBytes() {
         return layers.stream().mapToLong(Layer::sizeBytes).sum();
+    }
+
+    /// Rejects this image for a deployer's container or build, if the image was built for another stack.
+    ///
+    /// @param name the image as the user has named it, for the message
+    public void requireUsableBy(Owner owner, String name) throws ContainersException {
+        String stack = configuration.labels().getOrDefault(StackImageNames.STACK_LABEL, "");
+        if (owner.isConfined() && !stack.isEmpty() && !stack.equals(owner.stack())) {
+            throw ContainersException.invalid(
+                    "the image %s was built for another stack: build it in this stack, or take it from a registry"
+                            .formatted(name));
+        }
     }
 }

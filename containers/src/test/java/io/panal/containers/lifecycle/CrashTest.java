@@ -50,7 +50,7 @@ class CrashTest {
     void aDaemonRecoversRunningContainersWithoutLostOrDuplicateLogLines() throws Exception {
         var plan = Host.shell("for i in $(seq 1 300); do echo line $i; sleep 0.01; done; exit 7")
                 .withOrigin(new ContainerOrigin(
-                        new Owner.Build(),
+                        new Owner.Build(false, ""),
                         ContainerOrigin.PLAIN.config(),
                         ContainerOrigin.PLAIN.hostConfig(),
                         Map.of()));

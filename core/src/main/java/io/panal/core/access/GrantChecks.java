@@ -115,6 +115,7 @@ public record GrantChecks(Deployer deployer) {
                 .collect(Collectors.joining(","));
         return refused.stream()
                 .findFirst()
-                .map(use -> deployer.missingGrantMessage(use.description(), "--grant " + missing));
+                .map(use -> deployer.missingGrantMessage(
+                        use.description(), missing.equals(Grant.BUILD.word()) ? "--build" : "--grant " + missing));
     }
 }

@@ -29,7 +29,9 @@ public enum Operation {
     REGISTRY_INSPECT("GET /distribution/{name...}/json", Subject.NONE, Place.HOST, Access.REGISTRY),
     REGISTRY("GET /panal/registry", Subject.NONE, Place.HOST),
     REGISTRY_REMOVE("DELETE /panal/registry", Subject.NONE, Place.HOST),
-    BUILD("POST /build", Subject.NONE, Place.HOST),
+    BUILD("POST /build", Subject.NONE, Place.HOST, Access.BUILD),
+    /// Validates the rights and parameters of a build, without building.
+    BUILD_CHECK("POST /build/check", Subject.NONE, Place.HOST, Access.BUILD),
     ALERT_TEST("POST /panal/alerts/{name}/test", Subject.NONE, Place.HOST),
     /// Reads the swarm's audit log.
     AUDIT("GET /panal/audit", Subject.NONE, Place.HOST),
@@ -298,7 +300,7 @@ public enum Operation {
     public boolean isAudited() {
         return switch (this) {
             case CONTAINER_EXPORT, CONTAINER_COPY_FROM, IMAGE_GET, SWARM_UNLOCK_KEY -> true;
-            case SERVICE_CHECK, CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
+            case SERVICE_CHECK, BUILD_CHECK, CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
             case Operation _ -> !route.startsWith("GET") && !route.startsWith("HEAD");
         };
     }

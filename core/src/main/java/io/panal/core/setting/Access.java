@@ -38,6 +38,8 @@ public enum Access {
     NOTE(Right.DEPLOY, "It only describes the stack's own secret or config."),
     /// Requires deploy rights and the `volume-labels` grant; for labels that configure a volume.
     VOLUME_LABEL(Right.DEPLOY, "It decides how nodes keep, scan and copy the stack's volume.", Grant.VOLUME_LABELS),
+    /// Requires deploy rights in the stack that the query names, and the `build` grant; for building images.
+    BUILD(Right.DEPLOY, "It builds only the stack's own images, within the rules of tasks.", Grant.BUILD),
     /// Requires deploy rights and the `move` grant; for moving a volume to another node.
     MOVE(Right.DEPLOY, "It copies the stack's volume to a node that the user chooses.", Grant.MOVE),
     /// Requires deploy rights and the `volume-labels` and `move` grants; for labels that move a volume

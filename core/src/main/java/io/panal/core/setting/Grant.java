@@ -15,7 +15,9 @@ public enum Grant {
     /// Permits a non-admin user to verify a backup by a test restore.
     VERIFY,
     /// Permits a non-admin user to fail a volume over to the standby replica.
-    TAKEOVER;
+    TAKEOVER,
+    /// Permits a non-admin user to build the images of the user's stacks on a manager.
+    BUILD;
 
     /// The features that every non-admin user with deploy rights had before release 0.3.1. Never add a new grant
     /// to this list.

@@ -9,11 +9,13 @@ import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.ChangedFields;
 import io.panal.core.api.Filters;
 import io.panal.core.api.Lookup;
+import io.panal.core.api.Query;
 import io.panal.core.model.Id;
 import io.panal.core.model.Stored;
 import io.panal.core.model.User;
 import io.panal.core.setting.Access;
 import io.panal.core.store.View;
+import io.panal.core.text.StackImageNames;
 import io.panal.http.Call;
 import io.panal.http.Endpoint;
 import io.panal.http.HttpRefusal;
@@ -194,6 +196,12 @@ public final class Gate {
     /// Looks up the object that the request's path names, and records the object's name and stack for the audit
     /// line.
     private static Optional<Stored<?>> resolveObject(Caller caller, View view) {
+        String stack = caller.call.query().text("stack");
+        if (isBuild(caller) && !stack.isEmpty()) {
+            caller.recordChange(
+                    new ChangedFields(stack + "_" + caller.call.query().text("service"), stack, List.of()));
+            return Optional.empty();
+        }
         if (caller.objectName().isEmpty()) {
             return Optional.empty();
         }
@@ -303,6 +311,33 @@ public final class Gate {
                 new GrantChecks(deployer).refusal(caller.operation().orElseThrow());
         if (missingGrant.isPresent()) {
             throw new HttpRefusal(403, missingGrant.get());
+        }
+        if (isBuild(caller)) {
+            requireBuildStack(deployer, caller.call.query());
+        }
+    }
+
+    /// Returns whether the request is a part of a build, and so names its stack in the query.
+    private static boolean isBuild(Caller caller) {
+        return caller.operation().map(Operation::access).equals(Optional.of(Access.BUILD));
+    }
+
+    /// Rejects a build request unless the query names exactly one service, in a stack that the user may deploy.
+    private static void requireBuildStack(Deployer deployer, Query query) throws HttpRefusal {
+        if (query.all("stack").size() != 1
+                || query.all("service").size() != 1
+                || query.text("stack").isEmpty()) {
+            throw new HttpRefusal(
+                    403,
+                    "user %s may build only for a stack: write `build` in the compose file, and run `panal stack deploy`"
+                            .formatted(deployer.user().name()));
+        }
+        Optional<String> reason = deployer.refusalOfStack(query.text("stack"));
+        if (reason.isPresent()) {
+            throw new HttpRefusal(403, reason.get());
+        }
+        if (!StackImageNames.isValid(query.text("service"))) {
+            throw new HttpRefusal(400, "invalid service name: use at most 64 letters, digits, `_`, `.` and `-`");
         }
     }
 

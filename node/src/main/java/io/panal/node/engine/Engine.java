@@ -28,6 +28,7 @@ import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.InvalidNetworkException;
 import io.panal.node.engine.build.BuildCalls;
 import io.panal.node.engine.build.BuildkitBuilds;
+import io.panal.node.engine.build.DeployerBuilds;
 import io.panal.node.engine.cluster.AccessCalls;
 import io.panal.node.engine.cluster.AddressCalls;
 import io.panal.node.engine.cluster.BackupCalls;
@@ -137,6 +138,8 @@ public final class Engine implements Handler, AutoCloseable {
     private final Containers containers;
     /// Serves the BuildKit protocol for image builds.
     private final Buildkit buildkit;
+    /// Admits and limits the builds of deployers.
+    private final DeployerBuilds deployerBuilds;
     /// The endpoints `/metrics` and `/healthz`.
     private final MetricCalls metrics;
     /// Forwards requests about a task's container to the task's node.
@@ -222,7 +225,8 @@ public final class Engine implements Handler, AutoCloseable {
         router.on("POST", "/grpc", buildkit::serveGrpc)
                 .on("POST", "/session", buildkit::serveSession)
                 .on("PRI", "*", buildkit::servePriorKnowledge);
-        new BuildCalls(shared, host.images(), uploads, buildkit).routes(router);
+        deployerBuilds = new DeployerBuilds(shared, parts.swarm(), parts.facts().dataRoot());
+        new BuildCalls(shared, host.images(), uploads, buildkit, deployerBuilds).routes(router);
         new ArchiveCalls(shared).routes(router);
         cluster.routes(router);
         audit = new AuditLog(parts.facts().dataRoot().resolve("audit"));
@@ -298,6 +302,7 @@ public final class Engine implements Handler, AutoCloseable {
         users.close();
         containers.stopSupervising();
         buildkit.close();
+        deployerBuilds.close();
         invitations.close();
         backups.close();
     }

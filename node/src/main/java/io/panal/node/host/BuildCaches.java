@@ -1,6 +1,7 @@
 package io.panal.node.host;
 
 import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildScope;
 import io.panal.core.Hashes;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /// Manages the directories for `RUN --mount=type=cache`: one directory for each cache ID, kept until pruned.
 ///
@@ -76,8 +78,8 @@ public final class BuildCaches {
 
     /// Acquires a cache directory, which is created if missing. Blocks until the cache is available in the
     /// requested sharing mode.
-    Handle acquire(Build.Mount.Cache requested) throws IOException, InterruptedException {
-        Handle use = new Handle(claim(Hashes.hex(requested.id()), requested.sharing()));
+    Handle acquire(Build.Mount.Cache requested, BuildScope scope) throws IOException, InterruptedException {
+        Handle use = new Handle(claim(scope.prefix() + Hashes.hex(requested.id()), requested.sharing()));
         try {
             if (!Files.exists(use.directory())) {
                 createCache(requested, use.directory());
@@ -140,10 +142,15 @@ public final class BuildCaches {
 
     /// Returns all complete caches, with size and time of last use.
     public List<Cache> list() throws IOException {
+        return list(_ -> true);
+    }
+
+    /// Returns the complete caches whose names match, and measures only these.
+    public List<Cache> list(Predicate<String> matches) throws IOException {
         List<Cache> caches = new ArrayList<>();
         for (Path place : listDirectories()) {
             String name = String.valueOf(place.getFileName());
-            if (!name.startsWith(TEMPORARY_PREFIX)) {
+            if (!name.startsWith(TEMPORARY_PREFIX) && matches.test(name)) {
                 caches.add(new Cache(
                         name, Instant.ofEpochMilli(place.toFile().lastModified()), FileTrees.sizeBytes(place)));
             }

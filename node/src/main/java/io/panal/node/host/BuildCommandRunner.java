@@ -2,6 +2,7 @@ package io.panal.node.host;
 
 import io.panal.builder.dockerfile.Build;
 import io.panal.builder.dockerfile.BuildException;
+import io.panal.builder.dockerfile.BuildScope;
 import io.panal.containers.lifecycle.Attachment;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.OutputReceiver;
@@ -9,6 +10,7 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.Owner;
+import io.panal.containers.specification.MountTargets;
 import io.panal.core.host.HostConfig;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
@@ -19,11 +21,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Runs each `RUN` command of a build in a new container, which is removed after the builder has read the
 /// container's files.
 public final class BuildCommandRunner implements Build.CommandRunner {
     private static final Logger LOG = System.getLogger(BuildCommandRunner.class.getName());
+
+    /// Matches the mount targets in `/dev` that a deployer may use: shared memory, and a here-document's script.
+    private static final Pattern ALLOWED_DEV_TARGET = Pattern.compile("/dev/(shm|pipes/[^./][^/]*)");
 
     /// Gives access to this host's containers, networks and build caches.
     private final ContainerServices host;
@@ -38,6 +44,8 @@ public final class BuildCommandRunner implements Build.CommandRunner {
     private final HostConfig options;
     /// Selects the intermediate containers to keep after a `RUN` command.
     private Retention retention = Retention.NONE;
+    /// The owner of the cache mounts, which also decides whether the rules for deployers apply.
+    private BuildScope scope = BuildScope.HOST;
 
     /// Selects the intermediate containers that stay after the build command has exited, until the daemon's next
     /// start.
@@ -77,6 +85,28 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         return this;
     }
 
+    /// Sets the owner of the build, and returns this runner. Call this method before the first command.
+    public BuildCommandRunner runFor(BuildScope owner) {
+        scope = owner;
+        return this;
+    }
+
+    /// Rejects a command that asks for more than a deployer's task may have.
+    private static void requireTaskRules(Build.Command command) throws BuildException {
+        if (command.network().equals("host")) {
+            throw new BuildException("only an administrator's build may use the host's network: remove --network=host");
+        }
+        for (Build.Mount mount : command.mounts()) {
+            boolean isInKernel =
+                    mount.target().startsWith("/dev/") || MountTargets.isKernelPath(Path.of(mount.target()));
+            if (isInKernel && !ALLOWED_DEV_TARGET.matcher(mount.target()).matches()) {
+                throw new BuildException(
+                        "only an administrator's build may mount at %s: choose a target outside /dev, /proc and /sys"
+                                .formatted(mount.target()));
+            }
+        }
+    }
+
     @Override
     public boolean keepsContainers() {
         return retention == Retention.ALL;
@@ -85,10 +115,13 @@ public final class BuildCommandRunner implements Build.CommandRunner {
     @Override
     public <T> T run(Build.Command command, Build.Step step, Build.ResultReader<T> after)
             throws IOException, InterruptedException {
+        if (scope.isConfined()) {
+            requireTaskRules(command);
+        }
         String id = ContainerCreation.newId();
         String shortId = id.substring(0, 12);
         Path secrets = secretsRoot(host).resolve(shortId);
-        try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets);
+        try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets, scope);
                 var name = creation.reserveName(id)) {
             boolean stays = false;
             try {
@@ -152,13 +185,22 @@ public final class BuildCommandRunner implements Build.CommandRunner {
                 yield Optional.empty();
             }
             case "", "default", "bridge", "sandbox" ->
-                Optional.of(host.networks().attachToDefaultNetwork(id, id.substring(0, 12)));
+                Optional.of(
+                        scope.isConfined()
+                                ? host.networks().attachToGateway(id, id.substring(0, 12))
+                                : host.networks().attachToDefaultNetwork(id, id.substring(0, 12)));
             default -> Optional.empty();
         };
         ContainerCreation.Created created = creation.create(
                 BuildOptions.request(options, command, attached.isPresent() ? "default" : requestedNetwork),
                 new ContainerCreation.Prepared(
-                        id, name, new Owner.Build(), command.image(), attached, Optional.empty(), mounts));
+                        id,
+                        name,
+                        new Owner.Build(scope.isConfined(), scope.stack()),
+                        command.image(),
+                        attached,
+                        Optional.empty(),
+                        mounts));
         if (attached.isEmpty() && !List.of("none", "host").contains(requestedNetwork)) {
             new ContainerStarts(host).connectBuildContainer(created.container());
         }

@@ -1,6 +1,7 @@
 package io.panal.node.host;
 
 import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildScope;
 import io.panal.containers.plan.MountPlan;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.HostMounts;
@@ -29,11 +30,11 @@ public final class BuildMounts implements AutoCloseable {
     /// Prepares the requested mounts. Blocks while another build uses a requested cache exclusively.
     ///
     /// @param secrets the directory for this command's secret files
-    static BuildMounts of(List<Build.Mount> requested, BuildCaches caches, Path secrets)
+    static BuildMounts of(List<Build.Mount> requested, BuildCaches caches, Path secrets, BuildScope scope)
             throws IOException, InterruptedException {
         BuildMounts mounts = new BuildMounts(secrets);
         try {
-            mounts.acquireCaches(requested, caches);
+            mounts.acquireCaches(requested, caches, scope);
             for (Build.Mount mount : requested) {
                 mounts.plans.add(mounts.plan(mount));
             }
@@ -55,7 +56,7 @@ public final class BuildMounts implements AutoCloseable {
 
     /// Acquires the requested caches, sorted by ID. All builds lock caches in the same order, which prevents
     /// deadlocks.
-    private void acquireCaches(List<Build.Mount> requested, BuildCaches caches)
+    private void acquireCaches(List<Build.Mount> requested, BuildCaches caches, BuildScope scope)
             throws IOException, InterruptedException {
         List<Build.Mount.Cache> sorted = new ArrayList<>();
         for (Build.Mount mount : requested) {
@@ -68,7 +69,7 @@ public final class BuildMounts implements AutoCloseable {
                 .thenComparing(Build.Mount.Cache::sharing, Comparator.reverseOrder()));
         for (Build.Mount.Cache cache : sorted) {
             if (!this.caches.containsKey(cache.id())) {
-                this.caches.put(cache.id(), caches.acquire(cache));
+                this.caches.put(cache.id(), caches.acquire(cache, scope));
             }
         }
     }

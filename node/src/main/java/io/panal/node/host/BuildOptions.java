@@ -7,6 +7,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.host.BuildParameters;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.host.HostConfig;
+import io.panal.core.model.User;
 import java.util.List;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -14,6 +15,17 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Converts the options of `docker build` to the `HostConfig` of the containers that run the build's commands.
 public final class BuildOptions {
+    /// Limits the processes and threads of a deployer's build command.
+    private static final int DEPLOYER_PIDS_MAX = 4096;
+    /// The CPU weight of a deployer's build command: a quarter of a task's weight.
+    private static final int DEPLOYER_CPU_SHARES = 256;
+    /// Makes the kernel kill a deployer's build command before any task, when the host runs out of memory.
+    private static final int DEPLOYER_OOM_SCORE = 1000;
+    /// The lowest memory limit that a container can have.
+    private static final long MEMORY_BYTES_MIN = 6 << 20;
+    /// The lowest CPU limit that a container can have.
+    private static final long NANO_CPUS_MIN = 10_000_000;
+
     private BuildOptions() {}
 
     /// Validates the resource and isolation options of a build, and returns the equivalent `HostConfig`.
@@ -47,6 +59,24 @@ public final class BuildOptions {
         var _ = ContainerCreation.limits(options);
         var _ = IsolationOptions.of(options, SecurityOptions.of(List.of()));
         return options;
+    }
+
+    /// Returns the options with the capabilities of a deployer's task, and with the user's quotas as limits.
+    public static HostConfig confine(HostConfig options, User.Rights rights) {
+        ObjectNode host = ((ObjectNode) Codec.JSON.tree(options))
+                .put("PidsLimit", DEPLOYER_PIDS_MAX)
+                .put("CpuShares", DEPLOYER_CPU_SHARES)
+                .put("OomScoreAdj", DEPLOYER_OOM_SCORE);
+        host.putArray("CapDrop").add("CAP_NET_RAW");
+        if (rights.memoryBytes() > 0) {
+            long memoryBytes = Math.max(rights.memoryBytes(), MEMORY_BYTES_MIN);
+            host.put("Memory", memoryBytes).put("MemorySwap", memoryBytes);
+        }
+        if (rights.nanoCpus() > 0) {
+            long hostNanoCpus = Runtime.getRuntime().availableProcessors() * 1_000_000_000L;
+            host.put("NanoCpus", Math.clamp(rights.nanoCpus(), NANO_CPUS_MIN, hostNanoCpus));
+        }
+        return Codec.JSON.bind(host, HostConfig.class);
     }
 
     /// Returns the create request for the container that runs one build command.

@@ -147,12 +147,13 @@ public final class ContainerCreation {
         Cgroups.DiskWeights weights = blkioWeightSupport(body.hostConfig());
         Optional<StoredImage> stored = containers.images().find(prepared.image());
         StoredImage image = stored.isPresent() ? stored.get() : requireImage(prepared.image());
+        image.requireUsableBy(prepared.owner(), body.config().image());
         if (image.configuration().labels().size() > IMAGE_LABELS_MAX) {
             throw ContainersException.invalid("the image has %d labels, and may have at most %d"
                     .formatted(image.configuration().labels().size(), IMAGE_LABELS_MAX));
         }
         ContainerDetails details = normalizeRequest(body, prepared.owner(), weights);
-        var mounts = new ContainerMounts(volumes, lookup, names);
+        var mounts = new ContainerMounts(volumes, lookup, names, prepared.owner());
         try {
             ContainerPlan plan = new ContainerPlan(
                     prepared.id(),

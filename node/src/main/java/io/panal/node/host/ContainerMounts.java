@@ -39,10 +39,13 @@ final class ContainerMounts {
     private final ContainerLookup lookup;
     /// Resolves the source of `--mount type=image`.
     private final ImageNames images;
+    /// The owner of the new container, which decides the images that may be mounted.
+    private final Owner owner;
     /// The new anonymous volumes, to remove again if the container's creation fails.
     private final List<Volumes.Volume> createdAnonymousVolumes = new ArrayList<>();
 
-    ContainerMounts(ContainerVolumes volumes, ContainerLookup lookup, ImageNames images) {
+    ContainerMounts(ContainerVolumes volumes, ContainerLookup lookup, ImageNames images, Owner owner) {
+        this.owner = owner;
         this.images = images;
         this.volumes = volumes;
         this.lookup = lookup;
@@ -220,6 +223,7 @@ final class ContainerMounts {
                 .map(ContainerSpec.Mount.ImageOptions::subpath)
                 .orElse("");
         StoredImage image = images.require(mount.source());
+        image.requireUsableBy(owner, mount.source());
         return new MountPlan.Image(
                 mount.source(),
                 image.digest(),

@@ -95,6 +95,17 @@ public final class ContainerNetworks {
         return namespacePlan(containerId);
     }
 
+    /// Attaches a container only to the tasks' gateway bridge, on which containers do not reach each other.
+    NetworkPlan attachToGateway(String containerId, String hostname) throws IOException {
+        if (dataplane.isPresent()) {
+            var _ = dataplane
+                    .get()
+                    .attach(new TaskNetwork(
+                            sandboxName(containerId), hostname, List.of(), List.of(), true, TaskNetwork.Names.NONE));
+        }
+        return namespacePlan(containerId);
+    }
+
     /// Attaches a container to the configured networks and detaches all other networks, either before the start or
     /// while running.
     ///

@@ -110,7 +110,10 @@ final class TaskHooks {
         var prepared = new ContainerCreation.Prepared(
                 id,
                 "%s.pre_start.%s".formatted(task.name(), id.substring(0, 12)),
-                new Owner.PreStart(task.id(), task.origin().owner().isConfined()),
+                new Owner.PreStart(
+                        task.id(),
+                        task.origin().owner().isConfined(),
+                        task.origin().owner().stack()),
                 hook.image().isEmpty() ? task.image() : hook.image(),
                 Optional.of(task.host().network()),
                 Optional.of(task.host().names()),

@@ -6,6 +6,7 @@ import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.Owner;
 import io.panal.containers.specification.Volumes;
+import io.panal.core.access.Stacks;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.TaskRequests;
@@ -87,7 +88,9 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
             var prepared = new ContainerCreation.Prepared(
                     id,
                     "%s.trial.%.12s".formatted(order.service().name(), id),
-                    new Owner.Trial(order.service().isConfined()),
+                    new Owner.Trial(
+                            order.service().isConfined(),
+                            Stacks.of(order.service().labels())),
                     image,
                     Optional.of(new NetworkPlan.Joined(networks.attach(order).toString())),
                     Optional.of(NamesPlan.of(hostname).withHosts(networks.hosts(order, hostname))),

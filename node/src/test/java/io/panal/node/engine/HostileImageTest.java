@@ -389,7 +389,13 @@ class HostileImageTest extends SharedEngineFixture {
                 .create(
                         HostRequests.read(request, CreateContainer.class).body(),
                         new ContainerCreation.Prepared(
-                                id, id, new Owner.Trial(true), image, Optional.empty(), Optional.empty(), List.of()));
+                                id,
+                                id,
+                                new Owner.Trial(true, ""),
+                                image,
+                                Optional.empty(),
+                                Optional.empty(),
+                                List.of()));
         return id;
     }
 

@@ -6,16 +6,19 @@ import io.panal.builder.buildkit.StepCache;
 import io.panal.builder.dockerfile.Build;
 import io.panal.builder.dockerfile.BuildException;
 import io.panal.builder.dockerfile.BuildHistory;
+import io.panal.builder.dockerfile.BuildScope;
 import io.panal.builder.dockerfile.Builder;
 import io.panal.builder.dockerfile.RemoteContexts;
 import io.panal.containers.images.LocalImages;
+import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.Hashes;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.BuildParameters;
-import io.panal.core.host.HostConfig;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.http.access.Caller;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.PullProgress;
 import io.panal.node.engine.formats.JsonBodies;
@@ -26,14 +29,13 @@ import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.engine.images.Platforms;
 import io.panal.node.engine.images.RegistryCalls;
 import io.panal.node.host.BuildCommandRunner;
-import io.panal.node.host.BuildOptions;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ImageNames;
 import java.io.IOException;
-import java.io.StringWriter;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -54,11 +56,19 @@ public final class BuildCalls {
     private final UploadedArchives uploads;
     /// Runs the builds that request BuildKit, and owns the build cache.
     private final Buildkit buildkit;
+    /// Admits and limits the builds of deployers.
+    private final DeployerBuilds deployers;
 
     /// Creates the build endpoints for this host's containers and images.
     ///
     /// @param buildkit the builder for clients that request BuildKit
-    public BuildCalls(ContainerServices host, LocalImages images, UploadedArchives uploads, Buildkit buildkit) {
+    public BuildCalls(
+            ContainerServices host,
+            LocalImages images,
+            UploadedArchives uploads,
+            Buildkit buildkit,
+            DeployerBuilds deployers) {
+        this.deployers = deployers;
         this.host = host;
         this.images = images;
         this.builds = new BuildkitBuilds(host, images, uploads);
@@ -69,12 +79,24 @@ public final class BuildCalls {
     /// Registers the endpoints that run a build, cancel a build and prune the build cache.
     public void routes(Router router) {
         router.on("POST", "/build", this::build)
+                .on("POST", "/build/check", BuildCalls::check)
                 .on("POST", "/build/cancel", buildkit::cancel)
                 .on("POST", "/build/prune", this::prune);
     }
 
+    /// Handles `POST /build/check`, which refuses the users and parameters that `POST /build` would refuse.
+    private static void check(Call call) throws IOException {
+        if (Caller.isLimited()) {
+            DeployerBuilds.requireAllowed(call.query());
+        }
+        JsonBodies.respondJson(call, 200, JsonBodies.object());
+    }
+
     /// Handles `POST /build` with the classic builder or BuildKit, and streams the progress.
     private void build(Call call) throws IOException, InterruptedException {
+        if (Caller.isLimited()) {
+            DeployerBuilds.requireAllowed(call.query());
+        }
         BuildParameters.Order order = call.read(BuildParameters.Order.class);
         if (!List.of("", "1", "2").contains(order.version())) {
             throw new HttpRefusal(400, "invalid version \"%s\"".formatted(order.version()));
@@ -88,29 +110,17 @@ public final class BuildCalls {
             }
             return;
         }
-        List<Reference> tags = new ArrayList<>();
-        for (String tag : order.result().tags()) {
-            if (!tag.isEmpty()) {
-                tags.add(RegistryCalls.parseNewName(tag, ""));
-            }
-        }
-        var lines = new ProgressLines(call.exchange());
-        // `docker build -q` prints everything it receives, so it is sent only the image's id or the output of the
-        // failed step.
-        boolean quiet = order.result().quiet();
-        var withheld = new StringWriter();
-        Consumer<String> steps = quiet ? withheld::write : lines::sendText;
-        try (UploadedArchive upload = uploads.store(call.exchange().body())) {
-            StoredImage image = runClassicBuild(call, order, upload, lines, steps);
-            tagAndReport(image, tags, lines, steps);
-            if (quiet) {
-                lines.sendText(image.configuration().id() + "\n");
-            }
+        var request = ClassicBuild.of(call, order);
+        List<Reference> tags = request.tags();
+        ProgressLines lines = request.lines();
+        try {
+            StoredImage image = request.deployer().isPresent()
+                    ? deployers.run(call, scope -> buildAndTag(request, tags, scope))
+                    : buildAndTag(request, tags, request.administratorScope());
+            report(request, image, tags);
             lines.close();
         } catch (BuildException failed) {
-            if (quiet) {
-                lines.sendText(withheld.toString());
-            }
+            request.steps().sendWithheld();
             // The output of a failed command is already visible after its step.
             String excerpt = failed.code() != 0 || failed.excerpt().isEmpty() ? "" : "\n\n" + failed.excerpt();
             lines.fail(new HttpRefusal(400, failed.getMessage() + excerpt), failed.code());
@@ -119,13 +129,29 @@ public final class BuildCalls {
         }
     }
 
-    /// Builds an image without BuildKit, from the uploaded or remote context.
-    ///
-    /// @param steps the receiver of the build's text output
-    private StoredImage runClassicBuild(
-            Call call, BuildParameters.Order order, UploadedArchive upload, ProgressLines lines, Consumer<String> steps)
+    /// Receives the context, builds the image, and gives the image its names.
+    private StoredImage buildAndTag(ClassicBuild request, List<Reference> tags, BuildScope scope)
             throws IOException, InterruptedException {
-        HostConfig hostConfig = BuildOptions.of(order.commands());
+        InputStream body = request.call().exchange().body();
+        try (UploadedArchive upload = scope.isConfined() ? uploads.storeOfDeployer(body) : uploads.store(body)) {
+            StoredImage image = runClassicBuild(request, upload, scope);
+            if (scope.isConfined()) {
+                // This name keeps the image on the stack's account after the tag has moved, and after `builder prune`.
+                images.store()
+                        .tag(image.stableName(), ImageStore.UNNAMED + scope.prefix() + Hashes.hex(image.digest()));
+            }
+            builds.tag(image, tags);
+            return image;
+        }
+    }
+
+    /// Builds an image without BuildKit, from the uploaded or remote context.
+    private StoredImage runClassicBuild(ClassicBuild classic, UploadedArchive upload, BuildScope scope)
+            throws IOException, InterruptedException {
+        Call call = classic.call();
+        BuildParameters.Order order = classic.order();
+        Consumer<String> steps = classic.steps();
+        Build.Environment environment = createEnvironment(classic, upload.directory(), scope);
         BuildParameters.Source source = order.source();
         String file = source.dockerfile().isEmpty() ? "Dockerfile" : source.dockerfile();
         if (!source.remote().isEmpty()) {
@@ -160,30 +186,36 @@ public final class BuildCalls {
                 options,
                 Build.SecretProvider.NOTHING,
                 Builder.readIgnorePatterns(upload.archive(), file));
-        Consumer<PullProgress> pulled = order.result().quiet() ? _ -> {} : lines::accept;
-        Build.BaseImageResolver bases = new BaseImages(
-                images,
-                builds,
-                source.pull(),
-                (name, pull) -> pull.run(RegistryCalls.credentials(registryAuth(call, name)), pulled));
-        var surroundings = new Build.Environment(
-                host.containers(),
-                bases,
-                new BuildCommandRunner(host, order.commands().networkmode(), hostConfig)
-                        .retainContainers(containerRetention(call)),
-                upload.directory());
         StoredImage image = Builder.run(
                 build,
-                surroundings,
+                environment,
                 new ClassicSteps(
                         steps,
-                        stage -> lines.sendAux(JsonBodies.object()
-                                .put("ID", stage.configuration().id()))));
+                        stage -> classic.lines()
+                                .sendAux(JsonBodies.object()
+                                        .put("ID", stage.configuration().id()))));
         List<String> unused = Builder.unusedArguments(build);
         if (!unused.isEmpty()) {
             steps.accept("[Warning] One or more build-args %s were not consumed\n".formatted(unused));
         }
         return image;
+    }
+
+    /// Returns the sources of base images and containers, with the rules for the build's owner.
+    private Build.Environment createEnvironment(ClassicBuild request, Path scratch, BuildScope scope)
+            throws IOException {
+        BuildParameters.Order order = request.order();
+        Consumer<PullProgress> pulled = order.result().quiet() ? _ -> {} : request.lines()::accept;
+        BaseImages.PullRunner pulls =
+                (name, pull) -> pull.run(RegistryCalls.credentials(registryAuth(request.call(), name)), pulled);
+        Build.BaseImageResolver bases = scope.isConfined()
+                ? new DeployerBaseImages(images, scope, order.source().pull(), pulls)
+                : new BaseImages(images, builds, order.source().pull(), pulls);
+        var runner = new BuildCommandRunner(host, order.commands().networkmode(), request.hostConfig())
+                .runFor(scope)
+                .retainContainers(
+                        scope.isConfined() ? BuildCommandRunner.Retention.NONE : containerRetention(request.call()));
+        return new Build.Environment(host.containers(), bases, runner, scratch, scope);
     }
 
     /// Returns which intermediate containers a build keeps, according to the parameters `rm` and `forcerm`.
@@ -223,16 +255,30 @@ public final class BuildCalls {
         }
     }
 
-    /// Tags a built image, and sends the image ID and the success messages to the client.
-    private void tagAndReport(StoredImage image, List<Reference> tags, ProgressLines lines, Consumer<String> steps)
-            throws IOException {
+    /// Sends the image ID and the success messages to the client.
+    private static void report(ClassicBuild request, StoredImage image, List<Reference> tags) {
+        Consumer<String> steps = request.steps();
         String id = image.configuration().id();
-        builds.tag(image, tags);
-        lines.sendAux(JsonBodies.object().put("ID", id));
+        ObjectNode result = JsonBodies.object().put("ID", id);
+        if (!request.stack().isEmpty()) {
+            result.put("Digest", image.digest())
+                    .put("Architecture", image.configuration().architecture())
+                    .put("Os", image.configuration().operatingSystem());
+        }
+        if (request.deployer().isPresent()) {
+            result.put("Name", tags.getFirst().familiar());
+            if (request.hasCustomTags()) {
+                steps.accept("[Warning] the daemon names a deployer's image, so the requested tags are not set\n");
+            }
+        }
+        request.lines().sendAux(result);
         steps.accept("Successfully built %s\n"
                 .formatted(id.replaceFirst("^sha256:", "").substring(0, 12)));
         for (Reference tag : tags) {
             steps.accept("Successfully tagged %s\n".formatted(tag.familiar()));
+        }
+        if (request.order().result().quiet()) {
+            request.lines().sendText(id + "\n");
         }
     }
 

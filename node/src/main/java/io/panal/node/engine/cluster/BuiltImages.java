@@ -11,6 +11,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
 import io.panal.core.text.Printable;
+import io.panal.core.text.StackImageNames;
 import io.panal.images.manifest.Platform;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
@@ -121,16 +122,18 @@ public final class BuiltImages {
             Reference saved = Reference.parse(name);
             ImageStore store = local.store();
             Path unpacked = archive.resolveSibling("unpacked");
-            String loaded = ArchiveLoad.load(store, in, unpacked, Platform.ofHost())
+            StoredImage image = ArchiveLoad.load(store, in, unpacked, Platform.ofHost())
                     .getFirst()
-                    .image()
-                    .names()
-                    .getFirst();
+                    .image();
             String tag = new Reference(saved.domain(), saved.path(), saved.tag(), Optional.empty())
                     .withDefaultTag()
                     .storeName();
-            if (!store.has(tag)) {
-                store.tag(loaded, tag);
+            // A deployer can run a built image under any name, so that name must not become a tag for everybody.
+            boolean isOfStack = saved.domain().equals(StackImageNames.DOMAIN)
+                    || image.configuration().labels().containsKey(StackImageNames.STACK_LABEL);
+            String restoredName = isOfStack ? saved.storeName() : tag;
+            if (!store.has(restoredName)) {
+                store.tag(image.names().getFirst(), restoredName);
             }
         } catch (InvalidReferenceException wrong) {
             throw new IOException("the backup has an image with the name " + Printable.line(name), wrong);

@@ -1,12 +1,16 @@
 package io.panal.node.engine.formats;
 
+import io.panal.builder.dockerfile.BuildLimit;
 import io.panal.containers.lifecycle.PlainArchive;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /// Stores the archives that clients upload in this daemon's own directory, which no other daemon cleans up.
 ///
@@ -24,6 +28,26 @@ public record UploadedArchives(Path root) {
         try (InputStream in = PlainArchive.of(body);
                 OutputStream out = Files.newOutputStream(upload.archive())) {
             in.transferTo(out);
+        } catch (IOException | RuntimeException failed) {
+            upload.close();
+            throw failed;
+        }
+        return upload;
+    }
+
+    /// Stores a deployer's build context like [#store], within the limits for deployers.
+    public UploadedArchive storeOfDeployer(InputStream body) throws IOException {
+        UploadedArchive upload = createEmpty();
+        try (InputStream in = PlainArchive.ofDeployer(body);
+                FileChannel out =
+                        FileChannel.open(upload.archive(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            // Unlike a file's stream, a channel fails when the build is interrupted.
+            OutputStream file = Channels.newOutputStream(out);
+            byte[] buffer = new byte[1 << 16];
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                BuildLimit.CONTEXT_BYTES.require(out.position() + count);
+                file.write(buffer, 0, count);
+            }
         } catch (IOException | RuntimeException failed) {
             upload.close();
             throw failed;

@@ -4,6 +4,8 @@ import io.panal.containers.images.LocalImages;
 import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.sharing.NeededImages;
+import io.panal.core.text.StackImageNames;
+import io.panal.http.access.Caller;
 import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.Puller;
@@ -36,6 +38,12 @@ public final class ServiceImages {
             return Optional.empty();
         }
         ImageConfiguration image = here.get().configuration();
+        String stack = image.labels().getOrDefault(StackImageNames.STACK_LABEL, "");
+        if (Caller.isLimited()
+                && !stack.isEmpty()
+                && !Caller.current().user().orElseThrow().rights().canView(stack)) {
+            return Optional.empty();
+        }
         // The scheduler may place an image without a platform on any node.
         List<Platform> platforms = image.architecture().isEmpty()
                 ? List.of()
