@@ -61,6 +61,8 @@ addWords({
     'stacks.serviceRemoved': ['removed', 'eliminado'],
     'stacks.moreChanges': ['and {count} more', 'y {count} más'],
     'stacks.noChange': ['no change', 'sin cambios'],
+    'stacks.abandoned': ['undone by a rollback', 'deshecha por una reversión'],
+    'stacks.dirty': ['with uncommitted changes', 'con cambios sin commit'],
     'stacks.verdict.deploying': ['deploying', 'desplegando'],
     'stacks.verdict.succeeded': ['succeeded', 'correcta'],
     'stacks.verdict.failed': ['failed', 'fallida'],

@@ -73,6 +73,10 @@ final class SimulatedEngine implements EngineTransport {
         if (request.path().equals("/info")) {
             return json(200, info());
         }
+        // A simulated node has no proxy to report on.
+        if (request.path().equals("/panal/proxies")) {
+            return json(200, List.of());
+        }
         if (request.path().startsWith("/distribution/")) {
             return inspectDistribution(request.path().substring("/distribution/".length()));
         }

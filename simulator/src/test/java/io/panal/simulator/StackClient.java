@@ -177,7 +177,10 @@ final class StackClient {
             requests++;
             interceptor.before(requests, method + " " + path);
             Response response = daemon.send(method, path, headers, body);
-            if (!method.equals("GET") && !method.equals("HEAD") && response.status() < 300) {
+            if (!method.equals("GET")
+                    && !method.equals("HEAD")
+                    && !path.contains("/check")
+                    && response.status() < 300) {
                 changes.add(method + " " + path.replaceFirst("^/v[0-9.]+", "").replaceFirst("\\?.*", ""));
             }
             return response;

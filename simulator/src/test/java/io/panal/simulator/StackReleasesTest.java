@@ -204,4 +204,49 @@ class StackReleasesTest {
 
         assertThat(panal("stack history shop", 0)).containsPattern("failed .* shop_b: the swarm has refused");
     }
+
+    @Test
+    void repeatedRollbacksGoFurtherBackAndOnlyANumberReturnsToASkippedRelease() {
+        for (int version = 1; version <= 4; version++) {
+            deploy(WEB.formatted("web:" + version, version), 0);
+        }
+
+        assertThat(panal("stack rollback -d shop", 0)).contains("to release 3\n");
+        assertThat(panal("stack rollback shop", 0))
+                .contains("Skipping release 4: somebody has rolled back from it", "to release 2\n");
+        assertThat(panal("stack rollback shop", 0)).contains("to release 1\n");
+        assertThat(panal("stack rollback shop", 1)).contains("that nobody has rolled back from");
+
+        panal("stack rollback shop 4", 0);
+        assertStackMatches(WEB.formatted("web:4", 4));
+        panal("stack rollback shop", 0);
+        assertStackMatches(WEB.formatted("web:1", 1));
+    }
+
+    @Test
+    void aRollbackSkipsAReleaseWhoseServiceWasRolledBack() {
+        deploy(WEB.formatted("web:1", 1), 0);
+        deploy(WEB.formatted("web:2", 1), 0);
+        panal("service rollback -d shop_web", 0);
+        deploy(WEB.formatted("web:3", 1), 0);
+
+        assertThat(panal("stack rollback shop", 0)).contains("Skipping release 2: rolled back", "to release 1\n");
+    }
+
+    @Test
+    void aMessageIsOneLimitedLineAndAnUnchangedStackSaysThatItRecordsNone() {
+        String bee = Character.toString(0x1f41d);
+        assertStatusAndTakeOutput(
+                client.deploy(WEB.formatted("web", 1), "-m", "a\033[2J\n&b=" + bee.repeat(50_000)), 0);
+        assertThat(assertStatusAndTakeOutput(client.deploy(WEB.formatted("web", 1), "-m", "again"), 0))
+                .contains("no release records this message");
+        deploy(WEB.formatted("web", 2), 0);
+        panal("stack rollback -m undo shop", 0);
+
+        assertThat(panal("stack history --no-trunc --format {{.Release}}:{{.Message}} shop", 0)
+                        .lines())
+                .containsExactly("3:undo", "2:", "1:a [2J &b=" + bee.repeat(191) + "...");
+        assertThat(Snapshot.read(Snapshot.write(swarm.view())).revisions().all())
+                .containsExactlyElementsOf(swarm.view().revisions().all());
+    }
 }

@@ -1,18 +1,11 @@
 package io.panal.cli.service;
 
-import io.panal.cli.format.FrameReader;
 import io.panal.client.engine.EngineClient;
-import io.panal.client.engine.RefusedException;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
-import io.panal.client.session.CommandFailure;
+import io.panal.client.progress.TaskOutputs;
 import io.panal.client.text.Text;
-import io.panal.core.access.Operation;
 import io.panal.core.model.Task;
-import io.panal.core.text.Printable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,10 +19,6 @@ import java.util.stream.Collectors;
 final class CrashLoops {
     /// The number of crash-looping replicas listed individually. The rest are only counted.
     private static final int REPORTED_SLOTS_MAX = 5;
-    /// The number of log lines shown from the last crashed task.
-    private static final int OUTPUT_LINES = 10;
-    /// The length at which a crashed task's log line is truncated.
-    private static final int LINE_LENGTH_MAX = 300;
 
     private final EngineClient engine;
     /// The time of the report, from which uptimes and restart delays are computed.
@@ -63,7 +52,7 @@ final class CrashLoops {
                 .filter(task -> places.contains(slotOrNodeId(task)) && hasExited(task))
                 .max(Comparator.comparing(CrashLoops::statusTime));
         if (last.isPresent()) {
-            lines.addAll(describeLastOutput(name + "." + slotOrNodeId(last.get()), last.get()));
+            lines.addAll(TaskOutputs.describe(name, last.get(), engine));
         }
         return lines;
     }
@@ -96,37 +85,5 @@ final class CrashLoops {
         return left.isPositive()
                 ? "the next attempt starts in %d s".formatted(left.toSeconds() + 1)
                 : "the next attempt is under way";
-    }
-
-    /// Fetches an exited task's last log lines, and returns a report with the exit code.
-    ///
-    /// @param name the task's display name
-    private List<String> describeLastOutput(String name, JsonObject task) throws IOException {
-        RequestPath path = RequestPath.of(Operation.TASK_LOGS, task.text("ID"))
-                .with("stdout", 1)
-                .with("stderr", 1)
-                .with("tail", OUTPUT_LINES);
-        var text = new StringBuilder();
-        try (InputStream in = engine.stream(path)) {
-            if (task.isTrue("Spec.ContainerSpec.TTY")) {
-                text.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-            }
-            for (var frame = FrameReader.next(in); frame.isPresent(); frame = FrameReader.next(in)) {
-                text.append(frame.get().line());
-            }
-        } catch (RefusedException | CommandFailure unreadable) {
-            return List.of("The last output of %s cannot be read: %s".formatted(name, unreadable.getMessage()));
-        }
-        long code = task.number("Status.ContainerStatus.ExitCode");
-        if (text.isEmpty()) {
-            return List.of("%s printed nothing before it ended with status %d.".formatted(name, code));
-        }
-        List<String> lines = new ArrayList<>();
-        lines.add("The last output of %s, which ended with status %d:".formatted(name, code));
-        // A container must not send commands to the user's terminal.
-        text.toString()
-                .lines()
-                .forEach(line -> lines.add("    " + Text.truncate(Printable.line(line), LINE_LENGTH_MAX)));
-        return lines;
     }
 }

@@ -2,10 +2,10 @@ package io.panal.cli.service;
 
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.Session;
-import io.panal.cli.format.FrameReader;
 import io.panal.cli.format.LabelColumn;
 import io.panal.cli.format.NameLookups;
 import io.panal.client.engine.RefusedException;
+import io.panal.client.progress.FrameReader;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.core.access.Operation;

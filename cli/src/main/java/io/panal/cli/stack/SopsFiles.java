@@ -2,6 +2,7 @@ package io.panal.cli.stack;
 
 import io.panal.cli.command.Session;
 import io.panal.compose.reading.FileSource;
+import io.panal.compose.reading.FileSource.Result;
 import io.panal.compose.reading.SopsFormat;
 import java.io.File;
 import java.io.IOException;
@@ -44,7 +45,7 @@ final class SopsFiles implements FileSource {
         session.hideValues();
         return decrypted.computeIfAbsent(
                 new String(content, StandardCharsets.ISO_8859_1),
-                _ -> findSops()
+                _ -> findProgram("sops", session.variable("PATH"))
                         .map(sops -> run(sops, content, format))
                         .orElse(new Result.Unreadable("the program `sops` is not on your PATH: install it")));
     }
@@ -54,9 +55,10 @@ final class SopsFiles implements FileSource {
         session.hidden().add(value);
     }
 
-    private Optional<Path> findSops() {
-        return Stream.of(session.variable("PATH").split(File.pathSeparator))
-                .map(directory -> Path.of(directory, "sops"))
+    /// Finds a program in the absolute directories of the user's `PATH`.
+    static Optional<Path> findProgram(String name, String searchPath) {
+        return Stream.of(searchPath.split(File.pathSeparator))
+                .map(directory -> Path.of(directory, name))
                 .filter(path -> path.isAbsolute() && Files.isRegularFile(path) && Files.isExecutable(path))
                 .findFirst();
     }

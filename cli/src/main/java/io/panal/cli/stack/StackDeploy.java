@@ -11,6 +11,7 @@ import io.panal.client.deploy.TargetStack;
 import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
 import io.panal.compose.stack.StackPlan;
+import io.panal.core.model.ReleaseSource;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.text.Durations;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -33,6 +35,7 @@ final class StackDeploy implements Subcommand.Action {
             StackFile.OPTIONS + """
                     -d, --detach   Exit immediately instead of waiting for all tasks to run
                     --dry-run   Show what would change, and change nothing
+                    -m, --message string   Note for the stack's history, beside the git commit
                     --prune   Remove what the file no longer has
                     -q, --quiet   Suppress progress output
                     --resolve-image string   Query the registry to resolve image digest and supported platforms \
@@ -58,12 +61,14 @@ final class StackDeploy implements Subcommand.Action {
             session.out().print(preview(arguments, session));
             return 0;
         }
-        StackPlan plan = StackFile.readAndPlan(arguments, session);
+        StackFile file = StackFile.read(arguments, session, true);
+        StackPlan plan = file.plan(session, Optional.of(session.engine()));
+        ReleaseSource source = file.readCommit(session).withMessage(arguments.text("message"));
         TargetStack target = TargetStack.of(plan);
         ImagePinning pinning = pinning(arguments, session)
                 .withBuilt(StackImages.buildAll(plan.builds(), session, arguments.isOn("quiet")));
         var deployment = new StackDeployment(session, target, pinning, arguments.isOn("prune"));
-        Set<String> changed = deployment.run();
+        Set<String> changed = deployment.run(source);
         if (!arguments.isOn("detach")) {
             Rollout.await(session, target.stack(), changed, timeout(arguments), arguments.isOn("quiet"));
         }

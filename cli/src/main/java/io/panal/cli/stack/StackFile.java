@@ -13,11 +13,13 @@ import io.panal.compose.stack.Planning;
 import io.panal.compose.stack.StackPlan;
 import io.panal.compose.stack.Stacks;
 import io.panal.compose.tree.Problem;
+import io.panal.core.model.ReleaseSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -119,6 +121,22 @@ record StackFile(ReadResult.Read read, FileSource disk) {
             }
             case Planning.Refused(List<Problem> problems) -> throw toFailure(problems);
         };
+    }
+
+    /// Reads the commit of the directory with the first compose file, or of the working directory for the standard
+    /// input. A failure is only a warning.
+    ReleaseSource readCommit(Session session) {
+        Path file = Path.of(Objects.requireNonNull(read.project().entries().get("name"))
+                .value()
+                .place()
+                .file());
+        try {
+            return new GitCheckout(Objects.requireNonNull(file.toAbsolutePath().getParent()), session.environment())
+                    .read();
+        } catch (IOException failure) {
+            session.err().println("Warning: the release records no commit: " + failure.getMessage());
+            return ReleaseSource.NONE;
+        }
     }
 
     /// Reads a command's compose files, and plans the stack for the session's swarm.

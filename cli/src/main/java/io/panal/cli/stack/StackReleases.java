@@ -7,6 +7,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.ListKind;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,16 +23,19 @@ import org.jspecify.annotations.Nullable;
 final class StackReleases implements Subcommand.Action {
     /// The number of changed services listed per deployment without `--no-trunc`.
     private static final int CHANGES_SHOWN = 3;
+    /// The length at which a subject or message is truncated without `--no-trunc`.
+    private static final int TEXT_LENGTH_MAX = 50;
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack history",
             "[OPTIONS] [STACK]",
             "List the releases of a stack, the newest first",
-            CommandUsage.TABLE_FORMAT + "--no-trunc   Show all changed services, and whole digests\n",
+            CommandUsage.TABLE_FORMAT
+                    + "--no-trunc   Show all changed services, and whole digests, commits and messages\n",
             CommandUsage.Arity.OPTIONAL);
     /// The default table format and column headers of `stack history`.
     private static final ListKind LISTING = new ListKind(
             "*formatter.releaseContext",
-            "table {{.Release}}\t{{.CreatedAt}}\t{{.By}}\t{{.Verdict}}\t{{.Changes}}\t{{.Note}}",
+            "table {{.Release}}\t{{.CreatedAt}}\t{{.By}}\t{{.Verdict}}\t{{.Changes}}\t{{.Commit}}\t{{.Subject}}\t{{.Message}}\t{{.Note}}",
             Map.of(
                     "Release",
                     "RELEASE",
@@ -45,6 +49,12 @@ final class StackReleases implements Subcommand.Action {
                     "CHANGES",
                     "Images",
                     "IMAGES",
+                    "Commit",
+                    "COMMIT",
+                    "Subject",
+                    "SUBJECT",
+                    "Message",
+                    "MESSAGE",
                     "Note",
                     "NOTE"));
 
@@ -72,11 +82,24 @@ final class StackReleases implements Subcommand.Action {
                     "Images",
                     formatImages(
                             release, new TreeSet<>(release.strings("Images").keySet()), true));
-            row.put("Note", ((target > 0 ? "(returns to " + target + ") " : "") + release.text("Cause")).strip());
+            putSource(release.tree("Source"), arguments.isOn("no-trunc"), row);
+            String marks = (target > 0 ? "(returns to " + target + ") " : "")
+                    + (release.isTrue("Abandoned") ? "(undone by a rollback) " : "");
+            row.put("Note", (marks + release.text("Cause")).strip());
             rows.add(row);
         }
         session.out().print(LISTING.render(arguments.text("format"), rows));
         return 0;
+    }
+
+    /// Adds a release's commit, subject and message to its row. Uncommitted changes get the mark `dirty`.
+    private static void putSource(JsonObject source, boolean isWhole, Map<String, @Nullable Object> row) {
+        String commit = isWhole ? source.text("Commit") : "%.7s".formatted(source.text("Commit"));
+        String mark = commit.isEmpty() ? "dirty" : "-dirty";
+        row.put("Commit", source.isTrue("Dirty") ? commit + mark : commit);
+        for (String field : List.of("Subject", "Message")) {
+            row.put(field, isWhole ? source.text(field) : Text.truncate(source.text(field), TEXT_LENGTH_MAX));
+        }
     }
 
     /// Formats services of a recorded deployment as `name=image`.

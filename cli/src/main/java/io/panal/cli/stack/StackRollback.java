@@ -4,12 +4,14 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.deploy.NewestRelease;
 import io.panal.client.deploy.Rollout;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.StackPaths;
 import io.panal.core.access.Operation;
+import io.panal.core.model.ReleaseSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,7 @@ final class StackRollback implements Subcommand.Action {
             "Return a whole stack to its previous good release, or to a given one",
             """
             -d, --detach   Exit immediately instead of waiting for all tasks to run
+            -m, --message string   Note for the stack's history
             -q, --quiet   Suppress progress output
             --timeout duration   Give up waiting after this time (default 10m)
             """,
@@ -46,7 +49,9 @@ final class StackRollback implements Subcommand.Action {
         Map<String, JsonObject> before = specs(stack, session);
         RequestPath path = RequestPath.of(Operation.STACK_ROLLBACK, stack)
                 .with("release", operands.size() > 1 ? operands.getLast() : "");
-        JsonObject response = session.engine().post(path, Map.of());
+        ReleaseSource source = ReleaseSource.NONE.withMessage(arguments.text("message"));
+        JsonObject response = session.engine().post(path.with("message", source.message()), Map.of());
+        response.texts("Skipped").forEach(session.out()::println);
         session.out().println("Returning stack " + stack + " to release " + response.number("ReturnsTo"));
         Map<String, JsonObject> after = specs(stack, session);
         Set<String> changed = new TreeSet<>(after.keySet());
@@ -58,6 +63,11 @@ final class StackRollback implements Subcommand.Action {
                 session.out().println((before.containsKey(name) ? "Updating" : "Creating") + " service " + name));
         session.out().flush();
         response.texts("Warnings").forEach(session.err()::println);
+        if (!source.message().isEmpty()) {
+            NewestRelease.fetch(stack, session.engine())
+                    .describeUnrecorded(source, true)
+                    .ifPresent(session.err()::println);
+        }
         if (!arguments.isOn("detach")) {
             Rollout.await(session, stack, changed, StackDeploy.timeout(arguments), arguments.isOn("quiet"));
         }

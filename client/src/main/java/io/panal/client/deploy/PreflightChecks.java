@@ -144,6 +144,17 @@ final class PreflightChecks {
     /// else an empty string. References to objects that do not exist yet are left out of the check.
     private static String fetchDenial(EngineClient engine, DeploymentStep step, List<String> pendingObjects)
             throws IOException {
+        try {
+            engine.post(
+                    Operation.SERVICE_CHECK, specWithout(pendingObjects, step).map());
+            return "";
+        } catch (RefusedException refused) {
+            return refused.status() == 403 ? step.subject() + ": " + refused.getMessage() : "";
+        }
+    }
+
+    /// Returns a step's service spec without the references to objects that do not exist yet.
+    static JsonObject specWithout(List<String> pendingObjects, DeploymentStep step) {
         JsonObject spec = step.spec().copy();
         JsonObject task = spec.tree("TaskTemplate");
         task.put(
@@ -161,12 +172,7 @@ final class PreflightChecks {
                             .map(JsonObject::map)
                             .toList());
         }
-        try {
-            engine.post(Operation.SERVICE_CHECK, spec.map());
-            return "";
-        } catch (RefusedException refused) {
-            return refused.status() == 403 ? step.subject() + ": " + refused.getMessage() : "";
-        }
+        return spec;
     }
 
     /// Finds the requested ports that services outside the stack already publish. Within the stack, ports may move

@@ -8,10 +8,14 @@ import io.panal.client.progress.MissingTaskReasons;
 import io.panal.client.progress.ProgressDisplay;
 import io.panal.client.progress.ProgressPoller;
 import io.panal.client.progress.ProgressState;
+import io.panal.client.progress.TaskOutputs;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.Settings;
+import io.panal.core.model.StackRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,11 +23,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Waits until all tasks of a stack run, and watches each changed service for the service's monitoring period.
+/// A stack with routes must also get a good verdict from the leader, who knows the ports and the responses.
 public final class Rollout {
     /// The time for which a changed service's tasks must keep running, if the update config sets no period.
     private static final Duration DEFAULT_MONITOR_PERIOD = Duration.ofSeconds(5);
@@ -36,6 +42,12 @@ public final class Rollout {
     /// The number of failed tasks of one replica after which an unattended deployment gives up.
     private static final int CRASH_LOOP_FAILURES = 3;
     private static final int INTERRUPTED_EXIT_CODE = 130;
+    /// The longest wait for the leader's verdict after all tasks are stable. A new leader needs ten seconds.
+    private static final Duration VERDICT_TIMEOUT = Duration.ofSeconds(15);
+    /// The shortest monitoring period of a service with routes, in which the leader learns of a closed port.
+    private static final Duration ROUTE_MONITOR_MIN = Duration.ofSeconds(2);
+    /// The maximum number of failed services whose output is printed.
+    private static final int OUTPUTS_MAX = 3;
 
     private final ClientSession session;
     private final EngineClient engine;
@@ -52,6 +64,11 @@ public final class Rollout {
     private final Map<String, Duration> convergedSince = new HashMap<>();
     /// The normalized spec of each changed service at the first poll, to detect changes by other clients.
     private final Map<String, JsonObject> deployed = new TreeMap<>();
+
+    /// The names of the services whose crash loop has been reported with a task's output.
+    private final Set<String> reportedCrashLoops = new HashSet<>();
+    /// The monotonic clock reading at which to stop waiting for a verdict; empty while tasks are not stable.
+    private Optional<Duration> verdictDeadline = Optional.empty();
 
     /// The monotonic clock reading at the last successful poll.
     private Duration lastResponseAt;
@@ -127,10 +144,10 @@ public final class Rollout {
     /// Fetches and displays the stack's progress, and returns whether the rollout has succeeded. Throws on failure
     /// or timeout.
     private boolean poll() throws CommandFailure, IOException {
-        StackProgress snapshot;
         try {
-            snapshot = fetchProgress();
+            boolean isDone = evaluate(fetchProgress());
             lastResponseAt = session.monotonicTime();
+            return isDone;
         } catch (IOException failure) {
             boolean isTransient = FailureKind.of(failure) == FailureKind.NOBODY_THERE
                     && session.monotonicTime().minus(lastResponseAt).compareTo(RESPONSE_TIMEOUT) < 0;
@@ -139,6 +156,10 @@ public final class Rollout {
             }
             throw failure;
         }
+    }
+
+    /// Displays the result of one poll, and returns whether the rollout has succeeded.
+    private boolean evaluate(StackProgress snapshot) throws CommandFailure, IOException {
         failIfChangedByOthers(snapshot.services());
         boolean isOver = true;
         boolean allConverged = true;
@@ -153,17 +174,80 @@ public final class Rollout {
             show(snapshot);
         }
         if (isOver && allConverged) {
+            if (snapshot.services().values().stream().anyMatch(Rollout::hasRoutes) && !checkVerdict(snapshot)) {
+                return false;
+            }
+            List<String> problems = problems(snapshot);
             String services = formatCount(snapshot.services().size(), "service");
             display.printMessage(
                     "",
                     "Stack %s runs: %s, %s.".formatted(stack, services, formatCount(snapshot.runningTasks(), "task")));
-            problems(snapshot).forEach(session.err()::println);
+            problems.forEach(session.err()::println);
             return true;
         }
         if (isOver || session.monotonicTime().compareTo(deadline) > 0) {
             throw CommandFailure.because(describeFailure(snapshot));
         }
+        verdictDeadline = Optional.empty();
+        reportCrashLoops(snapshot);
         return false;
+    }
+
+    /// Returns whether a service's labels request a route.
+    private static boolean hasRoutes(JsonObject service) {
+        return !Settings.ofService(service.strings("Spec.Labels")).routeClaim().equals(RouteClaim.NONE);
+    }
+
+    /// Returns whether the leader has nothing against a stack whose tasks are stable; false while it is undecided.
+    ///
+    /// @throws CommandFailure if the release has failed, or is still in doubt at the timeout
+    private boolean checkVerdict(StackProgress snapshot) throws CommandFailure, IOException {
+        var newest = NewestRelease.fetch(stack, engine);
+        String cause = newest.release().text("Cause");
+        Duration now = session.monotonicTime();
+        boolean isTimeOver = now.compareTo(deadline) > 0;
+        if (!newest.hasSymptom()) {
+            if (newest.hasVerdict(StackRecord.Verdict.SUCCEEDED) && !cause.isEmpty() && !changed.isEmpty()) {
+                session.err().println("Warning: " + cause);
+            }
+            verdictDeadline = verdictDeadline.or(() -> Optional.of(now.plus(VERDICT_TIMEOUT)));
+            return !newest.isStarting()
+                    || changed.isEmpty()
+                    || isTimeOver
+                    || now.compareTo(verdictDeadline.orElseThrow()) > 0;
+        }
+        boolean hasFailed = newest.hasVerdict(StackRecord.Verdict.FAILED);
+        if (!hasFailed && !isTimeOver) {
+            showIfChanged("Waiting", truncateForTerminal(cause), true);
+            return false;
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add("release %d of stack %s %s: %s"
+                .formatted(
+                        newest.release().number("Number"),
+                        stack,
+                        hasFailed ? "has failed" : "does not work yet",
+                        cause));
+        lines.addAll(fetchOutput(newest.release().text("Service"), snapshot));
+        newest.describeRollback().ifPresent(lines::add);
+        throw CommandFailure.because(String.join("\n", lines));
+    }
+
+    /// Prints a failed task's output once for each crash loop, so that the user need not wait for the timeout.
+    private void reportCrashLoops(StackProgress snapshot) throws IOException {
+        for (Map.Entry<String, ProgressState> entry : snapshot.progress().entrySet()) {
+            boolean isLooping =
+                    entry.getValue().lacking().stream().anyMatch(slot -> countFailures(slot) >= CRASH_LOOP_FAILURES);
+            if (isLooping && reportedCrashLoops.size() < OUTPUTS_MAX && reportedCrashLoops.add(entry.getKey())) {
+                fetchOutput(entry.getKey(), snapshot).forEach(line -> display.printMessage("", line));
+            }
+        }
+    }
+
+    /// Fetches the last lines of a service's failed task.
+    private List<String> fetchOutput(String name, StackProgress snapshot) throws IOException {
+        JsonObject service = snapshot.services().get(name);
+        return service == null ? List.of() : TaskOutputs.describeFailed(service, engine);
     }
 
     /// Fails if another client has removed a changed service or replaced the task template. The tasks would then
@@ -257,10 +341,13 @@ public final class Rollout {
 
     /// Returns whether one replica's task history has enough failures to count as a crash loop.
     private boolean keepsFailing(List<JsonObject> slotTasks) {
+        return countFailures(slotTasks) >= slotFailuresMax;
+    }
+
+    private static long countFailures(List<JsonObject> slotTasks) {
         return slotTasks.stream()
-                        .filter(task -> List.of("failed", "rejected").contains(task.text("Status.State")))
-                        .count()
-                >= slotFailuresMax;
+                .filter(task -> List.of("failed", "rejected").contains(task.text("Status.State")))
+                .count();
     }
 
     /// Returns whether all tasks of a service run, and for a changed service, have run for the whole monitoring
@@ -277,6 +364,9 @@ public final class Rollout {
         }
         long monitor = service.number("Spec.UpdateConfig.Monitor");
         Duration period = monitor == 0 ? DEFAULT_MONITOR_PERIOD : Duration.ofNanos(monitor);
+        if (period.compareTo(ROUTE_MONITOR_MIN) < 0 && hasRoutes(service)) {
+            period = ROUTE_MONITOR_MIN;
+        }
         Duration since = convergedSince.computeIfAbsent(name, _ -> session.monotonicTime());
         return !isUpdating(service) && session.monotonicTime().minus(since).compareTo(period) >= 0;
     }
@@ -346,8 +436,24 @@ public final class Rollout {
                 lines.add(entry.getKey() + ": its tasks run, but their monitoring period has not ended");
             }
         }
+        List<String> failed = snapshot.progress().entrySet().stream()
+                .filter(entry -> !entry.getValue().isDone() && !waitsForNode(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .limit(OUTPUTS_MAX)
+                .toList();
+        for (String name : failed) {
+            lines.addAll(fetchOutput(name, snapshot));
+        }
         lines.addAll(problems(snapshot));
+        NewestRelease.fetch(stack, engine).describeRollback().ifPresent(lines::add);
         return String.join("\n", lines);
+    }
+
+    /// Returns whether a service only lacks tasks that have no node yet, which no output would explain.
+    private static boolean waitsForNode(ProgressState state) {
+        return state.failure().isEmpty()
+                && state.lacking().stream()
+                        .allMatch(slot -> slot.getFirst().text("NodeID").isEmpty());
     }
 
     /// Fetches the daemon's problem reports for the stack's services, the nodes and the swarm, as printable lines.

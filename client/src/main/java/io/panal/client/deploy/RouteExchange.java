@@ -60,16 +60,11 @@ final class RouteExchange {
     ///
     /// @return the same steps, based on the services' new versions
     static List<DeploymentStep.Update> exchange(
-            List<DeploymentStep.Update> holders, EngineClient engine, String deployment) throws IOException {
+            List<DeploymentStep.Update> holders, EngineClient engine, StepOutcome.RequestContext deployment)
+            throws IOException {
         List<DeploymentStep.Update> released = new ArrayList<>();
         for (DeploymentStep.Update update : holders) {
-            // A placeholder route lets the service keep the running tasks, the guards and the scaling.
-            int port = routes(update.service().tree("Spec")).getFirst().port();
-            Map<String, String> labels = new TreeMap<>(update.service().strings("Spec.Labels"));
-            labels.put(
-                    Label.HTTPS.key(),
-                    "%s.exchange.test:%d".formatted(update.service().text("ID"), port));
-            released.add(relabel(update, labels, engine, deployment));
+            released.add(relabel(update, labelsWithPlaceholder(update), engine, deployment));
         }
         List<DeploymentStep.Update> renamed = new ArrayList<>();
         for (DeploymentStep.Update update : released) {
@@ -85,6 +80,17 @@ final class RouteExchange {
         return renamed;
     }
 
+    /// Returns a service's present labels with a temporary host name. That route lets the service keep the running
+    /// tasks, the guards and the scaling.
+    static Map<String, String> labelsWithPlaceholder(DeploymentStep.Update update) {
+        int port = routes(update.service().tree("Spec")).getFirst().port();
+        Map<String, String> labels = new TreeMap<>(update.service().strings("Spec.Labels"));
+        labels.put(
+                Label.HTTPS.key(),
+                "%s.exchange.test:%d".formatted(update.service().text("ID"), port));
+        return labels;
+    }
+
     /// Returns whether a service label must be updated in the same step as the service's HTTPS host names, when
     /// services swap names. True for HTTPS labels, because access restrictions belong to a host name, and for
     /// autoscaling labels, because autoscaling may need a route.
@@ -95,10 +101,13 @@ final class RouteExchange {
     /// Replaces only a service's labels in the swarm, and returns the update step based on the service's new
     /// version.
     private static DeploymentStep.Update relabel(
-            DeploymentStep.Update update, Map<String, String> labels, EngineClient engine, String deployment)
+            DeploymentStep.Update update,
+            Map<String, String> labels,
+            EngineClient engine,
+            StepOutcome.RequestContext deployment)
             throws IOException {
         String id = update.service().text("ID");
-        RequestPath path = RequestPath.of(Operation.SERVICE_UPDATE, id).with("deployment", deployment);
+        RequestPath path = deployment.addOrigin(RequestPath.of(Operation.SERVICE_UPDATE, id));
         path.with("version", Long.toString(update.service().number("Version.Index")));
         engine.post(
                 path, update.service().tree("Spec").copy().put("Labels", labels).map());

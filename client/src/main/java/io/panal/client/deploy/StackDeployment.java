@@ -6,6 +6,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.compose.tree.Problem;
+import io.panal.core.model.ReleaseSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -45,6 +47,8 @@ public final class StackDeployment {
     private final String id = UUID.randomUUID().toString();
     /// The latest error message, kept to suppress repeated warnings and to explain a final failure.
     private String lastError = "";
+    /// The commit and message that the release records.
+    private ReleaseSource source = ReleaseSource.NONE;
 
     /// Prepares the deployment of a target stack, without sending any change.
     ///
@@ -63,6 +67,9 @@ public final class StackDeployment {
     /// @throws CommandFailure if the swarm would reject the deployment
     public String preview() throws CommandFailure, IOException {
         DryRunResult prospect = toDryRunResult(computeValidChanges());
+        if (!prospect.refusals().isEmpty()) {
+            throw CommandFailure.because(String.join("\n", prospect.refusals()));
+        }
         warn(prospect.warnings());
         return prospect.difference();
     }
@@ -84,13 +91,36 @@ public final class StackDeployment {
         return toDryRunResult(computeChangesWithRetry());
     }
 
-    private DryRunResult toDryRunResult(StackChanges now) {
+    /// Has the swarm check the planned changes, and describes them.
+    private DryRunResult toDryRunResult(StackChanges planned) throws CommandFailure, IOException {
+        StackChanges now = new DryRunChecks(session.engine(), target).check(planned);
         return new DryRunResult(
                 Preview.of(now.changes(), now.volumes(), session.isHidingValues()),
                 now.warnings(),
                 now.changes().kept(),
                 PreflightChecks.findMissingExternals(now.present(), target),
                 now.refusals());
+    }
+
+    /// Applies the changes like [#run()], and records a commit and a message in the release.
+    public Set<String> run(ReleaseSource releaseSource) throws CommandFailure, IOException {
+        source = releaseSource;
+        Set<String> changed = run();
+        if (!source.message().isEmpty()
+                || (changed.isEmpty() && !source.commit().isEmpty())) {
+            warn(fetchRelease().flatMap(newest -> newest.describeUnrecorded(source, !changed.isEmpty())).stream()
+                    .toList());
+        }
+        return changed;
+    }
+
+    /// Fetches the stack's newest release; empty if no manager responds, which must not change the result.
+    private Optional<NewestRelease> fetchRelease() throws CommandFailure {
+        try {
+            return Optional.of(NewestRelease.fetch(target.stack(), session.engine()));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 
     /// Applies the changes, retrying for up to 20 passes, without waiting for tasks.
@@ -235,8 +265,8 @@ public final class StackDeployment {
             return false;
         }
         holders.forEach(holder -> session.out().println("Exchanging the routes of " + holder.subject()));
-        ParallelRequests.EngineCall<List<DeploymentStep.Update>> exchange =
-                engine -> RouteExchange.exchange(holders, engine, id);
+        ParallelRequests.EngineCall<List<DeploymentStep.Update>> exchange = engine ->
+                RouteExchange.exchange(holders, engine, new StepOutcome.RequestContext("", id, target, "", source));
         requests.runAll(List.of(exchange)).getFirst().forEach(services::replace);
         return true;
     }
@@ -257,7 +287,7 @@ public final class StackDeployment {
                     engine,
                     createdIds,
                     new StepOutcome.RequestContext(
-                            header, id, target, step.spec().text("Name"))));
+                            header, id, target, step.spec().text("Name"), source)));
         }
         List<StepOutcome> outcomes = requests.runAll(works);
         for (StepOutcome outcome : outcomes) {
@@ -310,7 +340,7 @@ public final class StackDeployment {
                 .toList();
     }
 
-    private static void throwIfRejected(List<StepOutcome> outcomes) throws CommandFailure {
+    private void throwIfRejected(List<StepOutcome> outcomes) throws CommandFailure {
         List<String> reasons = new ArrayList<>();
         for (StepOutcome outcome : outcomes) {
             if (outcome.failureKind().filter(FailureKind.REFUSED::equals).isPresent()) {
@@ -319,6 +349,9 @@ public final class StackDeployment {
             }
         }
         if (!reasons.isEmpty()) {
+            if (!changedServices.isEmpty()) {
+                fetchRelease().flatMap(NewestRelease::describeRollback).ifPresent(reasons::add);
+            }
             throw CommandFailure.because(String.join("\n", reasons));
         }
     }

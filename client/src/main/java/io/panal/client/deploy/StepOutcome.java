@@ -7,6 +7,7 @@ import io.panal.core.access.Operation;
 import io.panal.core.access.Operation.Verb;
 import io.panal.core.model.Label;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.ReleaseSource;
 import io.panal.core.route.GuardChanges;
 import java.io.IOException;
 import java.util.List;
@@ -22,12 +23,21 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
     ///
     /// @param header the registry credentials
     /// @param deployment an ID shared by all requests of one deployment
-    record RequestContext(String header, String deployment, TargetStack target, String service) {
+    record RequestContext(String header, String deployment, TargetStack target, String service, ReleaseSource source) {
+        /// Adds the deployment ID, the commit and the message to a request's query.
+        RequestPath addOrigin(RequestPath path) {
+            return path.with("deployment", deployment)
+                    .with("commit", source.commit())
+                    .with("subject", source.subject())
+                    .with("dirty", source.dirty() ? "1" : "")
+                    .with("message", source.message());
+        }
+
         /// Adds the deployment ID, and the services that share a volume with this service, to a request's
         /// query.
         RequestPath addParameters(RequestPath path) {
             // The comma keeps an empty list in the request.
-            return path.with("deployment", deployment)
+            return addOrigin(path)
                     .with("companions", String.join(",", target.servicesSharingVolume(service, true)) + ",")
                     .with("neighbours", String.join(",", target.servicesSharingVolume(service, false)));
         }
@@ -75,39 +85,48 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
     private static JsonObject send(
             DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext context)
             throws IOException {
-        String header = context.header();
-        switch (step) {
-            case DeploymentStep.CreateObject(ObjectKind kind, JsonObject body, JsonObject _) -> {
-                return engine.post(Verb.CREATE.of(kind.word()), body.map());
-            }
-            case DeploymentStep.Relabel(ObjectKind kind, JsonObject object, JsonObject labels) -> {
-                JsonObject spec = object.tree("Spec").copy().put("Labels", labels);
-                engine.post(updateRequest(Verb.UPDATE.of(kind.word()), object), spec.map());
-            }
-            case DeploymentStep.Create(JsonObject spec) -> {
-                return engine.post(
-                        context.addParameters(RequestPath.of(Operation.SERVICE_CREATE)),
-                        withReferenceIds(spec, ids).map(),
-                        header);
-            }
+        Request request = toRequest(step, ids, context);
+        if (request.path().operation().method().equals("DELETE")) {
+            engine.delete(request.path());
+            return JsonObject.empty();
+        }
+        return engine.post(request.path(), request.body().map(), context.header());
+    }
+
+    /// The Engine API request that executes a deployment step.
+    record Request(RequestPath path, JsonObject body) {}
+
+    /// Builds the request of one deployment step.
+    ///
+    /// @param ids the IDs of newly created secrets and configs, by kind and name
+    static Request toRequest(DeploymentStep step, Map<String, String> ids, RequestContext context) {
+        return switch (step) {
+            case DeploymentStep.CreateObject(ObjectKind kind, JsonObject body, JsonObject _) ->
+                new Request(RequestPath.of(Verb.CREATE.of(kind.word())), body);
+            case DeploymentStep.Relabel(ObjectKind kind, JsonObject object, JsonObject labels) ->
+                new Request(
+                        updateRequest(Verb.UPDATE.of(kind.word()), object),
+                        object.tree("Spec").copy().put("Labels", labels));
+            case DeploymentStep.Create(JsonObject spec) ->
+                new Request(
+                        context.addParameters(RequestPath.of(Operation.SERVICE_CREATE)), withReferenceIds(spec, ids));
             case DeploymentStep.Update update -> {
                 RequestPath query = updateRequest(Operation.SERVICE_UPDATE, update.service());
-                if (header.isEmpty()) {
+                if (context.header().isEmpty()) {
                     query.with("registryAuthFrom", "spec");
                 }
-                return engine.post(
-                        context.addParameters(query),
-                        withReferenceIds(update.spec(), ids).map(),
-                        header);
+                yield new Request(context.addParameters(query), withReferenceIds(update.spec(), ids));
             }
             case DeploymentStep.RemoveService(JsonObject service) ->
-                engine.delete(RequestPath.of(Operation.SERVICE_REMOVE, service.text("ID"))
-                        .with("deployment", context.deployment()));
+                new Request(
+                        context.addOrigin(RequestPath.of(Operation.SERVICE_REMOVE, service.text("ID"))),
+                        JsonObject.empty());
             case DeploymentStep.RemoveObject(ObjectKind kind, JsonObject object) ->
-                engine.delete(RequestPath.of(Verb.REMOVE.of(kind.word()), kind.idOf(object))
-                        .with("deployment", context.deployment()));
-        }
-        return JsonObject.empty();
+                new Request(
+                        RequestPath.of(Verb.REMOVE.of(kind.word()), kind.idOf(object))
+                                .with("deployment", context.deployment()),
+                        JsonObject.empty());
+        };
     }
 
     /// Returns the path that updates an object, with the object's version for optimistic locking.

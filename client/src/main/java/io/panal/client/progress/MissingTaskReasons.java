@@ -88,7 +88,7 @@ public final class MissingTaskReasons {
 
     /// Returns the suffix of a task's name: a dot, and the slot or short node id. Empty for a job's first task
     /// before a node is assigned.
-    private static String taskNameSuffix(JsonObject task) {
+    static String taskNameSuffix(JsonObject task) {
         String place =
                 task.number("Slot") == 0 ? Text.shortId(task.text("NodeID")) : Long.toString(task.number("Slot"));
         return place.isEmpty() ? "" : "." + place;

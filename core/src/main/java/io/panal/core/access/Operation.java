@@ -95,6 +95,8 @@ public enum Operation {
     SERVICE_REMOVED_LOGS("GET /panal/removed-services/{name}/logs", Subject.NONE, Place.HOST, Access.STACK_STATE),
     /// Reports a service's autoscaling state.
     SERVICE_SCALING("GET /panal/services/{id}/scaling", Subject.SERVICE, Place.HOST, Access.STACK_STATE),
+    /// Validates all requests of a stack's deployment together, without changing anything.
+    STACK_CHECK("POST /panal/stacks/check", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
     /// Lists a stack's recorded deployments.
     STACK_RELEASES("GET /panal/stacks/{name}/releases", Subject.NONE, Place.CLUSTER, Access.STACK_STATE),
     STACK_ROLLBACK("POST /panal/stacks/{name}/rollback", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
@@ -300,7 +302,8 @@ public enum Operation {
     public boolean isAudited() {
         return switch (this) {
             case CONTAINER_EXPORT, CONTAINER_COPY_FROM, IMAGE_GET, SWARM_UNLOCK_KEY -> true;
-            case SERVICE_CHECK, BUILD_CHECK, CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
+            case SERVICE_CHECK, STACK_CHECK, BUILD_CHECK -> false;
+            case CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
             case Operation _ -> !route.startsWith("GET") && !route.startsWith("HEAD");
         };
     }

@@ -1,14 +1,22 @@
 package io.panal.core.agent;
 
+import io.panal.core.codec.Since;
 import io.panal.core.model.Id;
 import io.panal.core.model.RequestCounts;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Objects;
 
 /// The counts of HTTP requests that a node's proxy has completed since the previous report, by route and by task.
-public record TrafficReport(List<OfRoute> routes, List<OfTask> tasks) {
+///
+/// @param closedPorts all ports of routes on which the node's ready tasks do not listen now. An older leader
+///     ignores them
+public record TrafficReport(
+        List<OfRoute> routes,
+        List<OfTask> tasks,
+        @Since("0.3.1") List<ClosedPort> closedPorts) {
     /// Limits the routes, and separately the tasks, in a report. The node keeps the remainder for the next report.
     public static final int ENTRIES_MAX = 400;
 
@@ -28,7 +36,28 @@ public record TrafficReport(List<OfRoute> routes, List<OfTask> tasks) {
         }
     }
 
+    /// A route's port on which a ready task does not listen.
+    ///
+    /// @param listensElsewhere whether the task listens on another port, and so has probably finished starting
+    /// @param message the description for users
+    public record ClosedPort(Id<Task> task, int port, boolean listensElsewhere, String message) {
+        public ClosedPort {
+            Objects.requireNonNull(task, "a closed port needs a task");
+            // A worker must not suggest commands to an administrator.
+            message = Printable.line(message, 300).replace('`', '"');
+        }
+    }
+
+    /// Creates a report without closed ports.
+    public TrafficReport(List<OfRoute> routes, List<OfTask> tasks) {
+        this(routes, tasks, List.of());
+    }
+
     public TrafficReport {
+        closedPorts = closedPorts.stream()
+                .limit(ENTRIES_MAX)
+                .map(Objects::requireNonNull)
+                .toList();
         routes = List.copyOf(routes);
         tasks = List.copyOf(tasks);
         if (routes.size() > ENTRIES_MAX || tasks.size() > ENTRIES_MAX) {

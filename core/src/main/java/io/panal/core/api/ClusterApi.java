@@ -113,6 +113,7 @@ public final class ClusterApi {
             case SERVICE_UPDATE -> ServiceCalls.update(context, name);
             case SERVICE_REMOVE -> ServiceCalls.remove(context, name);
             case SERVICE_NODES -> ServiceNodeCalls.listNodeSuitability(context, name);
+            case STACK_CHECK -> StackCheck.respond(context, this);
             case STACK_RELEASES -> StackCalls.listReleases(context, name);
             case STACK_ROLLBACK -> StackCalls.rollBack(context, name);
             case TASK_LIST -> TaskCalls.list(context);

@@ -12,6 +12,7 @@ import io.panal.core.model.Network;
 import io.panal.core.model.OptionKeys;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.StackRecord;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.text.Printable;
 import io.panal.core.volume.UnclaimedVolumes;
@@ -72,11 +73,21 @@ final class ServiceCalls {
 
     /// Validates and authorizes a service spec as a dry run, and responds with 403 if the spec exceeds a non-admin
     /// user's rights. The spec may refer only to existing objects.
-    static HttpResult check(RequestContext context) {
+    ///
+    /// With `volumes=1`, the leader also validates the mounts against the volumes that the nodes have.
+    static ApiResult check(RequestContext context) {
         ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(
                 context,
                 Bodies.parseWithWarnings(context.request(), ServiceSpec.class).tree()));
         ServiceRules.check(spec);
+        if (context.query().isSet("volumes") && !context.view().hasNodeOlderThan(StackRecord.DETAILS_RELEASE)) {
+            Id<Service> id = context.view()
+                    .serviceNamed(spec.name())
+                    .filter(context::isVisible)
+                    .map(Service::id)
+                    .orElseGet(() -> new Id<>(context.freshName().get()));
+            return new Submit(new Command.CheckVolumes(id, spec), _ -> HttpResult.json(200, Map.of()));
+        }
         var none = new UnclaimedVolumes();
         return context.visibility()
                 .map(visibility -> new Deployer(visibility.user(), context.view()))
@@ -110,10 +121,11 @@ final class ServiceCalls {
     /// `deployment`.
     private static Deployment parseDeployment(RequestContext context) {
         return new Deployment(
-                Printable.line(context.query().text("deployment"), 64),
-                commaSeparatedParameter(context, "companions"),
-                commaSeparatedParameter(context, "neighbours"),
-                context.query().first("companions").isPresent());
+                        Printable.line(context.query().text("deployment"), 64),
+                        commaSeparatedParameter(context, "companions"),
+                        commaSeparatedParameter(context, "neighbours"),
+                        context.query().first("companions").isPresent())
+                .withSource(StackCalls.parseSource(context));
     }
 
     /// Splits a query parameter at commas, and drops empty items.

@@ -3,7 +3,9 @@ package io.panal.core.api;
 import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Deployment;
+import io.panal.core.model.ReleaseSource;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.StackRecord;
 import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.StackRelease;
 import io.panal.core.store.StackHistory;
@@ -23,18 +25,24 @@ final class StackCalls {
     private StackCalls() {}
 
     /// The response body that lists a stack's releases (recorded deployments), newest first.
-    record HistoryResponse(String stack, List<ReleaseJson> releases) {}
+    ///
+    /// @param rollbackTarget the number of the release to which a rollback returns by default; 0 if there is none
+    record HistoryResponse(String stack, List<ReleaseJson> releases, int rollbackTarget) {}
 
     /// The response body of a stack rollback.
     ///
     /// @param returnsTo the number of the restored release
-    record RollbackResponse(int returnsTo, List<String> warnings) {}
+    /// @param skipped a sentence for each release that the default choice has skipped
+    record RollbackResponse(int returnsTo, List<String> skipped, List<String> warnings) {}
 
     /// A release (a recorded deployment of a stack) in the history response.
     ///
     /// @param by the user who deployed the release
     /// @param images the image of each service, by service name
     /// @param changed the services that were added, changed or removed since the preceding release
+    /// @param open whether the leader still polls the release
+    /// @param abandoned whether somebody has rolled the stack back from the release
+    /// @param service the name of the service that the cause is about; empty if there is none
     record ReleaseJson(
             int number,
             Instant createdAt,
@@ -43,7 +51,12 @@ final class StackCalls {
             String verdict,
             String cause,
             Map<String, String> images,
-            List<String> changed) {}
+            List<String> changed,
+            boolean open,
+            boolean abandoned,
+            String service,
+            Optional<StackRecord.Symptom> symptom,
+            Optional<ReleaseSource> source) {}
 
     /// Responds with a stack's recorded deployments, newest first.
     static ApiResult listReleases(RequestContext context, String stack) {
@@ -53,16 +66,26 @@ final class StackCalls {
         for (StackRelease release : history.releases().reversed()) {
             Map<String, ServiceSpec> specs = new TreeMap<>();
             history.members(release).forEach(member -> specs.put(member.spec().name(), member.spec()));
-            releases.addFirst(toJson(release, specs, previous));
+            releases.addFirst(toJson(release, history, specs, previous));
             previous = specs;
         }
-        return HttpResult.json(200, new HistoryResponse(stack, releases));
+        return HttpResult.json(
+                200,
+                new HistoryResponse(
+                        stack,
+                        releases,
+                        history.defaultRollbackTarget()
+                                .map(StackRelease::number)
+                                .orElse(0)));
     }
 
     /// Summarizes a stack's recorded deployment: outcome, images, and the services changed since the previous
     /// deployment.
     private static ReleaseJson toJson(
-            StackRelease release, Map<String, ServiceSpec> specs, Map<String, ServiceSpec> previous) {
+            StackRelease release,
+            StackHistory history,
+            Map<String, ServiceSpec> specs,
+            Map<String, ServiceSpec> previous) {
         Map<String, String> images = new TreeMap<>();
         specs.forEach((name, spec) ->
                 images.put(name, Printable.line(spec.taskTemplate().image(), 400)));
@@ -78,7 +101,12 @@ final class StackCalls {
                 Stream.concat(specs.keySet().stream(), previous.keySet().stream())
                         .distinct()
                         .filter(name -> !Objects.equals(specs.get(name), previous.get(name)))
-                        .toList());
+                        .toList(),
+                outcome.isOpen(),
+                history.isAbandoned(release),
+                outcome.service(),
+                outcome.symptom(),
+                release.origin().source());
     }
 
     /// Asks the leader to restore the requested deployment of a stack, or by default an earlier successful
@@ -91,16 +119,57 @@ final class StackCalls {
                 : history.releases().stream()
                         .filter(release -> requested.equals(Integer.toString(release.number())))
                         .findFirst();
-        String missing = requested.isEmpty() ? "earlier release that succeeded" : "release " + requested;
+        String missing = requested.isEmpty()
+                ? "earlier release that succeeded and that nobody has rolled back from"
+                : "release " + requested;
         int number = target.orElseThrow(() -> new ApiRefusal(
                         404,
                         "stack %1$s has no %2$s: `panal stack history %1$s` lists its releases"
                                 .formatted(stack, missing)))
                 .number();
+        ReleaseSource restored = target.get().origin().source().orElse(ReleaseSource.NONE);
+        ReleaseSource source = restored.withMessage(context.query().text("message"));
+        Deployment deployment = new Deployment(context.freshName().get(), List.of(), List.of(), true)
+                .withSource(keepIfStorable(source, context));
+        List<String> skipped = requested.isEmpty() ? describeSkipped(history, number) : List.of();
         return new ApiResult.Submit(
-                new Command.RollBackStack(
-                        stack, number, new Deployment(context.freshName().get(), List.of(), List.of(), true)),
-                done -> HttpResult.json(200, new RollbackResponse(number, done.warnings())));
+                new Command.RollBackStack(stack, number, deployment),
+                done -> HttpResult.json(200, new RollbackResponse(number, skipped, done.warnings())));
+    }
+
+    /// Says for each release between the newest and `target` why a default rollback does not return to it.
+    private static List<String> describeSkipped(StackHistory history, int target) {
+        return history.releases().stream()
+                .skip(1)
+                .filter(release -> release.number() > target)
+                .map(release -> {
+                    String reason = history.isAbandoned(release)
+                            ? "somebody has rolled back from it"
+                            : "a later one is the same";
+                    return "Skipping release %d: %s"
+                            .formatted(
+                                    release.number(),
+                                    release.hasSucceeded()
+                                            ? reason
+                                            : release.judgement().verdict().word());
+                })
+                .toList();
+    }
+
+    /// Parses the query parameters in which `panal stack deploy` sends the release's commit and message.
+    static Optional<ReleaseSource> parseSource(RequestContext context) {
+        Query query = context.query();
+        return keepIfStorable(
+                new ReleaseSource(
+                        query.text("commit"), query.text("subject"), query.isSet("dirty"), query.text("message")),
+                context);
+    }
+
+    /// Drops a source that is empty or that an older node cannot read, so that deployments work during an upgrade.
+    private static Optional<ReleaseSource> keepIfStorable(ReleaseSource source, RequestContext context) {
+        return source.equals(ReleaseSource.NONE) || context.view().hasNodeOlderThan(StackRecord.DETAILS_RELEASE)
+                ? Optional.empty()
+                : Optional.of(source);
     }
 
     /// Returns a stack's deployment history; throws a 404 error if the history is empty or hidden from the user.

@@ -51,7 +51,7 @@ public record TrafficStatus(
                         history.recentTotals(now),
                         history.sinceCurrentTasksStarted(service, observation.view())
                                 .failure()
-                                .map(TrafficStatus::describeFailure)
+                                .map(RouteHistory.Failure::describe)
                                 .orElse(""),
                         serviceName.isEmpty() ? List.of() : history.steps(now)));
             }
@@ -82,15 +82,6 @@ public record TrafficStatus(
                 .toList();
     }
 
-    /// States how many recent requests got a 5xx status or timed out, whichever is more frequent.
-    private static String describeFailure(RouteHistory.Failure failure) {
-        RequestCounts counts = failure.counts();
-        return counts.errors() >= counts.timeouts()
-                ? "%d of the last %d requests got a status of 5xx".formatted(counts.errors(), counts.requests())
-                : "%d of the last %d requests timed out without a response"
-                        .formatted(counts.timeouts(), counts.requests());
-    }
-
     /// Builds the problem for an HTTPS route with failing requests, including troubleshooting advice.
     private static Problem problem(
             String route, Service service, RouteHistory.Failure failure, Observation observation) {
@@ -105,7 +96,7 @@ public record TrafficStatus(
                 "requests/" + route,
                 failure.isCritical() ? Condition.Severity.CRITICAL : Condition.Severity.WARNING,
                 observation.toWallClock(failure.since()),
-                "%s (service %s): %s".formatted(route, name, describeFailure(failure)),
+                "%s (service %s): %s".formatted(route, name, failure.describe()),
                 remedy.formatted(name));
         return Problem.of(new Problem.Subject("route", service.id().value(), route), condition)
                 .withRootCause(

@@ -289,6 +289,7 @@ final class Leadership {
             scaler.onLoadReported(event.node(), event.report(), view, toTermTime(now));
             event.report().traffic().ifPresent(report -> {
                 traffic.recordTraffic(report, view, toTermTime(now));
+                verdicts.monitors().recordTraffic(event.node(), report, view, toTermTime(now));
                 errorGate
                         .recordTraffic(event.node(), report, view, toTermTime(now))
                         .forEach(agenda::wake);
@@ -374,6 +375,7 @@ final class Leadership {
         traffic.tick(view, now).ifPresent(routes -> {
             effects.add(new ManagerEffect.Counted(routes));
             errorGate.evictStale(view);
+            verdicts.monitors().recordRoutes(routes, view);
         });
         members.startNextChange(view, inFlight.isEmpty() && barrierAt.isEmpty(), self, now)
                 .ifPresent(effects::add);

@@ -20,13 +20,15 @@ import java.util.stream.Stream;
 ///     id connects the services
 /// @param author the user who wrote the service; empty in a swarm without users
 /// @param caller the sender of the request, as named in the audit log
+/// @param source the commit and message for the stack's history; a stored service does not keep them
 public record Deployment(
         String id,
         List<String> companions,
         List<String> neighbours,
         boolean isListed,
         Optional<Author> author,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String caller) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String caller,
+        Optional<ReleaseSource> source) {
     /// The key of Docker's label that holds the name of an object's stack.
     public static final String STACK = "com.docker.stack.namespace";
 
@@ -40,7 +42,7 @@ public record Deployment(
 
     /// Creates a deployment without an author or caller.
     public Deployment(String id, List<String> companions, List<String> neighbours, boolean isListed) {
-        this(id, companions, neighbours, isListed, Optional.empty(), "");
+        this(id, companions, neighbours, isListed, Optional.empty(), "", Optional.empty());
     }
 
     /// The user who created or updated a service, with the resulting security restrictions.
@@ -69,12 +71,17 @@ public record Deployment(
 
     /// Returns a copy attributed to the user who writes the service.
     public Deployment withAuthor(Author next) {
-        return new Deployment(id, companions, neighbours, isListed, Optional.of(next), caller);
+        return new Deployment(id, companions, neighbours, isListed, Optional.of(next), caller, source);
     }
 
     /// Returns a copy with the request's sender, as named in the audit log.
     public Deployment withCaller(String name) {
-        return new Deployment(id, companions, neighbours, isListed, author, name);
+        return new Deployment(id, companions, neighbours, isListed, author, name, source);
+    }
+
+    /// Returns a copy with another commit and message.
+    public Deployment withSource(Optional<ReleaseSource> next) {
+        return new Deployment(id, companions, neighbours, isListed, author, caller, next);
     }
 
     /// Returns whether a deployer (a non-admin user) has ever written the service, so that the tasks run with
@@ -104,6 +111,6 @@ public record Deployment(
     /// @param writers the services that write to a volume to which this service also writes
     /// @param others the services that share a volume which at least one of the two services only reads
     public Deployment withSharers(Collection<String> writers, Collection<String> others) {
-        return new Deployment(id, List.copyOf(writers), List.copyOf(others), isListed, author, caller);
+        return new Deployment(id, List.copyOf(writers), List.copyOf(others), isListed, author, caller, source);
     }
 }

@@ -1,18 +1,23 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.codec.Since;
 import io.panal.core.text.Printable;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// An entry of a stack's deployment history. Each entry is stored inside a [Revision], because Panal 0.2.0 cannot
 /// read a new kind of object.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface StackRecord {
+    /// The version of Panal that all nodes need before a history stores a [ReleaseSource] or a [Symptom].
+    String DETAILS_RELEASE = "0.3.1";
+
     /// A numbered deployment or rollback of a stack, with the outcome.
     ///
     /// @param services the id of each service's [Member], by service name. Nothing is stored under the id of a
@@ -79,13 +84,28 @@ public sealed interface StackRecord {
     ///
     /// @param deployment the id of the [Deployment]
     /// @param returnsTo the number of the release to which a user has rolled back; 0 for a deployment
-    record Origin(String stack, String deployment, String caller, Instant at, int returnsTo) {}
+    record Origin(
+            String stack,
+            String deployment,
+            String caller,
+            Instant at,
+            int returnsTo,
+            Optional<ReleaseSource> source) {}
 
     /// The result of a stack deployment, with the cause of any failure.
     ///
     /// @param service the name of the service that caused the failure; empty if there is none
-    /// @param isOpen whether the leader still monitors the deployment
-    record Outcome(Verdict verdict, String service, String cause, boolean isOpen) {
+    /// @param isOpen whether the leader still polls the deployment
+    /// @param symptom the kind of the cause, if the cause was observed after all tasks had started
+    record Outcome(
+            Verdict verdict,
+            String service,
+            String cause,
+            boolean isOpen,
+            @Since(DETAILS_RELEASE) Optional<Symptom> symptom) {
+        /// The outcome of a slot, service or stack that was deployed successfully.
+        public static final Outcome SUCCESS = new Outcome(Verdict.SUCCEEDED, "", "", false);
+
         /// The outcome of a stack deployment that has neither succeeded nor failed yet.
         public static final Outcome PENDING = new Outcome(Verdict.DEPLOYING, "", "", true);
 
@@ -93,17 +113,33 @@ public sealed interface StackRecord {
             cause = Printable.line(cause, 500);
         }
 
+        /// Creates an outcome that follows from the start of the tasks alone.
+        public Outcome(Verdict verdict, String service, String cause, boolean isOpen) {
+            this(verdict, service, cause, isOpen, Optional.empty());
+        }
+
         /// Returns this stack deployment's outcome marked as final, so that the leader stops monitoring the
         /// deployment. A deployment that was still in progress becomes superseded.
         public Outcome asFinal() {
-            return new Outcome(verdict == Verdict.DEPLOYING ? Verdict.SUPERSEDED : verdict, service, cause, false);
+            return new Outcome(
+                    verdict == Verdict.DEPLOYING ? Verdict.SUPERSEDED : verdict, service, cause, false, symptom);
         }
+    }
+
+    /// A sign that a release does not work although all its tasks have started.
+    enum Symptom {
+        /// No task listens on the port of a route.
+        CLOSED_PORT,
+        /// Requests to a route get a status of 5xx, or time out.
+        FAILED_REQUESTS,
+        /// Tasks have begun to crash after their monitoring period.
+        CRASH_LOOP
     }
 
     /// The outcome of a recorded stack deployment. The constants are in order of precedence: if the services'
     /// outcomes differ, the first applies to the whole stack.
     enum Verdict {
-        /// The swarm has automatically rolled back a service update of this stack deployment.
+        /// The swarm or a user has rolled back a service update of this stack deployment.
         ROLLED_BACK,
         /// A service of the stack deployment was rejected, or does not run properly.
         FAILED,

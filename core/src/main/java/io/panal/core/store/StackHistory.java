@@ -6,6 +6,8 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.StackRecord;
 import io.panal.core.model.StackRecord.Member;
 import io.panal.core.model.StackRecord.StackRelease;
+import io.panal.core.model.StackRecord.Verdict;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -63,17 +65,51 @@ public record StackHistory(String stack, View view) {
                 .toList();
     }
 
-    /// Returns the recorded deployment to which a stack rolls back by default: the last successful deployment
-    /// before the newest. If the newest deployment has succeeded, earlier deployments with the same specs are
-    /// skipped.
+    /// Returns the release to which a stack rolls back by default: the last successful release before the newest.
+    ///
+    /// Skips the releases that somebody has rolled back from, and earlier copies of these. Also skips copies of
+    /// the newest release if the stack runs that release, because the rollback would change nothing.
     public Optional<StackRelease> defaultRollbackTarget() {
         List<StackRelease> all = releases();
-        return all.stream()
-                .skip(1)
-                .filter(StackRelease::hasSucceeded)
-                .filter(release ->
-                        !all.getFirst().hasSucceeded() || !specs(release).equals(specs(all.getFirst())))
-                .findFirst();
+        List<StackRelease> rejected = new ArrayList<>();
+        for (StackRelease release : all) {
+            boolean isNewest = release.number() == all.getFirst().number();
+            if (isNewest ? isInEffect(release) : isAbandoned(release)) {
+                rejected.add(release);
+            } else if (!isNewest
+                    && release.hasSucceeded()
+                    && rejected.stream().noneMatch(other -> isCopy(release, other))) {
+                return Optional.of(release);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Returns whether the newest release's tasks have all started, or are being restored by a rollback.
+    private static boolean isInEffect(StackRelease newest) {
+        boolean isRestoring =
+                newest.origin().returnsTo() > 0 && newest.judgement().verdict() == Verdict.DEPLOYING;
+        return isRestoring
+                || newest.hasSucceeded()
+                || newest.judgement().symptom().isPresent();
+    }
+
+    /// Returns whether somebody has rolled the stack back from this release to an older deployment. A return to a
+    /// newer deployment says nothing against this release.
+    public boolean isAbandoned(StackRelease release) {
+        return originalNumber(release.number() + 1) < originalNumber(release.number());
+    }
+
+    /// Returns the number of the deployment that a release repeats, by following rollbacks.
+    private int originalNumber(int number) {
+        int target = release(number).map(found -> found.origin().returnsTo()).orElse(0);
+        return target > 0 && target < number ? originalNumber(target) : number;
+    }
+
+    /// Returns whether two releases deploy the same. Specs alone do not tell, as restored configs get new IDs.
+    private boolean isCopy(StackRelease one, StackRelease other) {
+        return originalNumber(one.number()) == originalNumber(other.number())
+                || specs(one).equals(specs(other));
     }
 
     /// Returns the service specs of a recorded deployment, sorted by service name.

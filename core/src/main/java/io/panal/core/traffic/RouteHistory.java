@@ -68,7 +68,15 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
     ///
     /// @param last the time of the last report that confirmed the failure
     /// @param counts the most recent requests up to that time
-    public record Failure(Instant since, Instant last, RequestCounts counts, boolean isCritical) {}
+    public record Failure(Instant since, Instant last, RequestCounts counts, boolean isCritical) {
+        /// States how many recent requests got a 5xx status or timed out, whichever is more frequent.
+        public String describe() {
+            return counts.errors() >= counts.timeouts()
+                    ? "%d of the last %d requests got a status of 5xx".formatted(counts.errors(), counts.requests())
+                    : "%d of the last %d requests timed out without a response"
+                            .formatted(counts.timeouts(), counts.requests());
+        }
+    }
 
     public RouteHistory {
         hour = List.copyOf(hour);

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session;
-import io.panal.cli.format.FrameReader;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.client.progress.FrameReader;
 import io.panal.client.session.CommandFailure;
 import io.panal.containers.fence.Freezer;
 import io.panal.kernel.system.CommandLines;

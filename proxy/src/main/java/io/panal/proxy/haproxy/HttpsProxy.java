@@ -245,6 +245,8 @@ public final class HttpsProxy implements AutoCloseable {
         private final Haproxy haproxy = new Haproxy(files, log, HaproxyProgram.OF_HOST, counter);
         /// Fails HAProxy's readiness probe while this node is partitioned from the swarm.
         private final IsolationMonitor contact = new IsolationMonitor(files);
+        /// Reports the tasks that do not listen on a route's port.
+        private final ClosedPortMonitor portMonitor = new ClosedPortMonitor(ports, counter.traffic());
         /// The applied updates whose removed backend servers may still have requests, oldest first.
         private final Deque<Drain> drains = new ArrayDeque<>();
         /// The routes, backends and certificates to serve; empty until received from the leader.
@@ -277,6 +279,8 @@ public final class HttpsProxy implements AutoCloseable {
                 order.ifPresent(current -> drains.add(
                         new Drain(new HashSet<>(removedServers), Deadline.after(DRAIN_TIMEOUT), current.done())));
                 completeDrains();
+                order.ifPresent(_ -> portMonitor.onOrders());
+                portMonitor.checkIfDue(latestOrders);
                 runMaintenanceIfDue();
                 isUnresponsive = isFirewallOpen && haproxy.isUnresponsive();
             }

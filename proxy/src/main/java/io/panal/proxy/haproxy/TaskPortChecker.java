@@ -1,7 +1,9 @@
 package io.panal.proxy.haproxy;
 
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.agent.TrafficReport;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Remedy;
 import io.panal.core.model.Route;
@@ -64,9 +66,20 @@ final class TaskPortChecker {
     /// forward authentication.
     ///
     /// @return a message about the first such task, by route name
-    synchronized Map<String, String> findClosedRoutePorts(NetworkOrders orders) {
+    Map<String, String> findClosedRoutePorts(NetworkOrders orders) {
+        return checkRoutePorts(orders).byRoute();
+    }
+
+    /// The result of checking the ports of all routes.
+    ///
+    /// @param byRoute a message about the first task that does not listen, by route name
+    /// @param byTask an entry for each closed port of each task
+    record ClosedPorts(Map<String, String> byRoute, List<TrafficReport.ClosedPort> byTask) {}
+
+    /// Checks the routed ports of the ready local tasks, except ports that were found open before.
+    synchronized ClosedPorts checkRoutePorts(NetworkOrders orders) {
         Map<String, String> closed = new TreeMap<>();
-        Map<TaskPort, Optional<String>> reasons = new HashMap<>();
+        Map<TaskPort, Optional<TrafficReport.ClosedPort>> reasons = new HashMap<>();
         List<NetworkOrders.BalancedService> services = Sites.proxiedServices(orders);
         for (NetworkOrders.BalancedService service : services) {
             for (NetworkOrders.Backend task : service.backends()) {
@@ -74,10 +87,11 @@ final class TaskPortChecker {
                     continue;
                 }
                 IntFunction<Optional<String>> reason = port -> reasons.computeIfAbsent(
-                        new TaskPort(id(task), port),
-                        taskPort -> listening.contains(taskPort)
-                                ? Optional.empty()
-                                : describeIfClosed(task, port, "label's"));
+                                new TaskPort(id(task), port),
+                                taskPort -> listening.contains(taskPort)
+                                        ? Optional.empty()
+                                        : describeIfClosed(task, port, "label's"))
+                        .map(TrafficReport.ClosedPort::message);
                 for (Route route : service.routes()) {
                     reason.apply(task.port(route)).ifPresent(text -> closed.putIfAbsent(route.name(), text));
                 }
@@ -88,9 +102,11 @@ final class TaskPortChecker {
                 }
             }
         }
+        var result = new ClosedPorts(
+                closed, reasons.values().stream().flatMap(Optional::stream).toList());
         reasons.values().removeIf(Optional::isPresent);
         listening = reasons.keySet();
-        return closed;
+        return result;
     }
 
     /// Returns a warning for each service with a ready local task that refuses connections on all published ports.
@@ -147,6 +163,7 @@ final class TaskPortChecker {
                                 .allMatch(port -> describeIfClosed(task, port.targetPort(), "target")
                                         .isPresent())
                 ? describeIfClosed(task, ports.getFirst().targetPort(), "target")
+                        .map(TrafficReport.ClosedPort::message)
                 : Optional.empty();
     }
 
@@ -170,7 +187,7 @@ final class TaskPortChecker {
     /// or the task has exited.
     ///
     /// @param role the word that describes the port in the message
-    private Optional<String> describeIfClosed(NetworkOrders.Backend task, int port, String role) {
+    private Optional<TrafficReport.ClosedPort> describeIfClosed(NetworkOrders.Backend task, int port, String role) {
         try (TcpSockets sockets = TcpSockets.open(new NetworkNamespace(dataplane.namespace(id(task))))) {
             Set<Integer> ports = sockets.listeningPorts();
             if (ports.contains(port) || !refusesConnection(task.ip(), port)) {
@@ -183,10 +200,13 @@ final class TaskPortChecker {
                     .limit(PORTS_SHOWN_MAX)
                     .map(String::valueOf)
                     .collect(Collectors.joining(","));
-            return Optional.of(
+            return Optional.of(new TrafficReport.ClosedPort(
+                    new Id<>(id(task)),
+                    port,
+                    !portList.isEmpty(),
                     portList.isEmpty()
                             ? "task %s does not listen on port %d yet, or only on 127.0.0.1".formatted(name, port)
-                            : "task %s listens on %s, not on the %s port %d".formatted(name, portList, role, port));
+                            : "task %s listens on %s, not on the %s port %d".formatted(name, portList, role, port)));
         } catch (IOException _) {
             // The task has just ended.
             return Optional.empty();

@@ -67,6 +67,26 @@ public final class TrafficCounter {
     /// The offset in the access log up to which lines have been counted, in bytes.
     private long position;
 
+    /// The routed ports on which local tasks did not listen at the last check. Each report repeats all of them.
+    private List<TrafficReport.ClosedPort> closedPorts = List.of();
+    /// Is true if the leader needs a report about the ports, even without requests.
+    private boolean hasUnreportedPorts;
+
+    /// Stores the result of a port check, and requests a report if a port is or was closed. Any thread may call
+    /// this method.
+    synchronized void recordClosedPorts(List<TrafficReport.ClosedPort> next) {
+        if (hasClosedPorts() || !next.isEmpty()) {
+            closedPorts = next;
+            hasUnreportedPorts = true;
+            listener.run();
+        }
+    }
+
+    /// Returns whether the last check has found a closed port.
+    synchronized boolean hasClosedPorts() {
+        return !closedPorts.isEmpty();
+    }
+
     /// Sets the callback that runs when [#takeReport] has new counts to return. The callback must not block.
     public void onReportReady(Runnable callback) {
         listener = callback;
@@ -97,7 +117,7 @@ public final class TrafficCounter {
     }
 
     /// Counts the lines that were appended to the access log since the last call. If there are counts to report,
-    /// runs the callback, at most once in [#REPORT_INTERVAL].
+    /// runs the callback, at most once in [#REPORT_INTERVAL] unless a task has responded only with errors.
     void read(Path log) throws IOException {
         long size = log.toFile().length();
         position = size < position ? 0 : position;
@@ -110,7 +130,7 @@ public final class TrafficCounter {
                 }
             }
         }
-        if (hasUnreportedCounts() && nextReport.isOver()) {
+        if (hasUnreportedCounts() && (nextReport.isOver() || hasFailingTask())) {
             nextReport = Deadline.after(REPORT_INTERVAL);
             listener.run();
         }
@@ -192,6 +212,11 @@ public final class TrafficCounter {
         return Optional.empty();
     }
 
+    /// Returns whether all unreported requests of some task have failed, which a deployment must learn in time.
+    private synchronized boolean hasFailingTask() {
+        return countsByTask.values().stream().anyMatch(counts -> counts.errors() == counts.requests());
+    }
+
     private synchronized boolean hasUnreportedCounts() {
         return !countsByRoute.isEmpty() || !countsByTask.isEmpty();
     }
@@ -199,14 +224,16 @@ public final class TrafficCounter {
     /// Removes and returns the counts since the last call, or empty if there are none. Entries beyond
     /// [TrafficReport#ENTRIES_MAX] stay for the next call. Any thread may call this method.
     public synchronized Optional<TrafficReport> takeReport() {
-        if (!hasUnreportedCounts()) {
+        if (!hasUnreportedCounts() && !hasUnreportedPorts) {
             return Optional.empty();
         }
+        hasUnreportedPorts = false;
         return Optional.of(new TrafficReport(
                 takeFirst(
                         countsByRoute,
                         (route, counts) -> new TrafficReport.OfRoute(route.service(), route.name(), counts)),
-                takeFirst(countsByTask, TrafficReport.OfTask::new)));
+                takeFirst(countsByTask, TrafficReport.OfTask::new),
+                closedPorts));
     }
 
     /// Removes up to [TrafficReport#ENTRIES_MAX] of the oldest counts from the map, and converts each to a report

@@ -171,6 +171,12 @@ public sealed interface Command {
     @Since("0.3.0")
     record RollBackStack(String stack, int release, Deployment deployment) implements Command {}
 
+    /// Validates a service's mounts against the local volumes, which only the leader knows. Changes nothing.
+    ///
+    /// @param id the ID of the service, or an unused ID for a new service
+    @Since("0.3.1")
+    record CheckVolumes(Id<Service> id, ServiceSpec spec) implements Command {}
+
     /// Redistributes running tasks over the nodes.
     ///
     /// @param ids the services whose tasks may move; empty for all

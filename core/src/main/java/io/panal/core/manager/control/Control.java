@@ -77,6 +77,7 @@ public final class Control {
             case Command.UpdateService update -> ServiceControl.update(update, turn, unclaimed);
             case Command.RemoveService remove -> ServiceControl.remove(remove, turn);
             case Command.RebalanceServices rebalance -> ServiceControl.rebalance(rebalance, turn);
+            case Command.CheckVolumes check -> VolumeChecks.check(check, turn, unclaimed);
             case Command.CreateNetwork create -> NetworkControl.create(create, turn);
             case Command.RemoveNetwork remove -> NetworkControl.remove(remove, turn);
             case Command.HostGuest host -> GuestControl.attach(host, turn);

@@ -71,6 +71,7 @@ public final class MixedReleases {
         return switch (command) {
             case Command.CreateService create -> Optional.of(create.spec());
             case Command.UpdateService update -> Optional.of(update.spec());
+            case Command.CheckVolumes check -> Optional.of(check.spec());
             case Command.OfUser wrapped -> findServiceSpec(wrapped.command());
             default -> Optional.empty();
         };

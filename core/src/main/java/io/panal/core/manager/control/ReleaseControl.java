@@ -4,6 +4,7 @@ import io.panal.core.access.Stacks;
 import io.panal.core.manager.orchestrator.HistoryWriter;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Deployment;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Stored;
 import io.panal.core.store.View;
@@ -25,6 +26,11 @@ final class ReleaseControl {
                 recordServiceWrite(create.spec(), create.deployment(), response, before, turn);
             case Command.UpdateService update
             when !update.rollback() -> recordServiceWrite(update.spec(), update.deployment(), response, before, turn);
+            case Command.UpdateService rollback
+            when isDone -> {
+                Service undone = before.services().require(rollback.id());
+                new HistoryWriter(Stacks.of(undone, before), turn).recordServiceRollback(undone);
+            }
             case Command.RemoveService remove
             when isDone -> {
                 ServiceSpec spec = before.services().require(remove.id()).spec();

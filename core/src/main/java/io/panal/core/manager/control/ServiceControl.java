@@ -60,8 +60,8 @@ final class ServiceControl {
     /// deployment, returns the service unchanged.
     private static Service attachDeployment(
             Service service, Optional<Deployment> origin, boolean isRollback, Turn turn) {
-        return origin.map(
-                        deployment -> ServiceBindings.withUpdatedBindings(service, deployment, isRollback, turn.view()))
+        return origin.map(deployment -> deployment.withSource(Optional.empty()))
+                .map(deployment -> ServiceBindings.withUpdatedBindings(service, deployment, isRollback, turn.view()))
                 .map(deployment -> VolumeWriters.applyDeployment(service, deployment, turn.view()))
                 .orElse(service);
     }

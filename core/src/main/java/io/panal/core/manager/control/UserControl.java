@@ -85,6 +85,11 @@ final class UserControl {
                                 service,
                                 update.rollback() ? service.previousSpec().orElse(service.spec()) : update.spec(),
                                 unclaimed));
+            case Command.CheckVolumes check ->
+                view.services()
+                        .find(check.id())
+                        .map(service -> deployer.refusalToChange(service, check.spec(), unclaimed))
+                        .orElseGet(() -> deployer.refusalToCreate(check.id(), check.spec(), unclaimed));
             case Command.RemoveService remove ->
                 view.services().find(remove.id()).flatMap(deployer::refusalToUse);
             case Command.RollBackStack back ->

@@ -2,8 +2,10 @@ package io.panal.core.manager.control;
 
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -48,6 +50,16 @@ final class VolumeChecks {
                 .or(() -> VolumeWriters.refusal(service, view))
                 .or(() -> checkCarriedFromDocker(service, view, unclaimed))
                 .or(() -> checkExternalVolumesExist(service, view, unclaimed));
+    }
+
+    /// Runs the checks of [#validate] that need the nodes' reports, as for a stack's deployment.
+    static Response check(Command.CheckVolumes command, Turn turn, UnclaimedVolumes unclaimed) {
+        Service service = Service.create(command.id(), command.spec(), turn.newId(), turn.now())
+                .withDeployment(Deployment.ofId("dry-run"));
+        return checkCarriedFromDocker(service, turn.view(), unclaimed)
+                .or(() -> checkExternalVolumesExist(service, turn.view(), unclaimed))
+                .map(Responses::invalid)
+                .orElseGet(() -> Responses.success(command.id()));
     }
 
     /// Returns an error message for mounted volumes whose data is still in Docker, and not yet handed over

@@ -15,6 +15,7 @@ import io.panal.core.model.StackRecord.Member;
 import io.panal.core.model.StackRecord.Need;
 import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.StackRelease;
+import io.panal.core.model.StackRecord.Verdict;
 import io.panal.core.model.Stored;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.route.Routes;
@@ -90,6 +91,22 @@ public record HistoryWriter(String stack, Turn turn) {
                                 .toList())));
     }
 
+    /// Marks the newest release as rolled back, if a user's `service rollback` has undone that release's change.
+    ///
+    /// @param undone the service before the rollback
+    public void recordServiceRollback(Service undone) {
+        if (undone.previousSpec().equals(Optional.of(undone.spec()))) {
+            return;
+        }
+        var outcome = new Outcome(Verdict.ROLLED_BACK, undone.spec().name(), "somebody has rolled it back", false);
+        history().releases().stream()
+                .findFirst()
+                .filter(newest -> undone.deployment()
+                        .map(Deployment::id)
+                        .equals(Optional.of(newest.origin().deployment())))
+                .ifPresent(newest -> put(newest.withOutcome(outcome)));
+    }
+
     /// Returns the stack history entry (release) in which a running deployment records further changes; empty if
     /// the deployment needs a new entry. Concurrent deployments all write to the newest entry.
     private Optional<StackRelease> findOpenRelease(Deployment deployment) {
@@ -114,10 +131,14 @@ public record HistoryWriter(String stack, Turn turn) {
         Optional<StackRelease> last = history().releases().stream().findFirst();
         last.filter(release -> release.judgement().isOpen())
                 .ifPresent(release -> put(release.withOutcome(
-                        ReleaseVerdicts.evaluate(release, before, turn).asFinal())));
+                        release.judgement().symptom().isPresent()
+                                ? release.judgement().asFinal()
+                                : ReleaseVerdicts.evaluate(release, before, turn)
+                                        .asFinal())));
         put(new StackRelease(
                 last.map(StackRelease::number).orElse(0) + 1,
-                new StackRecord.Origin(stack, deployment.id(), deployment.caller(), turn.now(), returnsTo),
+                new StackRecord.Origin(
+                        stack, deployment.id(), deployment.caller(), turn.now(), returnsTo, deployment.source()),
                 storeServiceSnapshots(turn.view().servicesOfStack(stack)),
                 List.of(),
                 Outcome.PENDING));
@@ -174,7 +195,8 @@ public record HistoryWriter(String stack, Turn turn) {
                 last.neighbours(),
                 true,
                 last.author().filter(Deployment.Author::isConfined),
-                "");
+                "",
+                Optional.empty());
         return new Member(spec.withScaledCount(1), revision.registryAuth(), revision.managerDigest(), lasting, needs);
     }
 
@@ -217,7 +239,7 @@ public record HistoryWriter(String stack, Turn turn) {
     private void trim() {
         StackHistory history = history();
         List<StackRelease> releases = new ArrayList<>(history.releases());
-        releases.stream().skip(1).filter(StackRelease::hasSucceeded).findFirst().ifPresent(good -> {
+        history.defaultRollbackTarget().ifPresent(good -> {
             releases.remove(good);
             releases.add(1, good);
         });

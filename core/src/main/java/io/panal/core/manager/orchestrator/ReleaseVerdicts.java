@@ -7,6 +7,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.StackRecord;
 import io.panal.core.model.StackRecord.Member;
 import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.StackRelease;
@@ -27,7 +28,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Determines whether each release (recorded deployment) of a stack has succeeded or failed. Reads only the
-/// releases whose verdict is not final.
+/// releases whose verdict is open, and those about which the [ReleaseMonitors] have bad news.
 public final class ReleaseVerdicts {
     /// The minimum interval between evaluations of unfinished stack deployments.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -39,18 +40,28 @@ public final class ReleaseVerdicts {
 
     /// The time within which a stack deployment that counts as failed can still become successful. The tasks may,
     /// for example, have crashed only until the database was running.
-    private static final Duration RECOVERY_TIMEOUT = Duration.ofHours(1);
+    static final Duration RECOVERY_TIMEOUT = Duration.ofHours(1);
 
     /// The number of consecutive crashes of a replica at which a stack deployment counts as failed.
-    private static final int CRASH_LOOP_THRESHOLD = 3;
-    /// The final outcome of a slot, service or stack that was deployed successfully.
-    private static final Outcome SUCCESS = new Outcome(Verdict.SUCCEEDED, "", "", false);
+    static final int CRASH_LOOP_THRESHOLD = 3;
 
     /// The time at which unfinished stack deployments are next evaluated; [Instant#MAX] disables polling.
     private Instant nextPollAt = Instant.EPOCH;
     /// Queues the evaluation of non-admin users' stack deployments, which runs within these users' share of the
     /// leader's CPU time.
     private final DeferredWork<Id<Revision>> deferred = new DeferredWork<>();
+    /// Watches the releases whose tasks have started.
+    private final ReleaseMonitors monitors = new ReleaseMonitors();
+
+    /// Returns the receiver of the reports about routes.
+    public ReleaseMonitors monitors() {
+        return monitors;
+    }
+
+    /// Returns whether no release needs an evaluation.
+    private boolean isIdle(View view) {
+        return view.openReleases().isEmpty() && !monitors.hasSuspects() && deferred.isEmpty();
+    }
 
     /// Creates an instance that determines a stack deployment's outcome only when a service's update ends, and not
     /// periodically.
@@ -63,7 +74,7 @@ public final class ReleaseVerdicts {
     /// Returns when the leader must next check whether stack deployments have succeeded or failed; empty if all
     /// outcomes are final.
     public Optional<Instant> wakeAt(View view) {
-        return view.openReleases().isEmpty()
+        return isIdle(view)
                 ? Optional.empty()
                 : Optional.of(nextPollAt.isBefore(deferred.wakeAt()) ? nextPollAt : deferred.wakeAt());
     }
@@ -75,7 +86,9 @@ public final class ReleaseVerdicts {
     ///     overwrite the reason for a rollback
     public void reconcile(Turn turn, List<Id<Service>> examined) {
         View view = turn.view();
-        if (view.openReleases().isEmpty()) {
+        monitors.reconcile(turn);
+        monitors.recordCrashes(turn);
+        if (isIdle(view)) {
             return;
         }
         Set<String> ended = examined.stream()
@@ -87,14 +100,16 @@ public final class ReleaseVerdicts {
                 .collect(Collectors.toCollection(TreeSet::new));
         boolean isDue = !nextPollAt.isAfter(turn.now());
         long tasks = 0;
-        for (Revision carrier : view.openReleases()) {
-            StackRelease release = carrier.release().orElseThrow();
+        List<StackRelease> releases =
+                new ArrayList<>(isDue && !turn.isFull() ? monitors.takeSuspects(view) : List.of());
+        view.openReleases().forEach(carrier -> releases.add(carrier.release().orElseThrow()));
+        for (StackRelease release : releases) {
             String stack = release.origin().stack();
             if ((isDue && !turn.isFull()) || ended.contains(stack)) {
                 if (ended.contains(stack) || view.inStack(Kind.USER, stack).isEmpty()) {
                     updateVerdict(release, view, turn);
                 } else {
-                    deferred.add(stack, carrier.id());
+                    deferred.add(stack, new StackHistory(stack, view).idOf(release.number()));
                 }
                 tasks += view.servicesOfStack(stack).stream()
                         .mapToLong(service -> view.countOf(service.id()).live())
@@ -107,7 +122,7 @@ public final class ReleaseVerdicts {
                         .revisions()
                         .find(carrier)
                         .flatMap(Revision::release)
-                        .filter(release -> release.judgement().isOpen())
+                        .filter(release -> release.judgement().isOpen() || release.hasSucceeded())
                         .ifPresent(release -> updateVerdict(release, turn.view(), turn)));
         if (isDue) {
             nextPollAt = turn.now().plus(POLL_INTERVAL.multipliedBy(1 + tasks / TASKS_PER_INTERVAL));
@@ -116,20 +131,59 @@ public final class ReleaseVerdicts {
 
     /// Determines whether a stack's deployment has succeeded or failed, and stores a changed result in the
     /// deployment history. Erases that history instead if the stack has no services after the start timeout.
-    private static void updateVerdict(StackRelease release, View view, Turn turn) {
+    private void updateVerdict(StackRelease release, View view, Turn turn) {
         var writer = new HistoryWriter(release.origin().stack(), turn);
         if (view.servicesOfStack(writer.stack()).isEmpty()
                 && hasElapsed(release.origin().at(), START_TIMEOUT, turn)) {
             writer.erase();
             return;
         }
-        Outcome next = evaluate(release, view, turn);
+        Outcome stored = release.judgement();
+        Outcome next = evaluateWithMonitor(release, view, turn);
         if (next.verdict() == Verdict.FAILED && hasElapsed(release.origin().at(), RECOVERY_TIMEOUT, turn)) {
             next = next.asFinal();
         }
-        if (next.verdict() != release.judgement().verdict() || !next.isOpen()) {
+        // The counts in a cause change with each report, and are not worth a log entry each.
+        boolean isNews = next.verdict() != stored.verdict()
+                || next.isOpen() != stored.isOpen()
+                || !next.symptom().equals(stored.symptom())
+                || (next.symptom().isPresent() && !next.service().equals(stored.service()));
+        if (isNews) {
             writer.put(release.withOutcome(next));
         }
+    }
+
+    /// Returns a release's outcome: from the tasks until all have started, and then from the release's monitor.
+    private Outcome evaluateWithMonitor(StackRelease release, View view, Turn turn) {
+        Outcome stored = release.judgement();
+        boolean hasStarted = release.hasSucceeded()
+                || (stored.verdict() == Verdict.FAILED && stored.symptom().isPresent());
+        Outcome ofTasks = hasStarted ? stored.asFinal() : evaluate(release, view, turn);
+        Optional<ReleaseMonitor> monitor = monitors.find(release.origin().stack())
+                .filter(found -> found.findRelease(view).equals(Optional.of(release)));
+        if ((!hasStarted && ofTasks.verdict() != Verdict.SUCCEEDED)
+                || monitor.isEmpty()
+                || view.hasNodeOlderThan(StackRecord.DETAILS_RELEASE)) {
+            return ofTasks;
+        }
+        if (isChangedSince(release, view)) {
+            monitors.stop(release.origin().stack());
+            return stored.symptom().isPresent() ? stored.asFinal() : ofTasks;
+        }
+        return monitor.get().evaluate(release, view, turn.now());
+    }
+
+    /// Returns whether somebody has removed a service of the release, or changed its tasks or routes. What the
+    /// stack does then says nothing about the release.
+    private static boolean isChangedSince(StackRelease release, View view) {
+        return new StackHistory(release.origin().stack(), view)
+                .members(release).stream()
+                        .map(Member::spec)
+                        .anyMatch(recorded -> view.serviceNamed(recorded.name())
+                                .map(Service::spec)
+                                .filter(spec -> spec.taskTemplate().equals(recorded.taskTemplate())
+                                        && spec.routeClaim().equals(recorded.routeClaim()))
+                                .isEmpty());
     }
 
     /// Determines whether a stack deployment has succeeded, has failed or is pending. The worst outcome among the
@@ -188,7 +242,7 @@ public final class ReleaseVerdicts {
     /// Derives from a service's up-to-date tasks whether the deployment has succeeded, has failed or is pending.
     private static Outcome evaluateTasks(Service service, View view, Turn turn) {
         if (service.spec().extensions().schedule().isPresent()) {
-            return SUCCESS;
+            return Outcome.SUCCESS;
         }
         var outdated = new OutdatedTasks(view, service);
         List<Task> tasks = view.tasksOf(service.id()).stream()
@@ -203,8 +257,8 @@ public final class ReleaseVerdicts {
                         .size()
                 : DependencyProgress.of(service, view).desired();
         if (!Updater.isUnderWay(service)
-                && slots.stream().filter(SUCCESS::equals).count() >= desired) {
-            return SUCCESS;
+                && slots.stream().filter(Outcome.SUCCESS::equals).count() >= desired) {
+            return Outcome.SUCCESS;
         }
         boolean isStuck = view.countOf(service.id()).live() == 0
                 && hasElapsed(service.meta().updatedAt(), START_TIMEOUT, turn);
@@ -240,7 +294,7 @@ public final class ReleaseVerdicts {
                         .filter(since -> hasElapsed(since, monitor, turn))
                         .isPresent();
         if (isStable || isPeriodic || state == TaskState.COMPLETE) {
-            return SUCCESS;
+            return Outcome.SUCCESS;
         }
         String name = service.spec().name();
         if (task.pace().crashes() >= CRASH_LOOP_THRESHOLD || state == TaskState.FAILED || state == TaskState.REJECTED) {
@@ -276,7 +330,7 @@ public final class ReleaseVerdicts {
     }
 
     /// Returns ": " plus the task's error, for appending to a message; empty without an error.
-    private static String errorSuffix(Task task) {
+    static String errorSuffix(Task task) {
         return task.status().err().isEmpty() ? "" : ": " + task.status().err();
     }
 

@@ -1,6 +1,6 @@
-package io.panal.cli.format;
+package io.panal.client.progress;
 
-import io.panal.cli.command.Session;
+import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,7 +31,7 @@ public final class FrameReader {
     }
 
     /// Copies the unframed log stream of a container with a TTY to stdout.
-    public static void copyPlain(InputStream in, Session session) throws IOException {
+    public static void copyPlain(InputStream in, ClientSession session) throws IOException {
         byte[] part = new byte[BUFFER_BYTES];
         for (int count = in.read(part); count >= 0; count = in.read(part)) {
             session.out().write(part, 0, count);
@@ -44,7 +44,7 @@ public final class FrameReader {
     /// @param isError whether the line belongs to stderr
     public record Frame(boolean isError, String line) {
         /// Prints the line to stdout or stderr, matching the original stream.
-        public void print(Session session) {
+        public void print(ClientSession session) {
             PrintStream out = isError ? session.err() : session.out();
             out.print(line);
         }
@@ -71,7 +71,7 @@ public final class FrameReader {
     }
 
     /// Formats and prints each frame to stdout or stderr, until the stream ends.
-    public static void copy(InputStream in, Session session, LineFormatter formatter)
+    public static void copy(InputStream in, ClientSession session, LineFormatter formatter)
             throws CommandFailure, IOException {
         for (var frame = next(in); frame.isPresent(); frame = next(in)) {
             Frame read = frame.get();
