@@ -36,6 +36,8 @@ class StackDryRunTest {
             a: {ports: ['81:80']}, b: {ports: ['82:80']} | a: {ports: ['82:80']}, b: {ports: ['81:80']} | already in use
             a: {}, b: {ports: ['81:80']} | a: {ports: ['81:80']}, b: {} | ""
             b: {ports: ['80:80']} | a: {@x}, b: {} | ""
+            b: {ports: ['80:80']} | a: {@x}, b: {depends_on: [a]} | ""
+            b: {@x} | a: {ports: ['80:80']}, b: {depends_on: [a]} | ""
             b: {@x} | a: {ports: ['80:80']} | ""
             a: {@x}, b: {@y} | a: {@y}, b: {@x} | ""
             a: {} | a: {configs: [page], volumes: ['data:/d']}, b: {volumes: ['data:/d'], depends_on: [a]} | ""

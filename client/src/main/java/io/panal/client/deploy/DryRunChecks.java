@@ -29,6 +29,7 @@ record DryRunChecks(EngineClient engine, TargetStack target) {
         try {
             checkRequests(planned.changes()).forEach((subject, reason) -> refusals.add(subject + ": " + reason));
             if (refusals.isEmpty()) {
+                refusals.addAll(checkLocalNetworks(planned.changes()));
                 refusals.addAll(checkVolumes(planned.changes()));
             }
         } catch (RefusedException refused) {
@@ -83,6 +84,19 @@ record DryRunChecks(EngineClient engine, TargetStack target) {
                 .put("Subject", step.subject())
                 .put("Target", request.path().operation().method() + " " + request.path())
                 .put("Body", request.body());
+    }
+
+    /// Returns a refusal for each new network whose name a network of the manager's own host has, such as that of
+    /// a compose project.
+    private List<String> checkLocalNetworks(Changes changes) throws IOException {
+        List<String> subjects =
+                changes.parts().stream().map(DeploymentStep::subject).toList();
+        return engine.list(Operation.NETWORK_LIST).stream()
+                .filter(network -> network.text("Scope").equals("local"))
+                .map(network -> "network " + network.text("Name"))
+                .filter(subjects::contains)
+                .map(subject -> subject + " already exists on the manager's host: remove it first, or use another name")
+                .toList();
     }
 
     /// Returns the leader's refusals of the services' named volumes, such as an external one that no node has.

@@ -63,9 +63,11 @@ final class ServiceOrder {
     /// port conflict.
     List<DeploymentStep> portHolders(List<StepOutcome> outcomes) {
         List<String> holders = outcomes.stream()
-                .flatMap(outcome -> outcome.failure().stream())
-                .flatMap(failure ->
-                        failure instanceof RefusedException refused ? refused.portHolder().stream() : Stream.empty())
+                .flatMap(outcome -> outcome.failure().stream()
+                        .flatMap(failure -> failure instanceof RefusedException refused
+                                ? refused.portHolder().stream()
+                                : Stream.<String>empty())
+                        .filter(holder -> !holder.equals(outcome.step().spec().text("Name"))))
                 .toList();
         return pending.entrySet().stream()
                 .filter(one -> holders.contains(one.getKey()))

@@ -67,10 +67,11 @@ public final class StackDeployment {
     /// @throws CommandFailure if the swarm would reject the deployment
     public String preview() throws CommandFailure, IOException {
         DryRunResult prospect = toDryRunResult(computeValidChanges());
-        if (!prospect.refusals().isEmpty()) {
-            throw CommandFailure.because(String.join("\n", prospect.refusals()));
-        }
         warn(prospect.warnings());
+        if (!prospect.refusals().isEmpty()) {
+            throw CommandFailure.because(
+                    prospect.difference() + "The swarm would refuse this:\n" + String.join("\n", prospect.refusals()));
+        }
         return prospect.difference();
     }
 

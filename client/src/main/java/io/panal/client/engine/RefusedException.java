@@ -66,7 +66,8 @@ public final class RefusedException extends IOException {
 
     /// Returns the name of the service that already uses the requested port, if the error is a port conflict.
     public Optional<String> portHolder() {
-        Matcher holder = Pattern.compile("in use by service '([^']+)'").matcher(reason);
+        Matcher holder = Pattern.compile("(?:in use by|such as that of|80 and 443, and) service '([^']+)'")
+                .matcher(reason);
         return holder.find() ? Optional.of(holder.group(1)) : Optional.empty();
     }
 

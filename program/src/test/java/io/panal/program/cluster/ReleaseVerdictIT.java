@@ -63,6 +63,9 @@ class ReleaseVerdictIT {
         String dryRun = "echo '%s' | panal stack deploy --dry-run --read-as compose -f compose.yaml -f - shop";
         assertThat(fail(dryRun.formatted("services: {web: {ports: [\"80:80\"]}}")))
                 .contains("routes need the ports 80 and 443");
+        assertThat(fail("docker network create shop_default; " + dryRun.formatted("services: {}")))
+                .contains("+ service shop_web", "network shop_default already exists");
+        shell("docker network rm shop_default").requireSuccess();
         String external =
                 dryRun.formatted("{services: {web: {volumes: [old:/old]}}, volumes: {old: {external: true}}}");
         assertThat(fail(external)).contains("external volume old is on no connected node");
