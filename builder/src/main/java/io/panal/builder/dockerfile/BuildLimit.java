@@ -4,8 +4,8 @@ package io.panal.builder.dockerfile;
 public enum BuildLimit {
     /// The size of the context as an uncompressed archive.
     CONTEXT_BYTES(2L << 30, "bytes in its context: add files to .dockerignore"),
-    /// The length of the Dockerfile.
-    DOCKERFILE_CHARACTERS(128 << 10, "characters in its Dockerfile: move scripts into files"),
+    /// The size of the Dockerfile, or of an ignore file.
+    TEXT_BYTES(128 << 10, "bytes in its Dockerfile or .dockerignore: move scripts into files"),
     /// The number of instructions, including the base images' triggers.
     STEPS(300, "instructions: join some of them"),
     /// The length of the paths and patterns of one instruction, or of an ignore file.

@@ -79,10 +79,7 @@ public final class Builder {
     /// @throws IOException with a message for users
     public static StoredImage run(Build build, Build.Environment environment, Build.ProgressListener listener)
             throws IOException, InterruptedException {
-        environment
-                .scope()
-                .requireWithin(
-                        BuildLimit.DOCKERFILE_CHARACTERS, build.dockerfile().length());
+
         environment
                 .scope()
                 .requireWithin(
@@ -166,6 +163,10 @@ public final class Builder {
     /// Reads a UTF-8 file of at most 1 MiB from the build context; empty if the file is missing.
     private static Optional<String> readText(FileSet files, String name) throws IOException {
         Optional<FileSet.IndexedEntry> file = files.find(name);
+        if (file.isPresent() && MemoryOwner.current().isUser()) {
+            // The parsed lines take many times the file's size, which the user's memory account does not cover.
+            BuildLimit.TEXT_BYTES.require(files.size(file.get()));
+        }
         if (file.isPresent() && files.size(file.get()) > LARGEST_TEXT_BYTES) {
             throw new BuildException(
                     "%s is too large: %d bytes, and the limit is 1 MiB".formatted(name, files.size(file.get())));

@@ -5,6 +5,7 @@ import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
 import io.panal.images.archive.TarWriter;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -58,6 +59,9 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
     String fingerprint() throws IOException {
         MessageDigest hash = Hashes.sha256();
         for (Source source : sources) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw Interrupts.failure("context canceled");
+            }
             hash.update(FileNames.bytes("%s %b\n".formatted(source.name(), source.isDirectory())));
             FileSet files = source.files();
             for (Map.Entry<String, FileSet.IndexedEntry> file :

@@ -18,9 +18,13 @@ final class ImagePaths {
 
     private static final int SYMLINK_HOPS_MAX = 40;
     private static final int PATH_LENGTH_MAX = 4096;
+    /// Limits the memory for the recorded directories, because one deep path implies thousands of them.
+    private static final int CREATED_CHARACTERS_MAX = 1 << 20;
 
     /// The implied directories already added to the new layer, to avoid duplicate entries.
     private final Set<String> createdPaths = new HashSet<>();
+    /// The total length of the recorded directories.
+    private int createdCharacters;
 
     /// The most recently resolved directory, cached because the files of a directory mostly arrive together.
     private Path cachedDirectory = Path.of("/");
@@ -30,7 +34,14 @@ final class ImagePaths {
 
     /// Records that the layer creates a path, and returns false if the path was already recorded.
     boolean markCreated(String path) {
-        return createdPaths.add(path);
+        if (createdCharacters > CREATED_CHARACTERS_MAX) {
+            // The sources are sorted, so only the parents of this path are likely to come again.
+            createdPaths.removeIf(created -> !path.startsWith(created));
+            createdCharacters = 0;
+        }
+        boolean isNew = createdPaths.add(path);
+        createdCharacters += isNew ? path.length() : 0;
+        return isNew;
     }
 
     /// Resolves the symlinks in a path's parent directories, but not in the last component.

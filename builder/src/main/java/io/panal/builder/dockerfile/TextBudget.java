@@ -36,6 +36,10 @@ final class TextBudget {
     /// @param texts the number of strings
     /// @param characters the total length of the strings
     void spend(long texts, long characters) throws BuildException {
+        // Expanding variables does no IO, so nothing else would notice that the build has been cancelled.
+        if (Thread.currentThread().isInterrupted()) {
+            throw new BuildException("context canceled");
+        }
         if (spent.addAndGet(texts * OVERHEAD_CHARACTERS + characters) > CHARACTERS_MAX) {
             throw new BuildException(
                     "the build's instructions, variables and settings are too long, more than %d characters together: put large values into files"

@@ -213,6 +213,13 @@ class DeployerBuildsIT {
                 .contains("neighbour=0");
     }
 
+    /// A layer cannot contain a file with a whiteout's name, so that file must not reach the shared snapshot.
+    @Test
+    void aStepHasOnlyTheFilesOfItsLayer() throws IOException {
+        assertThat(build("ana", "blog", "RUN touch /.wh.hidden\nRUN test ! -e /.wh.hidden"))
+                .contains("Successfully");
+    }
+
     @Test
     void aContextLeadsToNoFileOfTheHost() throws IOException {
         writeDockerfile(home, "RUN --mount=target=/m ls /m");
@@ -239,6 +246,7 @@ class DeployerBuildsIT {
     @Test
     void aBuildHasLimitsOfSize() throws IOException {
         assertThat(build("ana", "blog", "USER 0\n".repeat(300))).contains("at most 300 instructions");
+        assertThat(build("ana", "blog", "#\n".repeat(66_000))).contains("at most 131072 bytes");
         assertThat(build("ana", "blog", "COPY " + "a* ".repeat(1400) + "/")).contains("at most 4096 characters");
         assertThat(build("ana", "blog", "RUN false\nFROM base\nFROM base\nRUN true"))
                 .contains("non-zero code: 1");

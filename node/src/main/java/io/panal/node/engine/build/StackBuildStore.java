@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 final class StackBuildStore {
     /// The heap that a cache mount counts as, which limits the number of cache mounts.
     private static final long CACHE_MOUNT_WEIGHT_BYTES = 16 << 10;
+    /// The heap that each name of an image takes. A step can have any number of cache keys as names.
+    private static final long NAME_BYTES = 512;
     /// The time for which a built image is kept although no service needs it, because its deployment may follow.
     static final Duration DEPLOYMENT_TIMEOUT = Duration.ofHours(1);
 
@@ -139,7 +141,7 @@ final class StackBuildStore {
                         Optional.of(image),
                         lastUse(image),
                         new HashMap<>(store.diskUsageByPart(image)),
-                        store.memoryBytes(image)));
+                        store.memoryBytes(image) + NAME_BYTES * image.names().size()));
             } else if (stacksOf(image).findAny().isEmpty()) {
                 sharedParts.addAll(store.diskUsageByPart(image).keySet());
             }
