@@ -2,6 +2,8 @@ package io.panal.cli;
 
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Subcommand;
+import io.panal.core.model.Label;
+import io.panal.images.archive.ContextListing;
 import io.panal.machines.tls.RehearsalServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -114,6 +116,18 @@ public final class CommandWarmUp {
                         List.of("stack", "diff", "-f", "-", "shop"),
                         List.of("stack", "deploy", "-f", "-", "shop")),
                 SAMPLE_COMPOSE_FILE);
+        Path context = Files.createTempDirectory("panal-rehearsal");
+        Path dockerfile = Files.writeString(context.resolve("Dockerfile"), "FROM scratch");
+        try {
+            run(
+                    extraCommands,
+                    List.of(List.of("stack", "deploy", "-d", "-f", "-", "built")),
+                    "services: {web: {build: '%s', deploy: {labels: {%s: 'a.test:80'}}}}"
+                            .formatted(context, Label.HTTPS.key()));
+        } finally {
+            Files.delete(dockerfile);
+            Files.delete(context);
+        }
     }
 
     /// Runs each command line against a fake daemon on a temporary socket, with `input` as stdin. Discards the
@@ -185,7 +199,9 @@ public final class CommandWarmUp {
             boolean headOnly = head.startsWith("HEAD");
             byte[] body =
                     (headOnly ? "" : respond(head.substring(0, head.indexOf('\r')))).getBytes(StandardCharsets.UTF_8);
-            String start = "HTTP/1.1 200 OK\r\nApi-Version: 1.41\r\nContent-Length: " + body.length + "\r\n\r\n";
+            String type = head.contains("/build/context") ? ContextListing.MEDIA_TYPE : "application/json";
+            String start = "HTTP/1.1 200 OK\r\nApi-Version: 1.41\r\nContent-Type: " + type + "\r\nContent-Length: "
+                    + body.length + "\r\n\r\n";
             out.write(start.getBytes(StandardCharsets.US_ASCII));
             out.write(body);
             out.flush();
@@ -195,24 +211,43 @@ public final class CommandWarmUp {
     /// Reads an HTTP request's line and headers, and discards the body. Returns an empty string at the end of the
     /// stream.
     private static String readRequestHead(InputStream in) throws IOException {
-        var head = new StringBuilder();
-        while (head.indexOf("\r\n\r\n") < 0) {
-            int next = in.read();
-            if (next < 0) {
-                return "";
-            }
-            head.append((char) next);
+        String head = readThrough(in, "\r\n\r\n");
+        if (head.contains("Transfer-Encoding: chunked")) {
+            String _ = readThrough(in, "\r\n0\r\n\r\n");
         }
         int at = head.indexOf("Content-Length: ");
         if (at >= 0) {
             String length = head.substring(at + 16, head.indexOf("\r", at));
             in.readNBytes(Integer.parseInt(length));
         }
-        return head.toString();
+        return head;
+    }
+
+    /// Reads text up to and including a delimiter. Returns an empty string if the stream ends before.
+    private static String readThrough(InputStream in, String delimiter) throws IOException {
+        var text = new StringBuilder();
+        while (text.indexOf(delimiter) < 0) {
+            int next = in.read();
+            if (next < 0) {
+                return "";
+            }
+            text.append((char) next);
+        }
+        return text.toString();
     }
 
     /// Returns the fake daemon's JSON body for an HTTP request line.
     private static String respond(String request) {
+        if (request.contains("/build/context")) {
+            // A listing without an ID, and with one empty file.
+            return "\0\0\0\0\0\1" + "\0".repeat(48);
+        }
+        if (request.contains("/build?")) {
+            return "{\"aux\":{\"Digest\":\"sha256:%s\"}}".formatted("0".repeat(64));
+        }
+        if (request.contains("/services?") && request.contains("built")) {
+            return "[" + SAMPLE_SERVICE.replace("web", "built_web") + "]";
+        }
         if (request.contains("/nodes/")) {
             return SAMPLE_NODE;
         }

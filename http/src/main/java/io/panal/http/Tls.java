@@ -10,10 +10,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// The files that configure a TLS socket, as in docker's `--tlscacert`, `--tlscert` and `--tlskey`.
 ///
@@ -55,10 +58,21 @@ public record Tls(Optional<Path> authority, Path certificate, Path key) {
 
     /// Creates a Netty server context for TLS 1.2 and 1.3, with the given client authentication.
     private static SslContext context(KeyManager keys, TrustManager trust, ClientAuth clients) {
+        SSLContext context = TlsContexts.of(Optional.of(keys), trust);
+        List<String> ciphers = new ArrayList<>(wrap(context, null, clients).cipherSuites());
+        // The last choice, for a client whose AES is slow.
+        ciphers.add("TLS_CHACHA20_POLY1305_SHA256");
+        return wrap(context, ciphers, clients);
+    }
+
+    /// Wraps a JDK context for Netty.
+    ///
+    /// @param ciphers the cipher suites in order of preference; null for Netty's default
+    private static SslContext wrap(SSLContext context, @Nullable List<String> ciphers, ClientAuth clients) {
         return new JdkSslContext(
-                TlsContexts.of(Optional.of(keys), trust),
+                context,
                 false,
-                null,
+                ciphers,
                 IdentityCipherSuiteFilter.INSTANCE,
                 null,
                 clients,

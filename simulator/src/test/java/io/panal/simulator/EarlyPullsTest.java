@@ -73,6 +73,22 @@ class EarlyPullsTest {
     }
 
     @Test
+    void allNodesPullAtTheStartOfAStartFirstUpdate() {
+        for (String image : List.of("first", "second")) {
+            String json = """
+                    {"Name": "web", "Mode": {"Replicated": {"Replicas": 3}},
+                     "UpdateConfig": {"Order": "start-first", "Parallelism": 1, "Delay": 3600000000000},
+                     "TaskTemplate": {"ContainerSpec": {"Image": "%s"}}}""".formatted(image);
+            user.submit(user.deployCommand(Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class)));
+        }
+
+        assertThat(user.liveTasks("web"))
+                .filteredOn(task -> swarm.view().revisionOf(task).imageName().startsWith("first"))
+                .hasSize(2)
+                .allMatch(task -> task.status().pull().isPresent());
+    }
+
+    @Test
     void whileARefusedImagePausesAnUpdateTheOldVersionIsRestarted() {
         user.submit(deploy("first", "pause", ONE, ""));
         user.submit(deploy("next", "pause", ONE, ""));

@@ -30,7 +30,9 @@ import io.panal.core.text.Glob;
 import io.panal.core.text.IgnoreFile;
 import io.panal.core.text.ShellWords;
 import io.panal.core.text.Sizes;
+import io.panal.images.archive.ContextDelta;
 import io.panal.images.archive.FileNames;
+import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarReader;
 import io.panal.images.manifest.Manifest;
 import io.panal.images.outside.AddressRanges;
@@ -90,6 +92,11 @@ public final class FuzzTargets {
                     http.middlewares.a.redirectregex.replacement=https://b.test/${1}
                     http.middlewares.b.headers.customrequestheaders.x=y
                     http.middlewares.c.ratelimit.average=5""", in -> parseRouteLabels("traefik.", in.text())),
+            target("\0\0\0\0\0\1S\0\1a" + "\0".repeat(10) + "0" + "\0".repeat(16), in -> {
+                try (var budget = new ListBudget()) {
+                    var _ = ContextDelta.read(new DataInputStream(new ByteArrayInputStream(in.bytes())), budget);
+                }
+            }),
             target("/a/../b/.", in -> FileNames.clean(in.text())),
             target(DOCKERFILE, in -> invokeStatic("builder.dockerfile.Dockerfile#read", in.text())),
             target("\"${A:-b}\" ${A%%a*} ${A//a/b} '$A'", FuzzTargets::splitDockerfileWords),

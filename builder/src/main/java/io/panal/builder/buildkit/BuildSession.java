@@ -90,7 +90,7 @@ final class BuildSession {
     /// previous context.
     void fetchContext(FileSelection requested, ContextStore.Context context, ContextStore store, LongConsumer progress)
             throws IOException, InterruptedException {
-        String key = sharedKey + "\n" + requested.directory();
+        var key = new ContextKey("", "", sharedKey + "\n" + requested.directory());
         Optional<ContextStore.Context> before = sharedKey.isEmpty() ? Optional.empty() : store.acquirePrevious(key);
         try (ContextChanges changes = ContextChanges.between(before, context)) {
             fetchFiles(requested, context.archive(), changes, progress);
@@ -100,7 +100,7 @@ final class BuildSession {
             }
         }
         if (!sharedKey.isEmpty()) {
-            store.cache(key, context);
+            store.cache(key, context, Long.MAX_VALUE);
         }
     }
 

@@ -76,6 +76,11 @@ public final class Buildkit implements Closeable {
         legacyBuilds.build(call, body);
     }
 
+    /// Returns the stored build contexts of stacks, which are a part of the build cache.
+    public StackContexts stackContexts() {
+        return new StackContexts(contexts);
+    }
+
     /// Returns the build cache, for listing and pruning.
     public StepCache cache() {
         return cache;

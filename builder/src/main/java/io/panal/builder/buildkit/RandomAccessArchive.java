@@ -24,8 +24,19 @@ final class RandomAccessArchive implements Closeable {
     /// ranges can be merged. The destination is the space just before `end`.
     private Optional<Range> pending = Optional.empty();
 
-    /// A byte range that covers whole entries of another archive, from `start` (inclusive) to `end` (exclusive).
-    record Range(FileChannel archive, long start, long end) {}
+    /// A byte range of a previous context's archive or segment, from `start` (inclusive) to `end` (exclusive).
+    record Range(FileChannel archive, long start, long end) {
+        /// Copies this range to the position of another file, inside the kernel.
+        void copyTo(FileChannel target) throws IOException {
+            for (long at = start; at < end; ) {
+                long count = archive.transferTo(at, end - at, target);
+                if (count <= 0) {
+                    throw new IOException("a file of the previous context is missing");
+                }
+                at += count;
+            }
+        }
+    }
 
     RandomAccessArchive(Path file) throws IOException {
         channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -73,13 +84,7 @@ final class RandomAccessArchive implements Closeable {
         Range range = pending.get();
         pending = Optional.empty();
         channel.position(end - (range.end() - range.start()));
-        for (long at = range.start(); at < range.end(); ) {
-            long count = range.archive().transferTo(at, range.end() - at, channel);
-            if (count <= 0) {
-                throw new IOException("a file of the previous context is missing");
-            }
-            at += count;
-        }
+        range.copyTo(channel);
     }
 
     @Override

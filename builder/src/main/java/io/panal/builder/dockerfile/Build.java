@@ -16,7 +16,7 @@ import java.util.Set;
 /// A user's request for a build. The nested interfaces are the services that the caller must provide.
 ///
 /// @param dockerfile the text of the Dockerfile
-/// @param context an uncompressed tar archive, which is not modified
+/// @param context an uncompressed tar archive or a directory of [ContextFile]s, which is not modified
 /// @param contexts the `--build-context` sources, by name
 /// @param ignored the `.dockerignore` patterns, if the client has sent ignored files too
 public record Build(

@@ -25,6 +25,11 @@ public enum BuildLimit {
         this.description = description;
     }
 
+    /// Returns the highest allowed amount.
+    public long max() {
+        return max;
+    }
+
     /// Fails the build if the amount exceeds this limit.
     public void require(long amount) throws BuildException {
         if (amount > max) {

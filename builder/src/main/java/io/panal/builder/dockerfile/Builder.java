@@ -120,7 +120,7 @@ public final class Builder {
 
     /// Reads the Dockerfile from a build context, and validates the syntax before the build starts.
     ///
-    /// @param context an uncompressed tar archive
+    /// @param context an uncompressed tar archive or a directory of [ContextFile]s
     /// @throws IOException with a message for users, if the Dockerfile is missing, empty or invalid
     public static String readDockerfile(Path context, String name) throws IOException {
         try (FileSet files = FileSet.open(context)) {

@@ -73,7 +73,9 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
                         entry.kind().toString(),
                         Integer.toOctalString(entry.mode()),
                         entry.link(),
-                        files.size(file.getValue()) + "\n")));
+                        // The suffix keeps a checksum apart from a content with the same bytes.
+                        files.size(file.getValue())
+                                + (file.getValue().checksum().isPresent() ? " sha256\n" : "\n"))));
                 if (manner.keepsOwners()) {
                     hash.update(FileNames.bytes(entry.owner() + "\n"));
                 }

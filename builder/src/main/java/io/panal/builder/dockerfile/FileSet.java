@@ -1,6 +1,7 @@
 package io.panal.builder.dockerfile;
 
 import io.panal.core.text.Glob;
+import io.panal.images.archive.ContextListing;
 import io.panal.images.archive.FileNames;
 import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarEntry;
@@ -12,20 +13,22 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Indexes the files of a tar archive by path. Nothing is extracted, so no path in the archive can reach a file of
-/// the host.
+/// Indexes the files of a tar archive or a stored context by path. Nothing is extracted, so no path in the set can
+/// reach a file of the host.
 final class FileSet implements AutoCloseable {
     private static final int SYMLINK_HOPS_MAX = 40;
 
-    /// The open tar archive, or single file, from which contents are read.
-    private final FileChannel channel;
+    /// The open files from which contents are read: a stored context's segments by number, or a single file.
+    private final Map<Integer, FileChannel> channels = new HashMap<>();
     /// Limits the memory used for the index of an untrusted archive.
     private final ListBudget budget = new ListBudget();
     /// The archive's entries, by normalized relative path.
@@ -35,26 +38,21 @@ final class FileSet implements AutoCloseable {
     ///
     /// @param entry the header; to save memory, the name is shared with the index key and the owner with the
     ///     previous file
-    /// @param offset the byte offset of the content in the archive
-    record IndexedEntry(TarEntry entry, long offset) {}
+    /// @param channel the open file that has the content
+    /// @param offset the byte offset of the content in that file
+    /// @param checksum the content's hash, if known without reading the content
+    record IndexedEntry(TarEntry entry, FileChannel channel, long offset, Optional<ContextListing.Checksum> checksum) {}
 
-    private FileSet(FileChannel channel) {
-        this.channel = channel;
-    }
+    private FileSet() {}
 
-    /// Opens an uncompressed tar archive, and indexes the entries by path without extracting anything.
-    static FileSet open(Path archive) throws IOException {
-        FileSet set = new FileSet(FileChannel.open(archive));
-        try (InputStream in = new BufferedInputStream(Channels.newInputStream(FileChannel.open(archive)), 1 << 16)) {
-            TarReader tar = new TarReader(in);
-
-            TarEntry.Owner owner = TarEntry.Owner.ROOT;
-            for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
-                owner = owner.equals(next.get().owner()) ? owner : next.get().owner();
-                TarEntry entry =
-                        next.get().withName(FileNames.clean(next.get().name())).withOwner(owner);
-                set.budget.spend(entry.name(), entry.link(), entry.capabilities());
-                set.files.put(entry.name(), new IndexedEntry(entry, tar.position()));
+    /// Opens an uncompressed tar archive, or the directory of a stored context, and indexes the entries by path.
+    static FileSet open(Path source) throws IOException {
+        FileSet set = new FileSet();
+        try {
+            if (Files.isDirectory(source)) {
+                set.indexStoredContext(source);
+            } else {
+                set.indexArchive(source);
             }
         } catch (IOException | RuntimeException failed) {
             set.close();
@@ -63,12 +61,49 @@ final class FileSet implements AutoCloseable {
         return set;
     }
 
+    /// Opens a file with contents in advance, because a `COPY` reads them under the root directory of an image.
+    private FileChannel openChannel(int number, Path file) throws IOException {
+        FileChannel channel = FileChannel.open(file);
+        channels.put(number, channel);
+        return channel;
+    }
+
+    private void indexStoredContext(Path context) throws IOException {
+        for (ContextFile file : ContextFile.readIndex(context, budget)) {
+            ContextFile.Content content = file.content();
+            FileChannel channel = channels.get(content.segment());
+            if (channel == null) {
+                channel = openChannel(content.segment(), ContextFile.resolveSegment(context, content.segment()));
+            }
+            files.put(
+                    file.entry().name(),
+                    new IndexedEntry(file.entry(), channel, content.offset(), Optional.of(content.checksum())));
+        }
+    }
+
+    private void indexArchive(Path archive) throws IOException {
+        FileChannel channel = openChannel(0, archive);
+        try (InputStream in = new BufferedInputStream(Channels.newInputStream(FileChannel.open(archive)), 1 << 16)) {
+            TarReader tar = new TarReader(in);
+
+            TarEntry.Owner owner = TarEntry.Owner.ROOT;
+            for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
+                owner = owner.equals(next.get().owner()) ? owner : next.get().owner();
+                TarEntry entry =
+                        next.get().withName(FileNames.clean(next.get().name())).withOwner(owner);
+                budget.spend(entry.name(), entry.link(), entry.capabilities());
+                files.put(entry.name(), new IndexedEntry(entry, channel, tar.position(), Optional.empty()));
+            }
+        }
+    }
+
     /// Returns a set that contains one plain file instead of an archive's entries.
     ///
     /// @param entry the name and attributes of the file
     static FileSet single(Path file, TarEntry entry) throws IOException {
-        FileSet set = new FileSet(FileChannel.open(file));
-        set.files.put(FileNames.clean(entry.name()), new IndexedEntry(entry, 0));
+        FileSet set = new FileSet();
+        set.files.put(
+                FileNames.clean(entry.name()), new IndexedEntry(entry, set.openChannel(0, file), 0, Optional.empty()));
         return set;
     }
 
@@ -152,7 +187,7 @@ final class FileSet implements AutoCloseable {
                         .orElseThrow(() -> new BuildException("the context contains a hard link to a missing file: "
                                 + FileNames.toDisplayName(placed.entry().link())))
                 : placed;
-        return new Slice(channel, real.offset(), real.entry().sizeBytes());
+        return new Slice(real.channel(), real.offset(), real.entry().sizeBytes());
     }
 
     /// Returns a file's header for use in another archive, converting a hard link to a regular file.
@@ -176,8 +211,12 @@ final class FileSet implements AutoCloseable {
                 : placed.entry().sizeBytes();
     }
 
-    /// Adds a file's content to a hash.
+    /// Adds a file's content to a hash, or the content's checksum if that is known.
     void updateHash(MessageDigest hash, IndexedEntry placed) throws IOException {
+        if (placed.checksum().isPresent()) {
+            hash.update(placed.checksum().get().toBytes());
+            return;
+        }
         try (InputStream content = content(placed)) {
             byte[] piece = new byte[Math.clamp(size(placed), 1, 1 << 16)];
             for (int count = content.read(piece); count >= 0; count = content.read(piece)) {
@@ -189,7 +228,9 @@ final class FileSet implements AutoCloseable {
     @Override
     public void close() throws IOException {
         budget.close();
-        channel.close();
+        for (FileChannel channel : channels.values()) {
+            channel.close();
+        }
     }
 
     /// Reads a byte range of a file without changing the channel's position, so that several ranges can be read

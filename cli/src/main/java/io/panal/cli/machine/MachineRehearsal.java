@@ -2,6 +2,7 @@ package io.panal.cli.machine;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session.Streams;
+import io.panal.kernel.crypto.OpenSsl;
 import io.panal.kernel.disk.Directories;
 import io.panal.machines.MachineWarmUp;
 import java.io.ByteArrayOutputStream;
@@ -42,6 +43,10 @@ public final class MachineRehearsal {
             }
             MachineWarmUp.run(directory);
             io.panal.cli.CommandWarmUp.runOverTls(directory);
+            // A large upload encrypts with OpenSSL.
+            if (OpenSsl.use()) {
+                io.panal.cli.CommandWarmUp.runOverTls(directory);
+            }
         } finally {
             for (Path file : Directories.list(directory)) {
                 Files.delete(file);

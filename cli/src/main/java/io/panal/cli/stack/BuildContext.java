@@ -15,51 +15,184 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 
-/// Packs a build context directory into a tar archive, omitting the files that `.dockerignore` excludes.
+/// Lists and reads the files of a build context directory, omitting the files that `.dockerignore` excludes.
 final class BuildContext {
-    /// The reserved name under which the Dockerfile is added to the archive, because the original may be outside
+    /// The reserved name under which the Dockerfile is added to the context, because the original may be outside
     /// the directory, ignored or inline.
     static final String DOCKERFILE = ".panal.Dockerfile";
 
     private static final String DOCKERIGNORE = ".dockerignore";
+    /// The coarsest resolution of file times. A file that has changed within this time can change again without
+    /// getting new times.
+    private static final Duration TIME_RESOLUTION = Duration.ofSeconds(2);
+    /// The bits of a Unix mode that hold the file's type.
+    private static final int TYPE_MASK = 0170000;
+    private static final int TYPE_DIRECTORY = 0040000;
+    private static final int TYPE_FILE = 0100000;
+    private static final int TYPE_SYMLINK = 0120000;
+    private static final int BUFFER_BYTES = 1 << 18;
 
-    /// The tar stream into which the build context is packed.
-    private final TarWriter archive;
+    /// The directory of the context.
+    private final Path root;
     /// The `.dockerignore` patterns, in file order. The last match wins.
     private final List<Rule> rules;
+    /// The time before which a file must have last changed for its stamp to identify its content.
+    private final Instant settledBefore;
+    /// The contents of the files that the client adds to the context, by name.
+    private final Map<String, byte[]> generated = new TreeMap<>();
+    /// The listed files: those of the directory, and then the generated files.
+    private final List<LocalFile> files = new ArrayList<>();
+    private final byte[] buffer = new byte[BUFFER_BYTES];
 
     /// One pattern of a `.dockerignore`.
     ///
     /// @param excludes whether matching paths are excluded; false for a `!` pattern
     private record Rule(Glob pattern, boolean excludes) {}
 
-    private BuildContext(TarWriter archive, List<Rule> rules) {
-        this.archive = archive;
+    /// A file, directory or symlink of the context.
+    ///
+    /// @param stamp a hash of the name and the metadata, including the inode and its change time, which no program
+    ///     can set back
+    /// @param isSettled whether any later edit would change the stamp
+    record LocalFile(TarEntry entry, long stamp, boolean isSettled) {}
+
+    /// Signals that a file was edited, added or removed while the context was being read.
+    static final class ChangedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ChangedException(String name) {
+            super(("%s changed while the build context was being uploaded: "
+                            + "deploy again when nothing writes to it, or add it to .dockerignore")
+                    .formatted(FileNames.toDisplayName(name)));
+        }
+    }
+
+    /// Receives the files of a directory tree.
+    private interface Visitor {
+        /// Handles a file that is not excluded.
+        void visit(LocalFile file) throws IOException;
+    }
+
+    private BuildContext(Path root, List<Rule> rules, Instant now) {
+        this.root = root;
         this.rules = rules;
+        this.settledBefore = now.minus(TIME_RESOLUTION);
     }
 
-    /// Writes a build's context directory and Dockerfile as a tar archive, honouring `.dockerignore`.
-    static void write(ImageBuild build, OutputStream out) throws IOException {
-        var context = new BuildContext(new TarWriter(out), readIgnoreRules(build));
-        context.addBelow(Path.of(build.context()), "");
-        context.add(
-                DOCKERFILE,
-                build.inline().isPresent()
-                        ? build.inline().get().getBytes(StandardCharsets.UTF_8)
-                        : Files.readAllBytes(Path.of(build.dockerfilePath())));
-        context.add(DOCKERFILE + DOCKERIGNORE, (DOCKERFILE + "*").getBytes(StandardCharsets.UTF_8));
-        context.archive.finish();
+    /// Lists a build's context directory and Dockerfile, without reading the directory's contents.
+    static BuildContext scan(ImageBuild build, Instant now) throws IOException {
+        byte[] dockerfile = build.inline().isPresent()
+                ? build.inline().get().getBytes(StandardCharsets.UTF_8)
+                : Files.readAllBytes(Path.of(build.dockerfilePath()));
+        return scan(Path.of(build.context()), findIgnoreFile(build), dockerfile, now);
     }
 
-    private static List<Rule> readIgnoreRules(ImageBuild build) throws IOException {
+    /// Lists a directory, and adds the Dockerfile.
+    static BuildContext scan(Path root, Path ignoreFile, byte[] dockerfile, Instant now) throws IOException {
+        var context = new BuildContext(root, readIgnoreRules(ignoreFile), now);
+        context.walk(root, "", context.files::add);
+        context.generate(DOCKERFILE, dockerfile);
+        context.generate(DOCKERFILE + DOCKERIGNORE, (DOCKERFILE + "*").getBytes(StandardCharsets.UTF_8));
+        return context;
+    }
+
+    /// Returns whether two builds have the same files, except for their Dockerfiles.
+    static boolean isShared(ImageBuild build, ImageBuild other) {
+        return build.context().equals(other.context()) && findIgnoreFile(build).equals(findIgnoreFile(other));
+    }
+
+    List<LocalFile> files() {
+        return Collections.unmodifiableList(files);
+    }
+
+    /// Returns the total size of the files' contents.
+    long sizeBytes() {
+        return files.stream().mapToLong(file -> file.entry().sizeBytes()).sum();
+    }
+
+    /// Writes the listed number of bytes of a regular file.
+    ///
+    /// @throws ChangedException if the file has become shorter or is gone
+    void writeContent(TarEntry entry, OutputStream out) throws IOException {
+        byte[] content = generated.get(entry.name());
+        try (InputStream in = content != null
+                ? new ByteArrayInputStream(content)
+                : Files.newInputStream(root.resolve(FileNames.path(entry.name())), LinkOption.NOFOLLOW_LINKS)) {
+            for (long left = entry.sizeBytes(); left > 0; ) {
+                int count = in.read(buffer, 0, (int) Math.min(left, buffer.length));
+                if (count < 0) {
+                    throw new ChangedException(entry.name());
+                }
+                out.write(buffer, 0, count);
+                left -= count;
+            }
+        } catch (IOException failed) {
+            // The file may have been removed, or replaced by a file of another type.
+            requireUnchanged();
+            throw failed;
+        }
+    }
+
+    /// Writes the whole context as a tar archive, for a daemon that stores no contexts.
+    void writeArchive(OutputStream out) throws IOException {
+        var archive = new TarWriter(out);
+        for (LocalFile file : files) {
+            archive.writeHeader(file.entry());
+            if (file.entry().sizeBytes() > 0) {
+                writeContent(file.entry(), out);
+                archive.padToBlock(file.entry().sizeBytes());
+            }
+        }
+        requireUnchanged();
+        archive.finish();
+    }
+
+    /// Lists the directory again, so that no image is built from a mixture of two versions.
+    ///
+    /// @throws ChangedException if a file differs from the first list
+    void requireUnchanged() throws IOException {
+        Map<String, LocalFile> expected = new HashMap<>();
+        for (LocalFile file : files.subList(0, files.size() - generated.size())) {
+            expected.put(file.entry().name(), file);
+        }
+        walk(root, "", file -> {
+            LocalFile before = expected.remove(file.entry().name());
+            // The times of a directory also change with its ignored files.
+            if (before == null || (before.stamp() != file.stamp() && !(isDirectory(before) && isDirectory(file)))) {
+                throw new ChangedException(file.entry().name());
+            }
+        });
+        if (!expected.isEmpty()) {
+            throw new ChangedException(Collections.min(expected.keySet()));
+        }
+    }
+
+    private static boolean isDirectory(LocalFile file) {
+        return file.entry().kind() == TarEntry.Kind.DIRECTORY;
+    }
+
+    /// Returns the path of the `.dockerignore` that applies to a build. The file need not exist.
+    private static Path findIgnoreFile(ImageBuild build) {
         Path specific = Path.of(build.dockerfilePath() + DOCKERIGNORE);
-        Path file = Files.exists(specific) ? specific : Path.of(build.context(), DOCKERIGNORE);
+        return Files.exists(specific) ? specific : Path.of(build.context(), DOCKERIGNORE);
+    }
+
+    private static List<Rule> readIgnoreRules(Path file) throws IOException {
         String text = Files.exists(file) ? FileNames.text(Files.readAllBytes(file)) : "";
         List<Rule> rules = new ArrayList<>();
         for (String pattern : IgnoreFile.patterns(text)) {
@@ -73,61 +206,97 @@ final class BuildContext {
         return rules;
     }
 
-    /// Returns whether `.dockerignore` excludes this path, relative to the build context.
+    /// Returns whether this path, relative to the build context, is reserved or excluded by `.dockerignore`.
     private boolean isExcluded(String name) {
-        return rules.reversed().stream()
-                .filter(rule -> rule.pattern().matchesPathOrParent(name))
-                .findFirst()
-                .filter(Rule::excludes)
-                .isPresent();
+        if (name.startsWith(DOCKERFILE)) {
+            return true;
+        }
+        for (Rule rule : rules.reversed()) {
+            if (rule.pattern().matchesPathOrParent(name)) {
+                return rule.excludes();
+            }
+        }
+        return false;
     }
 
-    /// Adds a directory's files to the archive recursively, except for ignored files.
+    /// Visits a directory's files recursively and in order, except for ignored files.
     ///
-    /// @param above the directory's prefix in the archive
-    private void addBelow(Path directory, String above) throws IOException {
-        List<Path> files = Directories.list(directory).stream().sorted().toList();
-        for (Path file : files) {
-            String name = above + FileNames.text(file.getFileName());
-            boolean isIncluded = !isExcluded(name);
-            if (isIncluded) {
-                add(file, name);
-            }
-            // An excluded directory often holds a container's data, which this user may not read.
-            if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
-                    && (isIncluded || (hasNegatedRules() && Files.isReadable(file)))) {
-                addBelow(file, name + "/");
-            }
-        }
-    }
-
-    /// Returns whether `.dockerignore` has a `!` pattern, which may include files of an excluded directory.
-    private boolean hasNegatedRules() {
-        return rules.stream().anyMatch(rule -> !rule.excludes());
-    }
-
-    /// Adds a directory entry, symlink or regular file to the archive, owned by root. Sockets, pipes and devices
-    /// are skipped.
-    private void add(Path file, String name) throws IOException {
-        var facts = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        int mode = (int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & 07777;
-        Instant modified = facts.lastModifiedTime().toInstant();
-        if (facts.isDirectory()) {
-            archive.add(TarEntry.directory(name, mode, Owner.ROOT, modified));
-        } else if (facts.isSymbolicLink()) {
-            String target = FileNames.text(Files.readSymbolicLink(file));
-            archive.add(TarEntry.symbolicLink(name, Owner.ROOT, modified, target));
-        } else if (facts.isRegularFile()) {
-            try (InputStream content = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-                archive.add(TarEntry.file(name, mode, Owner.ROOT, modified, facts.size()), content);
+    /// @param above the directory's prefix in the context
+    private void walk(Path directory, String above, Visitor visitor) throws IOException {
+        for (Path path : Directories.list(directory).stream().sorted().toList()) {
+            String name = above + FileNames.text(path.getFileName());
+            boolean isExcluded = isExcluded(name);
+            try {
+                Optional<LocalFile> file = isExcluded ? Optional.empty() : describe(path, name);
+                if (file.isPresent()) {
+                    visitor.visit(file.get());
+                }
+                if (file.isPresent() ? isDirectory(file.get()) : mayHaveIncludedFiles(path)) {
+                    walk(path, name + "/", visitor);
+                }
+            } catch (NoSuchFileException _) {
+                if (!isExcluded) {
+                    throw new ChangedException(name);
+                }
             }
         }
     }
 
-    /// Adds a file with this content to the archive, owned by root.
-    private void add(String name, byte[] content) throws IOException {
-        archive.add(
-                TarEntry.file(name, 0600, Owner.ROOT, Instant.EPOCH, content.length),
-                new ByteArrayInputStream(content));
+    /// Returns whether an excluded path is a directory in which a `!` pattern may include files.
+    private boolean mayHaveIncludedFiles(Path path) {
+        // An excluded directory often holds a container's data, which this user may not read.
+        return rules.stream().anyMatch(rule -> !rule.excludes())
+                && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                && Files.isReadable(path);
+    }
+
+    /// Describes a directory, symlink or regular file as owned by root. Returns empty for sockets, pipes and
+    /// devices.
+    private Optional<LocalFile> describe(Path path, String name) throws IOException {
+        Map<String, Object> stat =
+                Files.readAttributes(path, "unix:mode,size,ino,ctime,lastModifiedTime", LinkOption.NOFOLLOW_LINKS);
+        int mode = (int) Objects.requireNonNull(stat.get("mode"));
+        long size = (long) Objects.requireNonNull(stat.get("size"));
+        long inode = (long) Objects.requireNonNull(stat.get("ino"));
+        Instant changed = ((FileTime) Objects.requireNonNull(stat.get("ctime"))).toInstant();
+        Instant modified = ((FileTime) Objects.requireNonNull(stat.get("lastModifiedTime"))).toInstant();
+        Optional<TarEntry> entry = switch (mode & TYPE_MASK) {
+            case TYPE_DIRECTORY -> Optional.of(TarEntry.directory(name, mode & 07777, Owner.ROOT, modified));
+            case TYPE_FILE -> Optional.of(TarEntry.file(name, mode & 07777, Owner.ROOT, modified, size));
+            case TYPE_SYMLINK ->
+                Optional.of(TarEntry.symbolicLink(
+                        name, Owner.ROOT, modified, FileNames.text(Files.readSymbolicLink(path))));
+            default -> Optional.empty();
+        };
+        long stamp = hash(
+                name,
+                mode,
+                size,
+                inode,
+                changed.getEpochSecond(),
+                changed.getNano(),
+                modified.getEpochSecond(),
+                modified.getNano());
+        // Some file systems keep no change time, and report 1970.
+        boolean isSettled = changed.isBefore(settledBefore) && changed.getEpochSecond() > 1;
+        return entry.map(header -> new LocalFile(header, stamp, isSettled));
+    }
+
+    /// Returns a 64-bit hash of a name and numbers. SHA-256 would cost a new JVM more than the system calls do.
+    private static long hash(String name, long... numbers) {
+        long hash = 0;
+        for (long number : numbers) {
+            hash = new SplittableRandom(hash ^ number).nextLong();
+        }
+        for (int i = 0; i < name.length(); i++) {
+            hash = new SplittableRandom(hash ^ name.charAt(i)).nextLong();
+        }
+        return hash;
+    }
+
+    /// Adds a file with this content to the context, owned by root.
+    private void generate(String name, byte[] content) {
+        generated.put(name, content);
+        files.add(new LocalFile(TarEntry.file(name, 0600, Owner.ROOT, Instant.EPOCH, content.length), 0, false));
     }
 }

@@ -15,12 +15,14 @@ import io.panal.core.model.ReleaseSource;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.text.Durations;
+import io.panal.kernel.system.CommandThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 
 /// Implements `stack deploy`, which creates or updates a stack from a compose file.
@@ -57,6 +59,7 @@ final class StackDeploy implements Subcommand.Action {
         if (arguments.isOn("detach") && arguments.isOn("wait")) {
             throw CommandFailure.because("--detach and --wait exclude each other");
         }
+        session.engine().connectEarly();
         if (arguments.isOn("dry-run")) {
             session.out().print(preview(arguments, session));
             return 0;
@@ -64,9 +67,12 @@ final class StackDeploy implements Subcommand.Action {
         StackFile file = StackFile.read(arguments, session, true);
         StackPlan plan = file.plan(session, Optional.of(session.engine()));
         ReleaseSource source = file.readCommit(session).withMessage(arguments.text("message"));
-        TargetStack target = TargetStack.of(plan);
+        // A new JVM needs about as long to set up the JSON codec as the daemon needs for a small build.
+        var conversion = new FutureTask<>(() -> TargetStack.of(plan));
+        Thread.ofPlatform().daemon().name("convert").start(conversion);
         ImagePinning pinning = pinning(arguments, session)
                 .withBuilt(StackImages.buildAll(plan.builds(), session, arguments.isOn("quiet")));
+        TargetStack target = CommandThreads.await(conversion);
         var deployment = new StackDeployment(session, target, pinning, arguments.isOn("prune"));
         Set<String> changed = deployment.run(source);
         if (!arguments.isOn("detach")) {

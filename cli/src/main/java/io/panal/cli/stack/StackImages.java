@@ -3,7 +3,6 @@ package io.panal.cli.stack;
 import io.panal.cli.command.Session;
 import io.panal.client.deploy.RegistryImage;
 import io.panal.client.engine.EngineClient;
-import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RegistryLogin;
 import io.panal.client.engine.RequestPath;
@@ -12,15 +11,11 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.compose.stack.ImageBuild;
 import io.panal.core.access.Operation;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +64,7 @@ final class StackImages {
             session.out().println("Building image " + build.image());
             session.out().flush();
             try {
-                JsonObject result = build(build, session, quiet);
+                JsonObject result = build(build, nameContext(build, builds), session, quiet);
                 images.put(
                         build.image(),
                         Optional.of(
@@ -93,27 +88,34 @@ final class StackImages {
 
     /// Builds one image of a stack through the daemon's `POST /build`, uploading a local context and printing the
     /// output.
-    private static JsonObject build(ImageBuild build, Session session, boolean quiet)
+    private static JsonObject build(ImageBuild build, String contextName, Session session, boolean quiet)
             throws CommandFailure, IOException {
         RequestPath query = RequestPath.of(Operation.BUILD);
         query.with("q", quiet).with("forcerm", true).with("likebuildkit", true);
-        String headers = "Content-Type: application/x-tar\r\n" + RegistryLogin.headerOfAll(session.configuration());
-        Path archive = Files.createTempFile("panal-build-", ".tar");
-        try (var connection = new HttpConnection(session.endpoint());
-                OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive));
-                InputStream body = Files.newInputStream(archive)) {
-            // The open file outlives its name, so an interrupted command leaves nothing behind.
-            Files.delete(archive);
-            if (build.isRemote()) {
-                query.with("remote", build.context()).with("dockerfile", build.dockerfile());
-            } else {
-                query.with("dockerfile", BuildContext.DOCKERFILE);
-                BuildContext.write(build, out);
-            }
-            String target = "/v" + session.engine().version() + requestTarget(query, build);
-            var response = EngineClient.requireSuccess(connection.send("POST", target, headers, body, -1));
-            return printBuildOutput(response.body(), session);
+        if (build.isRemote()) {
+            query.with("remote", build.context()).with("dockerfile", build.dockerfile());
+        } else {
+            query.with("context", contextName).with("dockerfile", BuildContext.DOCKERFILE);
         }
+        String target = requestTarget(query, build);
+        var sender = new ContextSender(
+                session.engine(),
+                target.substring(target.indexOf('?')),
+                RegistryLogin.headerOfAll(session.configuration()),
+                quiet ? _ -> {} : session.out()::println);
+        return printBuildOutput(sender.send(build, session.now()), session);
+    }
+
+    /// Names a build's context after the first service with the same files, so that the files are uploaded once.
+    /// The directory's path and the image's tag may differ between releases.
+    private static String nameContext(ImageBuild build, List<ImageBuild> builds) {
+        return builds.stream()
+                .filter(other -> BuildContext.isShared(build, other))
+                .flatMap(other -> other.parameters().stream())
+                .filter(parameter -> parameter.getKey().equals("service"))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(build.image());
     }
 
     /// Returns the request's path and query with the build parameters appended. Some parameters repeat, and a

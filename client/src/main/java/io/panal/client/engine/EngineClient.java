@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,11 @@ public final class EngineClient implements AutoCloseable {
     /// Returns a client with a separate connection to the same daemon, using an already negotiated API version.
     EngineClient withNewConnection(String agreedVersion) {
         return new EngineClient(dial, agreedVersion);
+    }
+
+    /// Starts to connect in the background, for a command that has other work before its first request.
+    public void connectEarly() {
+        connection.connectEarly();
     }
 
     /// Returns the API version in use, such as `1.41`, negotiating on the first call.
@@ -171,6 +177,24 @@ public final class EngineClient implements AutoCloseable {
     public InputStream stream(RequestPath path, String headers, InputStream body, long length) throws IOException {
         EngineTransport dialed = dial.get();
         return bodyOf(dialed, dialed.send(path.operation().method(), "/v" + version() + path, headers, body, length));
+    }
+
+    /// Posts a request without a body, and returns the response's body; empty if that has another content type.
+    ///
+    /// @param target the path and query, without the API version
+    public Optional<byte[]> postForBytes(String target, String mediaType) throws IOException {
+        Response response = requireSuccess(connection.send("POST", "/v" + version() + target, "", EMPTY));
+        byte[] body = response.bytes();
+        return response.header("content-type").equals(mediaType) ? Optional.of(body) : Optional.empty();
+    }
+
+    /// Posts a body that is produced while it is sent, and returns the response's body, which the caller must
+    /// read to the end before the next request.
+    ///
+    /// @param target the path and query, without the API version
+    public InputStream upload(String target, String headers, RequestBody body) throws IOException {
+        return requireSuccess(connection.upload("/v" + version() + target, headers, body))
+                .body();
     }
 
     /// Returns a successful response's body as a stream. Closing the stream closes the connection `dialed`.

@@ -1,6 +1,7 @@
 package io.panal.client.engine;
 
 import io.panal.kernel.crypto.ColdStartHandshake;
+import io.panal.kernel.crypto.OpenSsl;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.PKIXReason;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.SSLException;
 
 /// An open connection to a daemon, as a pair of streams.
@@ -30,6 +32,27 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
     /// Connects to a daemon over a Unix socket, TCP, TLS or ssh, translating connection errors to docker's
     /// messages.
     static EngineStreams open(DaemonAddress endpoint) throws IOException {
+        return open(endpoint, List.of());
+    }
+
+    /// Connects to a daemon with a cipher that is fast without the C2 JIT compiler, where the JDK's AES-GCM is
+    /// slower than many networks: OpenSSL's AES-GCM, or else the JDK's ChaCha20.
+    static EngineStreams openForBulk(DaemonAddress endpoint) throws IOException {
+        if (OpenSsl.use()) {
+            return open(endpoint);
+        }
+        try {
+            // A server chooses by its own order, so the client must offer nothing else.
+            return open(endpoint, List.of("TLS_CHACHA20_POLY1305_SHA256"));
+        } catch (UnreachableException _) {
+            return open(endpoint);
+        }
+    }
+
+    /// Connects to a daemon.
+    ///
+    /// @param ciphers the TLS cipher suites to offer; empty for the JDK's
+    private static EngineStreams open(DaemonAddress endpoint, List<String> ciphers) throws IOException {
         try {
             if (endpoint.place() instanceof DaemonAddress.Transport.Program program) {
                 Process ssh = new ProcessBuilder(program.command())
@@ -42,7 +65,7 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
             }
             return endpoint.place() instanceof DaemonAddress.Transport.Unix unix
                     ? connectUnix(unix)
-                    : connectTcp((DaemonAddress.Transport.Tcp) endpoint.place(), endpoint);
+                    : connectTcp((DaemonAddress.Transport.Tcp) endpoint.place(), endpoint, ciphers);
         } catch (AccessDeniedException _) {
             throw new UnreachableException("permission denied while trying to connect to the Docker daemon socket at "
                     + endpoint.name() + ": run as root or as a member of the socket's group");
@@ -79,8 +102,8 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
         return new EngineStreams(in, Channels.newOutputStream(channel), channel);
     }
 
-    private static EngineStreams connectTcp(DaemonAddress.Transport.Tcp tcp, DaemonAddress endpoint)
-            throws IOException {
+    private static EngineStreams connectTcp(
+            DaemonAddress.Transport.Tcp tcp, DaemonAddress endpoint, List<String> ciphers) throws IOException {
         Socket socket = new Socket();
         try {
             if (endpoint.tls().isPresent()) {
@@ -89,7 +112,7 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
             socket.setTcpNoDelay(true);
             socket.connect(new InetSocketAddress(tcp.host(), tcp.port()), (int) CONNECT_TIMEOUT.toMillis());
             if (endpoint.tls().isPresent()) {
-                socket = TlsSockets.handshake(socket, tcp, endpoint.tls().get());
+                socket = TlsSockets.handshake(socket, tcp, endpoint.tls().get(), ciphers);
             }
         } catch (IOException unreachable) {
             socket.close();

@@ -1,5 +1,6 @@
 package io.panal.client.engine;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -18,6 +19,17 @@ public interface EngineTransport extends AutoCloseable {
             throws IOException {
         return send(method, path, headers, body.readAllBytes());
     }
+
+    /// Posts a body that is produced while it is sent. If the producer fails, the daemon sees an incomplete
+    /// request. The default implementation buffers the whole body.
+    default Response upload(String path, String headers, RequestBody body) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        body.producer().write(bytes);
+        return send("POST", path, headers, bytes.toByteArray());
+    }
+
+    /// Starts to connect in the background, if connecting takes long. The first request reports any failure.
+    default void connectEarly() {}
 
     @Override
     void close() throws IOException;

@@ -1,13 +1,19 @@
 package io.panal.client.engine;
 
+import io.panal.kernel.system.BlockOutput;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Sends HTTP/1.1 requests to a daemon over one keep-alive connection.
@@ -15,9 +21,14 @@ public final class HttpConnection implements EngineTransport {
     /// The buffer size for streaming a request body.
     private static final int BUFFER_BYTES = 65_536;
 
+    /// The size from which an upload over TLS gains more from a fast cipher than a new handshake costs.
+    private static final int BULK_BYTES_MIN = 2 << 20;
+
     private final DaemonAddress endpoint;
     /// The open connection to the daemon; null before the first request and after a close.
     private @Nullable EngineStreams wire;
+    /// The connection that is being opened for the first request.
+    private Optional<EarlyConnection> early = Optional.empty();
 
     /// Creates a transport that connects to the daemon on the first request.
     public HttpConnection(DaemonAddress endpoint) {
@@ -25,7 +36,22 @@ public final class HttpConnection implements EngineTransport {
     }
 
     @Override
+    public void connectEarly() {
+        if (wire == null
+                && early.isEmpty()
+                && endpoint.place() instanceof DaemonAddress.Transport.Tcp
+                && endpoint.tls().isPresent()) {
+            early = Optional.of(new EarlyConnection(endpoint));
+        }
+    }
+
+    @Override
     public Response send(String method, String path, String headers, byte[] body) throws IOException {
+        if (wire == null && early.isPresent()) {
+            EarlyConnection opening = early.get();
+            early = Optional.empty();
+            wire = opening.take();
+        }
         boolean isKept = wire != null;
         try {
             return sendOnce(method, path, headers, body);
@@ -74,6 +100,70 @@ public final class HttpConnection implements EngineTransport {
             return readEarlyResponse(fresh, stopped);
         }
         return readResponse(fresh.in(), method.equals("HEAD"));
+    }
+
+    /// Posts a body on the kept connection if possible, because a new connection costs a TLS handshake or an SSH
+    /// login.
+    @Override
+    public Response upload(String path, String headers, RequestBody body) throws IOException {
+        if (body.estimatedBytes() >= BULK_BYTES_MIN && endpoint.tls().isPresent()) {
+            close();
+            wire = EngineStreams.openForBulk(endpoint);
+        } else if (wire != null) {
+            try {
+                return uploadOnce(path, headers, body);
+            } catch (EOFException | UnsentException | SocketException _) {
+                // The daemon may have closed an idle connection, so try once with a new one.
+                return uploadOnce(path, headers, body);
+            }
+        }
+        return uploadOnce(path, headers, body);
+    }
+
+    /// Posts a body in chunks, and closes the connection after a failure or a refusal, because the daemon may not
+    /// have read the whole body.
+    private Response uploadOnce(String path, String headers, RequestBody body) throws IOException {
+        EngineStreams current = wire == null ? EngineStreams.open(endpoint) : wire;
+        wire = current;
+        boolean isReusable = false;
+        try {
+            Response response = exchangeChunked(current, path, headers, body);
+            isReusable = response.status() < 400;
+            return isReusable
+                    ? response
+                    : new Response(response.status(), response.headers(), new ByteArrayInputStream(response.bytes()));
+        } finally {
+            if (!isReusable) {
+                close();
+            }
+        }
+    }
+
+    /// Writes a POST request with chunked transfer encoding, and reads the response's status and headers.
+    private static Response exchangeChunked(EngineStreams wire, String path, String headers, RequestBody body)
+            throws IOException {
+        OutputStream chunks = new BlockOutput() {
+            @Override
+            public void write(byte[] part, int offset, int length) throws IOException {
+                writeBodyPart(
+                        wire.out(),
+                        offset == 0 ? part : Arrays.copyOfRange(part, offset, offset + length),
+                        length,
+                        true);
+            }
+        };
+        try {
+            byte[] head = bytes(formatRequestHead("POST", path, headers + "Transfer-Encoding: chunked\r\n"));
+            writeBodyPart(wire.out(), head, head.length, false);
+            // The buffer never passes on an empty write, which would be the last chunk.
+            var out = new BufferedOutputStream(chunks, 4 * BUFFER_BYTES);
+            body.producer().write(out);
+            out.flush();
+            chunks.write(new byte[0]);
+        } catch (UnsentException stopped) {
+            return readEarlyResponse(wire, stopped);
+        }
+        return readResponse(wire.in(), false);
     }
 
     /// Signals that the daemon has stopped reading the request body.
@@ -195,6 +285,8 @@ public final class HttpConnection implements EngineTransport {
 
     @Override
     public void close() throws IOException {
+        early.ifPresent(EarlyConnection::abandon);
+        early = Optional.empty();
         EngineStreams current = wire;
         wire = null;
         if (current == null) {

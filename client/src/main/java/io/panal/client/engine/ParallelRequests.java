@@ -1,13 +1,15 @@
 package io.panal.client.engine;
 
 import io.panal.kernel.system.CommandThreads;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Sends several requests to one daemon in parallel, over a few reused connections.
@@ -15,7 +17,13 @@ public final class ParallelRequests implements AutoCloseable {
     /// The number of parallel connections that a client opens to a real daemon.
     public static final int CONNECTIONS = 4;
 
-    /// The caller's client, used for sequential calls and as the source of new connections.
+    /// The largest number of calls that are first tried on the open connection alone.
+    private static final int FEW_CALLS_MAX = 8;
+    /// The time after which even a few calls get more connections. A new JVM needs about as long for a TLS
+    /// handshake, and a nearby daemon responds to all these calls sooner.
+    private static final long CONNECT_DELAY_MILLIS = 150;
+
+    /// The caller's client, used as the first connection and as the source of new connections.
     private final EngineClient primary;
     /// The maximum number of parallel connections to the daemon.
     private final int connections;
@@ -24,7 +32,7 @@ public final class ParallelRequests implements AutoCloseable {
 
     /// Creates a connection pool for a daemon.
     ///
-    /// @param primary the client used when a single connection suffices; not closed by the pool
+    /// @param primary the client that takes the first calls; not closed by the pool
     /// @param connections the maximum number of parallel connections
     public ParallelRequests(EngineClient primary, int connections) {
         this.primary = primary;
@@ -55,17 +63,28 @@ public final class ParallelRequests implements AutoCloseable {
         String version = primary.version();
         var next = new AtomicInteger();
         var tasks = new ArrayList<FutureTask<T>>(calls.size());
+        Thread caller = Thread.currentThread();
         for (EngineCall<? extends T> call : calls) {
-            tasks.add(new FutureTask<>(() -> callWithPooledClient(call, version)));
+            tasks.add(new FutureTask<>(() ->
+                    Thread.currentThread().equals(caller) ? call.call(primary) : callWithPooledClient(call, version)));
         }
-        try (var threads = CommandThreads.perTask()) {
-            for (int i = 0; i <= helpers; i++) {
-                threads.execute(() -> {
-                    for (int at = next.getAndIncrement(); at < tasks.size(); at = next.getAndIncrement()) {
-                        tasks.get(at).run();
-                    }
-                });
+        var allTaken = new CountDownLatch(1);
+        Runnable runRemaining = () -> {
+            for (int at = next.getAndIncrement(); at < tasks.size(); at = next.getAndIncrement()) {
+                tasks.get(at).run();
             }
+            allTaken.countDown();
+        };
+        long delayMillis = idle.isEmpty() && calls.size() <= FEW_CALLS_MAX ? CONNECT_DELAY_MILLIS : 0;
+        try (var threads = CommandThreads.perTask()) {
+            for (int i = 0; i < helpers; i++) {
+                threads.execute(() -> Interrupts.runOrReturn(() -> {
+                    if (!allTaken.await(delayMillis, TimeUnit.MILLISECONDS)) {
+                        runRemaining.run();
+                    }
+                }));
+            }
+            runRemaining.run();
         }
         return collectResults(tasks);
     }
@@ -80,20 +99,11 @@ public final class ParallelRequests implements AutoCloseable {
         }
     }
 
+    /// Waits for the results of tasks, and throws the first failure.
     private static <T> List<T> collectResults(List<? extends Future<T>> futures) throws IOException {
         var results = new ArrayList<T>(futures.size());
         for (Future<T> future : futures) {
-            try {
-                results.add(future.get());
-            } catch (ExecutionException failed) {
-                if (failed.getCause() instanceof IOException refused) {
-                    throw refused;
-                }
-                throw new IllegalStateException(failed.getCause());
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted", interrupted);
-            }
+            results.add(CommandThreads.await(future));
         }
         return results;
     }

@@ -6,6 +6,7 @@ import io.panal.kernel.crypto.TlsContexts;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
@@ -14,7 +15,8 @@ final class TlsSockets {
 
     private TlsSockets() {}
 
-    static Socket handshake(Socket plain, DaemonAddress.Transport.Tcp address, DaemonAddress.Tls tls)
+    static Socket handshake(
+            Socket plain, DaemonAddress.Transport.Tcp address, DaemonAddress.Tls tls, List<String> ciphers)
             throws IOException {
         if (tls.verify() && !Files.exists(tls.ca())) {
             throw new UnreachableException("Failed to initialize: unable to resolve docker endpoint: open " + tls.ca()
@@ -22,8 +24,8 @@ final class TlsSockets {
         }
         SSLContext context = context(tls);
         return tls.verify()
-                ? ColdStartHandshake.connect(context, plain, address.host())
-                : ColdStartHandshake.connectWithoutHostCheck(context, plain, address.host());
+                ? ColdStartHandshake.connect(context, plain, address.host(), ciphers)
+                : ColdStartHandshake.connectWithoutHostCheck(context, plain, address.host(), ciphers);
     }
 
     /// Builds the TLS context from the client's PEM files. Without verification, any server is trusted.

@@ -120,6 +120,7 @@ final class ImageBuilds {
 
     /// Serializes a map as a JSON object, for a query parameter.
     private static String json(Map<String, String> pairs) {
-        return new String(Codec.JSON.write(pairs), StandardCharsets.UTF_8);
+        // Setting up the codec would delay the start of the build.
+        return pairs.isEmpty() ? "{}" : new String(Codec.JSON.write(pairs), StandardCharsets.UTF_8);
     }
 }

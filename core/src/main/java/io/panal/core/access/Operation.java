@@ -32,6 +32,8 @@ public enum Operation {
     BUILD("POST /build", Subject.NONE, Place.HOST, Access.BUILD),
     /// Validates the rights and parameters of a build, without building.
     BUILD_CHECK("POST /build/check", Subject.NONE, Place.HOST, Access.BUILD),
+    /// Lists the stored files of a stack's build context.
+    BUILD_CONTEXT("POST /build/context", Subject.NONE, Place.HOST, Access.BUILD),
     ALERT_TEST("POST /panal/alerts/{name}/test", Subject.NONE, Place.HOST),
     /// Reads the swarm's audit log.
     AUDIT("GET /panal/audit", Subject.NONE, Place.HOST),
@@ -302,7 +304,7 @@ public enum Operation {
     public boolean isAudited() {
         return switch (this) {
             case CONTAINER_EXPORT, CONTAINER_COPY_FROM, IMAGE_GET, SWARM_UNLOCK_KEY -> true;
-            case SERVICE_CHECK, STACK_CHECK, BUILD_CHECK -> false;
+            case SERVICE_CHECK, STACK_CHECK, BUILD_CHECK, BUILD_CONTEXT -> false;
             case CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
             case Operation _ -> !route.startsWith("GET") && !route.startsWith("HEAD");
         };

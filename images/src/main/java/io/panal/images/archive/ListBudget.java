@@ -20,9 +20,18 @@ public final class ListBudget implements AutoCloseable {
         long bytes = ENTRY_OVERHEAD_BYTES;
         for (String text : texts) {
             // Java stores a text with one byte for each character if it can, otherwise with two.
-            bytes += (text.chars().allMatch(character -> character < 256) ? 1L : 2L) * text.length();
+            bytes += (isLatin1(text) ? 1L : 2L) * text.length();
         }
         spendBytes(bytes);
+    }
+
+    private static boolean isLatin1(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xff) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Counts additional bytes, besides the strings, against the memory limit of a file list.

@@ -156,7 +156,7 @@ public final class TarWriter {
     }
 
     /// Writes the zero bytes that fill the last 512-byte block after `size` bytes of content.
-    private void padToBlock(long size) throws IOException {
+    public void padToBlock(long size) throws IOException {
         out.write(new byte[(int) ((TarReader.BLOCK_BYTES - size % TarReader.BLOCK_BYTES) % TarReader.BLOCK_BYTES)]);
     }
 

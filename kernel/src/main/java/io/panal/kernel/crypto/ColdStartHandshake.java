@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -43,10 +44,16 @@ public final class ColdStartHandshake {
 
     /// Starts TLS on a connected socket, and accepts any server that the context trusts, without verifying the
     /// host name.
-    public static SSLSocket connectWithoutHostCheck(SSLContext context, Socket plain, String host) throws IOException {
+    ///
+    /// @param ciphers the cipher suites to offer; empty for the JDK's
+    public static SSLSocket connectWithoutHostCheck(SSLContext context, Socket plain, String host, List<String> ciphers)
+            throws IOException {
         var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setNamedGroups(CURVES);
+        if (!ciphers.isEmpty()) {
+            parameters.setCipherSuites(ciphers.toArray(String[]::new));
+        }
         socket.setSSLParameters(parameters);
         socket.startHandshake();
         return socket;
@@ -57,7 +64,15 @@ public final class ColdStartHandshake {
     /// @param host a DNS name or an IP address
     /// @throws SSLPeerUnverifiedException if the certificate is for other names, with the docker client's message
     public static SSLSocket connect(SSLContext context, Socket plain, String host) throws IOException {
-        SSLSocket socket = connectWithoutHostCheck(context, plain, host);
+        return connect(context, plain, host, List.of());
+    }
+
+    /// Starts TLS like [#connect(SSLContext, Socket, String)], with a choice of ciphers.
+    ///
+    /// @param ciphers the cipher suites to offer; empty for the JDK's
+    public static SSLSocket connect(SSLContext context, Socket plain, String host, List<String> ciphers)
+            throws IOException {
+        SSLSocket socket = connectWithoutHostCheck(context, plain, host, ciphers);
         var serverCertificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
         HostNames names = HostNames.of(serverCertificate);
         if (!names.matches(host)) {

@@ -9,6 +9,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /// The total and free space and inodes of a file system; Java's own API reports only the space. Source:
 /// statvfs(3), on 64-bit systems.
@@ -19,6 +20,13 @@ public record DiskSpace(long bytes, long freeBytes, long inodes, long freeInodes
     /// The handle for statvfs(3), which reports a file system's space and inodes.
     private static final MethodHandle STATVFS =
             Bindings.bind("statvfs", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+
+    /// Returns whether an error message from a program, Java or the kernel reports a full disk or an exceeded
+    /// quota.
+    public static boolean isDiskFullMessage(String message) {
+        String lowerCase = message.toLowerCase(Locale.ROOT);
+        return lowerCase.contains("no space left on device") || lowerCase.contains("disk quota exceeded");
+    }
 
     /// Measures the file system that contains `path`, with statvfs(3).
     public static DiskSpace of(Path path) throws KernelException {

@@ -28,6 +28,7 @@ import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.InvalidNetworkException;
 import io.panal.node.engine.build.BuildCalls;
 import io.panal.node.engine.build.BuildkitBuilds;
+import io.panal.node.engine.build.ContextCalls;
 import io.panal.node.engine.build.DeployerBuilds;
 import io.panal.node.engine.cluster.AccessCalls;
 import io.panal.node.engine.cluster.AddressCalls;
@@ -140,6 +141,8 @@ public final class Engine implements Handler, AutoCloseable {
     private final Buildkit buildkit;
     /// Admits and limits the builds of deployers.
     private final DeployerBuilds deployerBuilds;
+    /// Stores the build contexts of stacks.
+    private final ContextCalls contexts;
     /// The endpoints `/metrics` and `/healthz`.
     private final MetricCalls metrics;
     /// Forwards requests about a task's container to the task's node.
@@ -226,7 +229,8 @@ public final class Engine implements Handler, AutoCloseable {
                 .on("POST", "/session", buildkit::serveSession)
                 .on("PRI", "*", buildkit::servePriorKnowledge);
         deployerBuilds = new DeployerBuilds(shared, parts.swarm(), parts.facts().dataRoot());
-        new BuildCalls(shared, host.images(), uploads, buildkit, deployerBuilds).routes(router);
+        contexts = new ContextCalls(buildkit.stackContexts(), parts.swarm());
+        new BuildCalls(shared, host.images(), uploads, buildkit, deployerBuilds, contexts).routes(router);
         new ArchiveCalls(shared).routes(router);
         cluster.routes(router);
         audit = new AuditLog(parts.facts().dataRoot().resolve("audit"));
@@ -303,6 +307,7 @@ public final class Engine implements Handler, AutoCloseable {
         containers.stopSupervising();
         buildkit.close();
         deployerBuilds.close();
+        contexts.close();
         invitations.close();
         backups.close();
     }

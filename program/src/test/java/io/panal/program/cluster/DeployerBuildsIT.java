@@ -85,7 +85,7 @@ class DeployerBuildsIT {
                 .doesNotContain("shop_web");
 
         Files.writeString(page, "second");
-        deploy("luis", "shop", "COPY page /").requireSuccess();
+        assertThat(deploy("luis", "shop", "COPY page /").requireSuccess()).contains("Uploaded 6B of");
         assertThat(pageOf("shop")).isEqualTo("second");
         panal("luis", "stack rollback shop").requireSuccess();
         assertThat(pageOf("shop")).isEqualTo("first");
@@ -241,6 +241,26 @@ class DeployerBuildsIT {
 
         shell("cp files.bz2 context.tar").requireSuccess();
         assertThat(post("ana", "blog")).contains("unpacks no bzip2");
+    }
+
+    @Test
+    void aStoredContextBelongsToItsStackAndUserAndHasALimit() throws IOException {
+        addUser("rosa", "--deploy bank --build");
+        assertThat(listContext("otto")).matches("200 [0-9]{3}");
+        assertThat(listContext("rosa")).as("an empty listing").isEqualTo("200 6");
+        assertThat(listContext("ana")).startsWith("403");
+
+        shell("mkdir -p library; truncate -s 2049M library/large").requireSuccess();
+        assertThat(deploy("ana", "library", "").err()).contains("the limit is 2GiB");
+    }
+
+    /// Lists the stored context of the stack `bank`, and returns the response's status and size.
+    private String listContext(String user) {
+        return shell("""
+                cd contexts/tls/%s/docker
+                curl -s --noproxy '*' --cacert ca.pem --cert cert.pem --key key.pem -w '%%{http_code} %%{size_download}' \
+                  -o /dev/null -d '' 'https://%s:2386/build/context?service=web&context=web&stack=bank'
+                """.formatted(Hashes.hex(user), place.address("one"))).requireSuccess();
     }
 
     @Test

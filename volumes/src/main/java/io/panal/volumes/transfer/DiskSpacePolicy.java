@@ -1,11 +1,11 @@
 package io.panal.volumes.transfer;
 
 import io.panal.core.text.Sizes;
+import io.panal.kernel.system.DiskSpace;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 
 /// Checks that a disk has room for a volume's copy. Each constant defines the reserve that must stay free, and the
 /// error message.
@@ -72,17 +72,10 @@ public enum DiskSpacePolicy {
         }
     }
 
-    /// Returns whether an error message from a program, Java or the kernel reports a full disk or an exceeded
-    /// quota.
-    static boolean isDiskFullMessage(String message) {
-        String lowerCase = message.toLowerCase(Locale.ROOT);
-        return lowerCase.contains("no space left on device") || lowerCase.contains("disk quota exceeded");
-    }
-
     /// Returns a [CopyRefusedException] with a remedy if a failure reports a full disk, and otherwise the
     /// unchanged failure.
     IOException translateDiskFull(IOException failure) {
-        return isDiskFullMessage(String.valueOf(failure.getMessage()))
+        return DiskSpace.isDiskFullMessage(String.valueOf(failure.getMessage()))
                 ? new CopyRefusedException("%s became full during the copy: %s".formatted(disk, remedy), true)
                 : failure;
     }

@@ -1,5 +1,6 @@
 package io.panal.volumes.transfer;
 
+import io.panal.kernel.system.DiskSpace;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,7 +97,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
             String stderr = stderrReader.get();
             String failure = "%s failed with status %d: %s".formatted(name, status, stderr);
             if (!hasStarted
-                    || (status != 0 && DiskSpacePolicy.isDiskFullMessage(stderr))
+                    || (status != 0 && DiskSpace.isDiskFullMessage(stderr))
                     || (!mayFail && !harmless.contains(status))) {
                 throw new IOException(failure);
             }

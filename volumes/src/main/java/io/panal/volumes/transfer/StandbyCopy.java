@@ -5,6 +5,7 @@ import io.panal.core.codec.Codec;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.system.DiskSpace;
 import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
@@ -308,7 +309,7 @@ public final class StandbyCopy {
                 recover();
             }
         } catch (IOException failure) {
-            if (DiskSpacePolicy.isDiskFullMessage(String.valueOf(failure.getMessage()))) {
+            if (DiskSpace.isDiskFullMessage(String.valueOf(failure.getMessage()))) {
                 throw failure;
             }
             LOG.log(Level.WARNING, () -> "standby is damaged, and is copied again reason=" + failure.getMessage());

@@ -30,14 +30,13 @@ public final class UpdatePrePulls {
 
     private UpdatePrePulls() {}
 
-    /// Returns the images that the task's node must pull before the task stops; empty if the update does not wait
-    /// for a pull.
+    /// Returns the images that the task's node must pull for the task's replacement; empty if there are none. The
+    /// nodes pull together in both update orders, but only an update that may stop the task first waits for that.
     public static Optional<Assignment.Pull> findRequiredPull(Task task, Service service, View view) {
         boolean needsPull = Updater.isUnderWay(service)
                 && task.isLive()
                 && !task.origin().revision().equals(service.revision())
-                && Math.min(task.origin().slot(), service.spec().replicas()) <= SLOTS_MAX
-                && Updater.mayStopFirst(task, service, view);
+                && Math.min(task.origin().slot(), service.spec().replicas()) <= SLOTS_MAX;
         if (!needsPull) {
             return Optional.empty();
         }
@@ -73,6 +72,7 @@ public final class UpdatePrePulls {
     /// Returns true if the node of this running task must pull new images before an update stops the task.
     private static boolean requiresPull(Task task, Service service, View view) {
         return task.status().state() == TaskState.RUNNING
+                && Updater.mayStopFirst(task, service, view)
                 && findRequiredPull(task, service, view).isPresent();
     }
 

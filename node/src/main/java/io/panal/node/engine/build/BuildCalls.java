@@ -2,10 +2,12 @@ package io.panal.node.engine.build;
 
 import io.panal.builder.buildkit.BaseImages;
 import io.panal.builder.buildkit.Buildkit;
+import io.panal.builder.buildkit.StackContexts;
 import io.panal.builder.buildkit.StepCache;
 import io.panal.builder.dockerfile.Build;
 import io.panal.builder.dockerfile.BuildException;
 import io.panal.builder.dockerfile.BuildHistory;
+import io.panal.builder.dockerfile.BuildLimit;
 import io.panal.builder.dockerfile.BuildScope;
 import io.panal.builder.dockerfile.Builder;
 import io.panal.builder.dockerfile.RemoteContexts;
@@ -21,6 +23,7 @@ import io.panal.http.Router;
 import io.panal.http.access.Caller;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.PullProgress;
+import io.panal.kernel.system.DiskSpace;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.ProgressLines;
 import io.panal.node.engine.formats.PruneFilters;
@@ -56,6 +59,8 @@ public final class BuildCalls {
     private final UploadedArchives uploads;
     /// Runs the builds that request BuildKit, and owns the build cache.
     private final Buildkit buildkit;
+    /// Receives and stores the build contexts of stacks.
+    private final ContextCalls contexts;
     /// Admits and limits the builds of deployers.
     private final DeployerBuilds deployers;
 
@@ -67,7 +72,9 @@ public final class BuildCalls {
             LocalImages images,
             UploadedArchives uploads,
             Buildkit buildkit,
-            DeployerBuilds deployers) {
+            DeployerBuilds deployers,
+            ContextCalls contexts) {
+        this.contexts = contexts;
         this.deployers = deployers;
         this.host = host;
         this.images = images;
@@ -81,6 +88,7 @@ public final class BuildCalls {
         router.on("POST", "/build", this::build)
                 .on("POST", "/build/check", BuildCalls::check)
                 .on("POST", "/build/cancel", buildkit::cancel)
+                .on("POST", "/build/context", contexts::list)
                 .on("POST", "/build/prune", this::prune);
     }
 
@@ -125,16 +133,27 @@ public final class BuildCalls {
             String excerpt = failed.code() != 0 || failed.excerpt().isEmpty() ? "" : "\n\n" + failed.excerpt();
             lines.fail(new HttpRefusal(400, failed.getMessage() + excerpt), failed.code());
         } catch (IOException failed) {
-            lines.fail(failed);
+            lines.fail(explainFullDisk(failed));
         }
+    }
+
+    /// Adds the location and a remedy to the error of a full disk, and returns other failures unchanged.
+    private static IOException explainFullDisk(IOException failure) {
+        return DiskSpace.isDiskFullMessage(String.valueOf(failure.getMessage()))
+                ? new HttpRefusal(
+                        507,
+                        "the server's disk is full (%s): free space there, for example with `docker builder prune`"
+                                .formatted(failure.getMessage()))
+                : failure;
     }
 
     /// Receives the context, builds the image, and gives the image its names.
     private StoredImage buildAndTag(ClassicBuild request, List<Reference> tags, BuildScope scope)
             throws IOException, InterruptedException {
-        InputStream body = request.call().exchange().body();
-        try (UploadedArchive upload = scope.isConfined() ? uploads.storeOfDeployer(body) : uploads.store(body)) {
-            StoredImage image = runClassicBuild(request, upload, scope);
+        try (UploadedArchive scratch = uploads.createEmpty();
+                var context = receiveContext(request, scope)) {
+            StoredImage image =
+                    runClassicBuild(request, context.path(), createEnvironment(request, scratch.directory(), scope));
             if (scope.isConfined()) {
                 // This name keeps the image on the stack's account after the tag has moved, and after `builder prune`.
                 images.store()
@@ -145,18 +164,30 @@ public final class BuildCalls {
         }
     }
 
+    /// Stores the request's body, which is an archive or the changes of a stored context.
+    private StackContexts.OpenContext receiveContext(ClassicBuild request, BuildScope scope) throws IOException {
+        InputStream body = request.call().exchange().body();
+        if (request.contextKey().isPresent()) {
+            return contexts.receive(
+                    request.contextKey().get(),
+                    body,
+                    scope.isConfined() ? BuildLimit.CONTEXT_BYTES.max() : Long.MAX_VALUE);
+        }
+        UploadedArchive upload = scope.isConfined() ? uploads.storeOfDeployer(body) : uploads.store(body);
+        return new StackContexts.OpenContext(upload.archive(), upload::close);
+    }
+
     /// Builds an image without BuildKit, from the uploaded or remote context.
-    private StoredImage runClassicBuild(ClassicBuild classic, UploadedArchive upload, BuildScope scope)
+    private StoredImage runClassicBuild(ClassicBuild classic, Path context, Build.Environment environment)
             throws IOException, InterruptedException {
         Call call = classic.call();
         BuildParameters.Order order = classic.order();
         Consumer<String> steps = classic.steps();
-        Build.Environment environment = createEnvironment(classic, upload.directory(), scope);
         BuildParameters.Source source = order.source();
         String file = source.dockerfile().isEmpty() ? "Dockerfile" : source.dockerfile();
         if (!source.remote().isEmpty()) {
             var request = new RemoteContexts.Request(source.remote(), file, true);
-            RemoteContexts.fetch(request, Build.SecretProvider.NOTHING, upload.archive());
+            RemoteContexts.fetch(request, Build.SecretProvider.NOTHING, context);
         }
         boolean hasCache = source.cachefrom().isEmpty();
         for (String name : source.cachefrom()) {
@@ -180,12 +211,12 @@ public final class BuildCalls {
                 // `panal stack deploy` wants the stages and the history that compose gets, with the classic output.
                 call.query().isSet("likebuildkit") ? BuildHistory.BUILDKIT : BuildHistory.CLASSIC);
         Build build = new Build(
-                Builder.readDockerfile(upload.archive(), file),
-                upload.archive(),
+                Builder.readDockerfile(context, file),
+                context,
                 Map.of(),
                 options,
                 Build.SecretProvider.NOTHING,
-                Builder.readIgnorePatterns(upload.archive(), file));
+                Builder.readIgnorePatterns(context, file));
         StoredImage image = Builder.run(
                 build,
                 environment,

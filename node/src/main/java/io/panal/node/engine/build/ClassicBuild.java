@@ -1,5 +1,6 @@
 package io.panal.node.engine.build;
 
+import io.panal.builder.buildkit.ContextKey;
 import io.panal.builder.dockerfile.BuildScope;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.host.BuildParameters;
@@ -21,10 +22,16 @@ import java.util.Optional;
 ///
 /// @param steps the receiver of the build's text
 /// @param deployer the user who builds; empty for an administrator
+/// @param contextKey the stored context that the body changes; empty if the body is an archive
 record ClassicBuild(
-        Call call, BuildParameters.Order order, ProgressLines lines, BuildOutput steps, Optional<User> deployer) {
+        Call call,
+        BuildParameters.Order order,
+        ProgressLines lines,
+        BuildOutput steps,
+        Optional<User> deployer,
+        Optional<ContextKey> contextKey) {
     /// Prepares the response for the current caller, without beginning it.
-    static ClassicBuild of(Call call, BuildParameters.Order order) {
+    static ClassicBuild of(Call call, BuildParameters.Order order) throws HttpRefusal {
         var lines = new ProgressLines(call.exchange());
         Optional<User> deployer = Caller.current().nonAdminUser();
         // `docker build -q` prints everything it receives, so it gets only the image's id or a failure's output.
@@ -33,7 +40,8 @@ record ClassicBuild(
                 order,
                 lines,
                 new BuildOutput(lines::sendText, order.result().quiet(), deployer.isPresent()),
-                deployer);
+                deployer,
+                ContextCalls.findDeltaKey(call));
     }
 
     /// Returns the stack that the image is built for; empty for `docker build`.

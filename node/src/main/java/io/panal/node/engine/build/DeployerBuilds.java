@@ -36,6 +36,7 @@ public final class DeployerBuilds implements AutoCloseable {
     private static final Set<String> ALLOWED_PARAMETERS = Set.of(
             "stack",
             "service",
+            "context",
             "t",
             "q",
             "forcerm",
