@@ -2,14 +2,21 @@ package io.panal.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.cli.Cli;
+import io.panal.cli.command.Session.Streams;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -206,6 +213,39 @@ class LauncherTest {
         Path _ = build("one");
         Path _ = Files.createSymbolicLink(sourceTree().resolve("docker-machine"), Path.of("panal"));
         assertThat(readJavaArguments(start("docker-machine", "ls", "-q"))).endsWith(" machine ls -q");
+    }
+
+    @Test
+    void globalOptionsBeforeTheCommandChangeNeitherClassPathNorJavaOptions() throws IOException, InterruptedException {
+        Path program = build("one");
+        Files.createFile(program.resolve("lib/panal-web.jar"));
+        String launcher = program.resolve("panal").toString();
+        List<String> options = new ArrayList<>(
+                List.of("--context luis", "-c daemon", "-cluis", "-Dc luis", "-D --context=luis -H lab"));
+        Pattern.compile("(?m)^  (?:-., | {4})(--(?!version)\\w+( \\w+)?)  ")
+                .matcher(readRootHelp())
+                .results()
+                .forEach(option -> options.add(option.group(1)));
+        assertThat(options).contains("--tlskey string", "--tlsverify");
+
+        for (String command : List.of("dashboard", "play ls", "lab status", "simulate", "selftest")) {
+            String plain = readJavaArguments(start(launcher, command.split(" ")));
+            for (String option : options) {
+                assertThat(readJavaArguments(start(launcher, (option + " " + command).split(" "))))
+                        .contains("panal-web.jar")
+                        .isEqualTo(plain.replace("Main ", "Main " + option + " "));
+            }
+        }
+        assertThat(readJavaArguments(launch("--config", "$a  '*", "info"))).endsWith("Main --config $a  '* info");
+        assertThat(readJavaArguments(launch("--tlsverify", "daemon"))).endsWith("Main daemon --tlsverify");
+    }
+
+    private static String readRootHelp() {
+        var help = new ByteArrayOutputStream();
+        var out = new PrintStream(help, true, StandardCharsets.UTF_8);
+        new Cli(List.of())
+                .run(List.of("--help"), Map.of(), new Streams(InputStream.nullInputStream(), out, out, false));
+        return help.toString(StandardCharsets.UTF_8);
     }
 
     @Test
