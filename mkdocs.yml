@@ -23,6 +23,7 @@ markdown_extensions:
 nav:
   - Start:
       - index.md
+      - start/first-application.md
       - start/lab.md
       - start/challenge.md
       - start/playground.md
@@ -118,6 +119,7 @@ nav:
           - reference/networking.md
       - Operations:
           - reference/packages.md
+          - reference/client.md
           - reference/kernels.md
           - reference/selftest.md
           - reference/joining.md
@@ -148,6 +150,7 @@ nav:
       - internals/findings.md
   - Español:
       - es/index.md
+      - es/first-application.md
       - es/lab.md
       - es/reto.md
       - es/play.md

@@ -109,17 +109,18 @@ has_page_changed() {
 
 # pack package|release|play-image OPTIONS...: builds the program and the page, then runs the matching packaging script.
 pack() {
-    command=${1#play-} directory='' architecture='' runtime=''
+    command=${1#play-} directory='' architecture='' runtime='' script=${1#play-}
     shift
     while [ $# -gt 0 ]; do
         case $command,$1,${2:+more},$directory in
             package,--arch,more,* | image,--arch,more,*) architecture=$2 && shift ;;
+            package,--client,*) script=client ;;
             *,--jdk,more,*) runtime=$2 && shift ;;
             release,--key,more,*) PANAL_SIGNING_KEY=$2 && export PANAL_SIGNING_KEY && shift ;;
             image,--output,more,) directory=$2 && shift ;;
             image,*) fail "usage: panal image [--arch amd64|arm64] [--jdk JDK] [--output DIRECTORY]   creates an image of the playground, for docker load" ;;
             "$command",[!-]*,) directory=$1 ;;
-            package,*) fail "usage: panal package [--arch amd64|arm64] [--jdk JDK] [DIRECTORY]   creates a Debian package and an archive that contain a Java runtime" ;;
+            package,*) fail "usage: panal package [--client] [--arch amd64|arm64] [--jdk JDK] [DIRECTORY]   creates a Debian package and an archive that contain a Java runtime, and the client's archive; with --client only the latter" ;;
             *) fail "usage: panal release --key GPG-KEY [--jdk JDK-FOR-THE-OTHER-ARCHITECTURE] [DIRECTORY]   creates the packages for amd64 and arm64, their bill of materials and a signed apt repository" ;;
         esac
         shift
@@ -128,5 +129,5 @@ pack() {
     if [ "$command" = release ]; then build always; else build; fi
     build_page
     [ "$command" != release ] || : "${directory:=$tree/target/release}"
-    exec "$tree/setup/$command.sh" "$dist" "$java_home" "${directory:-.}" ${architecture:+--arch "$architecture"} ${runtime:+--jdk "$runtime"}
+    exec "$tree/setup/$script.sh" "$dist" "$java_home" "${directory:-.}" ${architecture:+--arch "$architecture"} ${runtime:+--jdk "$runtime"}
 }

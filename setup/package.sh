@@ -118,7 +118,7 @@ ln -s panal "$home/docker-machine"
 cp "$tree/setup/package/docker-socket" "$tree/setup/package/docker" "$tree/setup/package/pack" "$home/"
 
 jlink -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --output "$home/runtime" --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-9 \
-    --add-modules java.base,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.management,jdk.unsupported \
+    --add-modules "$(cat "$tree/setup/package/modules")" \
     || fail "jlink could not make the Java runtime"
 # Strip the internal symbols, which only serve to debug the JVM itself.
 "$processor-linux-gnu-strip" --strip-unneeded "$home/runtime/lib/server/libjvm.so"
@@ -188,7 +188,7 @@ touch -d "@$moment" "$home/glibc" "$home"
     usr/share/doc/panal usr/share/man/man1/* usr/share/bash-completion/completions/*) >"$work/$name.tar"
 gzip -6 -n "$work/$name.tar"
 mv "$work/$name.tar.gz" "$work/$name.deb" "$output/"
-"$tree/setup/client.sh" "$built" "$output/panal-client_$version.tar.gz"
+"$tree/setup/client.sh" "$built" "$jdk" "$output" --jdk "$source" --runtime "$home/runtime" --version "$version" >&2
 
 say "it needs $libraries"
 if dpkg --compare-versions "$glibc" gt 2.36; then

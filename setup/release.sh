@@ -56,6 +56,6 @@ cd "$output"
 name=panal_$version
 JAVA_HOME=$jdk "$tree/setup/bill.py" "$built" "${name}_amd64.tar.gz" "${name}_arm64.tar.gz" >"$name.cdx.json"
 "$tree/setup/repository.sh" "$PANAL_SIGNING_KEY" . "${name}_amd64.deb" "${name}_arm64.deb"
-sums=$(sha256sum "${name}_amd64.deb" "${name}_amd64.tar.gz" "${name}_arm64.deb" "${name}_arm64.tar.gz" "panal-client_$version.tar.gz" "$name.cdx.json")
+sums=$(sha256sum "${name}_amd64.deb" "${name}_amd64.tar.gz" "${name}_arm64.deb" "${name}_arm64.tar.gz" "panal-client_$version"_*.tar.gz "$name.cdx.json")
 echo "$sums" | tee SHA256SUMS
 echo "panal release: $version is in $PWD" >&2

@@ -34,7 +34,7 @@ public final class Cli {
     /// The definitions and help of the global options, such as `--host`.
     private static final String OPTIONS = """
                 --config string      Location of client config files (default "~/.docker")
-            -c, --context string     Name of the context to use (overrides DOCKER_HOST, DOCKER_CONTEXT and "docker context use")
+            -c, --context string     Name of the context to use (overrides DOCKER_HOST, DOCKER_CONTEXT and "panal context use")
             -D, --debug              Show where an internal error came from
             -H, --host list          Daemon socket to connect to
                 --tls                Use TLS; implied by --tlsverify

@@ -4,12 +4,15 @@ import io.panal.cli.address.AddressCommands;
 import io.panal.cli.alert.AlertCommands;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.Subcommand;
+import io.panal.cli.context.ContextCommands;
+import io.panal.cli.context.InstallCommand;
 import io.panal.cli.doctor.DoctorCommand;
 import io.panal.cli.network.NetworkCommands;
 import io.panal.cli.node.NodeCommands;
 import io.panal.cli.registry.RegistryCommand;
 import io.panal.cli.route.RouteCommands;
 import io.panal.cli.secret.SecretCommands;
+import io.panal.cli.service.ExecCommand;
 import io.panal.cli.service.ServiceCommands;
 import io.panal.cli.stack.MigrationCommands;
 import io.panal.cli.stack.StackCommands;
@@ -37,10 +40,13 @@ final class Commands implements Subcommand.Lookup {
             List.of(
                     "audit",
                     "completion",
+                    "context",
                     "doctor",
                     "events",
+                    "exec",
                     "import",
                     "info",
+                    "install",
                     "network",
                     "registry",
                     "version",
@@ -80,6 +86,9 @@ final class Commands implements Subcommand.Lookup {
             case "secret" -> SecretCommands.secrets();
             case "config" -> SecretCommands.configs();
             case "registry" -> RegistryCommand.command();
+            case "context" -> ContextCommands.group();
+            case "exec" -> ExecCommand.command();
+            case "install" -> InstallCommand.command();
             case "doctor" -> DoctorCommand.command();
             case "events" -> EventsCommand.command();
             case "import" -> MigrationCommands.importCommand();

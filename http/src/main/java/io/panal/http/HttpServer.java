@@ -8,11 +8,14 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.ssl.SslContext;
@@ -49,7 +52,7 @@ import java.util.function.Supplier;
 /// Serves HTTP/1.1 on any number of unix, TCP and TLS sockets, and passes all requests to one [Handler].
 ///
 /// Uses epoll, because Netty's NIO channel for unix sockets closes both directions when a client closes only the
-/// sending side.
+/// sending side. The standalone client lacks epoll, and serves the dashboard's TCP socket with NIO.
 public final class HttpServer implements Closeable {
     private static final Logger LOG = System.getLogger(HttpServer.class.getName());
     /// The idle time before the first TCP keepalive probe, and the interval between probes.
@@ -155,7 +158,8 @@ public final class HttpServer implements Closeable {
     /// Opens a TCP listening socket, with TLS if a context is given, and returns the bound address.
     private InetSocketAddress listen(InetSocketAddress address, Optional<SslContext> tls) throws IOException {
         var listener = new Listener(limits.withinOpenFileLimit(), tls);
-        return (InetSocketAddress) bind(EpollServerSocketChannel.class, address, listener);
+        return (InetSocketAddress) bind(
+                Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class, address, listener);
     }
 
     /// Listens on a socket inherited from the parent process, as with systemd's socket activation. The socket file
@@ -207,8 +211,11 @@ public final class HttpServer implements Closeable {
 
     /// Creates the Netty server bootstrap for a listening socket, with a new single-threaded event loop.
     private ServerBootstrap bootstrap(Listener listener) {
-        EventLoopGroup loop =
-                new MultiThreadIoEventLoopGroup(1, HalfOpenSockets.factory(ConnectionLimits.SOCKETS_PER_ROUND));
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
+                1,
+                Epoll.isAvailable()
+                        ? HalfOpenSockets.factory(ConnectionLimits.SOCKETS_PER_ROUND)
+                        : NioIoHandler.newFactory());
         eventLoops.add(loop);
         return new ServerBootstrap()
                 .group(loop)

@@ -1,8 +1,10 @@
 package io.panal.program;
 
 import io.panal.cli.CommandWarmUp;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.machine.MachineRehearsal;
 import java.io.IOException;
+import java.util.List;
 
 /// Runs CLI commands once after a build, as the training run for the JVM's class cache.
 ///
@@ -13,12 +15,14 @@ public final class CommandRehearsal {
 
     /// Runs CLI commands as a training run, so that the JVM's class cache contains their classes.
     ///
-    /// @param args the argument `machine` to include the commands for machines, TLS and compose files
+    /// @param args the argument `machine` to include the commands for machines, TLS and compose files; `client`
+    ///     for the same in the standalone client
     public static void main(String[] args) throws IOException {
-        CommandWarmUp.run(Main.commands());
+        List<Subcommand> commands = List.of(args).contains("client") ? ClientMain.commands() : Main.commands();
+        CommandWarmUp.run(commands);
         if (args.length > 0) {
             MachineRehearsal.run();
-            CommandWarmUp.runComposeCommands(Main.commands());
+            CommandWarmUp.runComposeCommands(commands);
         }
     }
 }

@@ -88,9 +88,17 @@ class DocumentsTest {
                         .isEmpty());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lab.md", "first-application.md"})
+    void aFullTranslationHasExactlyTheCommandsOfTheEnglishPage(String name) {
+        assertThat(commands(MANUAL.resolve("es", name))).isEqualTo(commands(MANUAL.resolve("start", name)));
+    }
+
     @Test
-    void theSpanishLabHasExactlyTheCommandsOfTheEnglishOne() {
-        assertThat(commands(MANUAL.resolve("es/lab.md"))).isEqualTo(commands(MANUAL.resolve("start/lab.md")));
+    void theFirstResponseTakesAtMostEightCommands() {
+        assertThat(commands(MANUAL.resolve("start/first-application.md")).subList(0, 8))
+                .noneMatch(command -> command.matches(".*[;&|].*"))
+                .anyMatch(command -> command.matches("curl .*https://.*"));
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.Set;
 final class DockerOnlyCommands {
     /// The top-level docker commands for which `panal` suggests using the docker client.
     private static final Set<String> COMMAND_NAMES = Set.of("""
-            attach build builder buildx commit compose container context cp create diff exec export history
+            attach build builder buildx commit compose container cp create diff export history
             image images import inspect kill load login logout logs manifest pause plugin port ps pull push rename
             restart rm rmi run save search start stats stop system tag top trust unpause update wait""".split("\\s"));
 

@@ -22,10 +22,20 @@ final class Examples {
             panal audit --user ana
             panal completion bash >~/.local/share/bash-completion/completions/panal
             panal config create nginx.conf ./nginx.conf
+            panal context create shop --docker host=ssh://root@shop.example.com
+            panal context import --use shop luis.zip
+            panal context ls
+            panal context rm shop
+            panal context show
+            panal context use shop
+            panal context use default   # this computer again
             panal dashboard --read-only
             panal doctor
             panal doctor --json   # all checks, for a script
             panal events --since 1h shop
+            panal exec -it shop_web.1 sh
+            panal exec shop_db.1 pg_dump -U postgres >shop.sql
+            panal install --use root@shop.example.com panal_*.deb
             panal network create --driver overlay --attachable backend
             panal node ls --filter role=manager
             panal node ps worker-1

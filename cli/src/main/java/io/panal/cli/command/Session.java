@@ -53,6 +53,8 @@ public final class Session implements ClientSession, AutoCloseable {
     private @Nullable EngineClient engine;
     /// Sends Engine API requests over several connections at once; null until first used.
     private @Nullable ParallelRequests requests;
+    /// The unpacked key of `PANAL_KEY`; null until first used.
+    private @Nullable EnvironmentKey key;
     /// Controls whether secrets are redacted from stdout and stderr.
     private boolean isHidingValues;
 
@@ -222,12 +224,19 @@ public final class Session implements ClientSession, AutoCloseable {
         }
     }
 
-    /// Resolves the daemon's address from the Docker context, `-H`, `DOCKER_HOST` or the default socket.
+    /// Resolves the daemon's address from the options, or else from `PANAL_KEY`, `DOCKER_HOST`, the current
+    /// context or the default socket.
     public DaemonAddress endpoint() throws CommandFailure {
         List<String> hosts = options.all("host");
         if (hosts.size() > 1) {
             throw CommandFailure.because(
                     "Failed to initialize: unable to resolve docker endpoint: specify only one -H");
+        }
+        if (environment.containsKey(EnvironmentKey.VARIABLE) && hosts.isEmpty() && !options.has("context")) {
+            if (key == null) {
+                key = EnvironmentKey.unpack(variable(EnvironmentKey.VARIABLE));
+            }
+            return key.daemon();
         }
         String context = context();
         if (!context.equals(DockerContexts.DEFAULT)) {
@@ -326,6 +335,9 @@ public final class Session implements ClientSession, AutoCloseable {
         streams.out().flush();
         streams.err().flush();
         try {
+            if (key != null) {
+                key.removal().close();
+            }
             if (requests != null) {
                 requests.close();
             }

@@ -117,7 +117,7 @@ public final class UserCommands {
                         lists,
                         (OPTIONS
                                         + (isUpdate
-                                                ? "--new-key   Replace the key, and print a new file for `docker context import`"
+                                                ? "--new-key   Replace the key, and print a new file for `panal context import`"
                                                 : ""))
                                 .lines())
                 .sorted()
@@ -133,7 +133,7 @@ public final class UserCommands {
                                 CommandUsage.of(
                                         "panal user add",
                                         "[OPTIONS] NAME >FILE",
-                                        "Add a user, and print a file for `docker context import`",
+                                        "Add a user, and print a file for `panal context import`",
                                         options(false),
                                         CommandUsage.Arity.ONE),
                                 UserCommands::add);
@@ -318,7 +318,7 @@ public final class UserCommands {
                 .truncatedTo(ChronoUnit.SECONDS);
     }
 
-    /// Saves a user with a new client key, or with `--cert`, and writes the archive for `docker context import` to
+    /// Saves a user with a new client key, or with `--cert`, and writes the archive for `panal context import` to
     /// stdout.
     private static void storeWithNewKey(Arguments arguments, Session session, JsonObject user, RequestPath path)
             throws CommandFailure, IOException {
@@ -355,11 +355,11 @@ public final class UserCommands {
         }
         session.err()
                 .printf(
-                        "User %1$s reaches the swarm at %2$s until %3$s. Keep the file secret, and import it:%n  %4$sdocker context import %1$s FILE%n",
+                        "User %1$s reaches the swarm at %2$s until %3$s. Keep the file secret, and import it:%n  %4$spanal context import %1$s FILE%n",
                         name,
                         port.text("Host"),
                         end,
-                        path.operation() == Operation.USER_UPDATE ? "docker context rm -f %s; ".formatted(name) : "");
+                        path.operation() == Operation.USER_UPDATE ? "panal context rm -f %s; ".formatted(name) : "");
     }
 
     /// Prints users with permissions and key expiry, in the `--format` layout. Returns exit code 0.

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -67,8 +68,9 @@ class HelpTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("examples")
-    void anExampleIsAValidCommandLine(String example) {
-        assertThat(run("-H unix:///nowhere " + example)).doesNotContain("Usage:", "unknown command");
+    void anExampleIsAValidCommandLine(String example, @TempDir Path configuration) {
+        assertThat(run("--config " + configuration + " -H unix:///nowhere " + example))
+                .doesNotContain("Usage:", "unknown command");
     }
 
     @Test

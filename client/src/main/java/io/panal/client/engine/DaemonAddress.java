@@ -27,7 +27,14 @@ public record DaemonAddress(String name, Transport place, Optional<Tls> tls) {
         /// A daemon that is reached through a helper process, such as `ssh`.
         ///
         /// @param command the command that relays the Engine API over stdin and stdout
-        record Program(List<String> command) implements Transport {}
+        record Program(List<String> command) implements Transport {
+            /// Returns the `ssh` command that runs a shell command on the daemon's host, in place of the relay.
+            public List<String> commandFor(String remoteCommand) {
+                List<String> words = new ArrayList<>(command);
+                words.set(words.size() - 1, remoteCommand);
+                return words;
+            }
+        }
 
         /// A socket that cannot be opened safely by path, and so supplies custom connect logic.
         non-sealed interface Indirect extends Transport {

@@ -3,6 +3,7 @@ package io.panal.client.engine;
 import io.panal.kernel.crypto.ColdStartHandshake;
 import io.panal.kernel.crypto.OpenSsl;
 import java.io.BufferedInputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.nio.channels.SocketChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -26,7 +28,8 @@ import javax.net.ssl.SSLException;
 /// An open connection to a daemon, as a pair of streams.
 ///
 /// @param closing the action that closes the connection
-record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
+/// @param halfClosing the action that closes only the sending side
+record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing, Closeable halfClosing) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
     /// Connects to a daemon over a Unix socket, TCP, TLS or ssh, translating connection errors to docker's
@@ -58,7 +61,7 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
                 Process ssh = new ProcessBuilder(program.command())
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
-                return new EngineStreams(ssh.getInputStream(), ssh.getOutputStream(), ssh::destroyForcibly);
+                return ofProcess(ssh);
             }
             if (endpoint.place() instanceof DaemonAddress.Transport.Indirect indirect) {
                 return ofChannel(indirect.connect());
@@ -75,6 +78,26 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
             throw new UnreachableException(
                     "Cannot connect to the Docker daemon at " + endpoint.name() + ". Is the docker daemon running?");
         }
+    }
+
+    /// Returns the streams of a relay process. The output passes through a channel, because an interrupt must
+    /// end a read, as on a socket.
+    private static EngineStreams ofProcess(Process relay) throws IOException {
+        Pipe pipe = Pipe.open();
+        Thread.ofPlatform().name("ssh output").daemon().start(() -> {
+            try (OutputStream sink = Channels.newOutputStream(pipe.sink())) {
+                relay.getInputStream().transferTo(sink);
+            } catch (IOException _) {
+                // The reader has closed the connection.
+                relay.destroyForcibly();
+            }
+        });
+        InputStream in = new BufferedInputStream(Channels.newInputStream(pipe.source()), 16_384);
+        Closeable closing = () -> {
+            relay.destroyForcibly();
+            pipe.source().close();
+        };
+        return new EngineStreams(in, relay.getOutputStream(), closing, relay.getOutputStream());
     }
 
     /// Returns the user's message for a TLS failure, with advice if the server's CA is unknown.
@@ -99,7 +122,7 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
 
     private static EngineStreams ofChannel(SocketChannel channel) {
         InputStream in = new BufferedInputStream(Channels.newInputStream(channel), 16_384);
-        return new EngineStreams(in, Channels.newOutputStream(channel), channel);
+        return new EngineStreams(in, Channels.newOutputStream(channel), channel, channel::shutdownOutput);
     }
 
     private static EngineStreams connectTcp(
@@ -119,6 +142,9 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
             throw unreachable;
         }
         return new EngineStreams(
-                new BufferedInputStream(socket.getInputStream(), 16_384), socket.getOutputStream(), socket);
+                new BufferedInputStream(socket.getInputStream(), 16_384),
+                socket.getOutputStream(),
+                socket,
+                socket::shutdownOutput);
     }
 }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -164,6 +165,13 @@ public final class HttpConnection implements EngineTransport {
             return readEarlyResponse(wire, stopped);
         }
         return readResponse(wire.in(), false);
+    }
+
+    /// Posts a JSON body, and returns the connection's raw streams after the daemon has switched protocols.
+    EngineStreams upgrade(String path, byte[] json) throws IOException {
+        String headers = "Content-Type: application/json\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n";
+        EngineClient.requireSuccess(sendOnce("POST", path, headers, json));
+        return Objects.requireNonNull(wire);
     }
 
     /// Signals that the daemon has stopped reading the request body.

@@ -54,20 +54,48 @@ public final class FrameReader {
     ///
     /// @throws CommandFailure if the frame is an error from the daemon
     public static Optional<Frame> next(InputStream in) throws CommandFailure, IOException {
-        byte[] header = new byte[HEADER_BYTES];
-        int count = in.readNBytes(header, 0, HEADER_BYTES);
-        if (count == 0) {
+        Optional<Header> header = readHeader(in);
+        if (header.isEmpty()) {
             return Optional.empty();
         }
-        if (count < HEADER_BYTES) {
+        return Optional.of(new Frame(
+                header.get().isError(), new String(in.readNBytes(header.get().length()), StandardCharsets.UTF_8)));
+    }
+
+    /// The header of a frame.
+    ///
+    /// @param isError whether the content belongs to stderr
+    /// @param length the length of the content in bytes
+    private record Header(boolean isError, int length) {}
+
+    /// Reads the next frame's header; returns empty at the end of the stream, and throws an error of the daemon.
+    private static Optional<Header> readHeader(InputStream in) throws CommandFailure, IOException {
+        byte[] header = in.readNBytes(HEADER_BYTES);
+        if (header.length == 0) {
+            return Optional.empty();
+        }
+        if (header.length < HEADER_BYTES) {
             throw new EOFException("unexpected EOF");
         }
         int length = ByteBuffer.wrap(header, 4, 4).getInt();
-        String line = new String(in.readNBytes(length), StandardCharsets.UTF_8);
         if (header[0] == 3) {
-            throw CommandFailure.because("error from daemon in stream: " + line);
+            throw CommandFailure.because(
+                    "error from daemon in stream: " + new String(in.readNBytes(length), StandardCharsets.UTF_8));
         }
-        return Optional.of(new Frame(header[0] == 2, line));
+        return Optional.of(new Header(header[0] == 2, length));
+    }
+
+    /// Copies the bytes of each frame unchanged to stdout or stderr, until the stream ends.
+    public static void copyBinary(InputStream in, ClientSession session) throws CommandFailure, IOException {
+        for (var header = readHeader(in); header.isPresent(); header = readHeader(in)) {
+            byte[] content = in.readNBytes(header.get().length());
+            PrintStream out = header.get().isError() ? session.err() : session.out();
+            out.write(content);
+            out.flush();
+            if (content.length < header.get().length()) {
+                throw new EOFException("unexpected EOF");
+            }
+        }
     }
 
     /// Formats and prints each frame to stdout or stderr, until the stream ends.

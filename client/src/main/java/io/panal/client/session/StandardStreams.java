@@ -1,6 +1,7 @@
 package io.panal.client.session;
 
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,19 +38,42 @@ public final class StandardStreams {
 
     /// Returns the width in columns of the terminal at stdin; 80 without a terminal.
     public static int width() {
+        return size().map(WindowSize::columns).orElse(DEFAULT_WIDTH);
+    }
+
+    /// The size of a terminal, in characters.
+    public record WindowSize(int columns, int rows) {}
+
+    /// Returns the size of the terminal at stdin; empty without a terminal, or if the size is unknown.
+    public static Optional<WindowSize> size() {
         if (!isTerminal(0)) {
-            return DEFAULT_WIDTH;
+            return Optional.empty();
         }
         try {
-            Process process = new ProcessBuilder("stty", "size")
-                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            String response = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
-            int blank = response.indexOf(' ');
-            int width = blank < 0 ? 0 : Integer.parseInt(response.substring(blank + 1));
-            return width > 0 ? width : DEFAULT_WIDTH;
+            String[] numbers = runStty("size").split(" ", 2);
+            int columns = numbers.length < 2 ? 0 : Integer.parseInt(numbers[1]);
+            return columns > 0 ? Optional.of(new WindowSize(columns, Integer.parseInt(numbers[0]))) : Optional.empty();
         } catch (IOException | NumberFormatException _) {
-            return DEFAULT_WIDTH;
+            return Optional.empty();
+        }
+    }
+
+    /// Makes the terminal at stdin pass on every key at once and without echo, including Ctrl-C.
+    ///
+    /// @return the action that restores the terminal, which also runs if a signal ends the process
+    public static Closeable enterRawMode() throws IOException {
+        String settings = runStty("-g");
+        Closeable restoration = ExitAction.register(() -> runStty(settings));
+        runStty("raw", "-echo", "-iexten");
+        return restoration;
+    }
+
+    /// Runs `stty` on the terminal at stdin, and returns the output.
+    private static String runStty(String... arguments) throws IOException {
+        var builder = new ProcessBuilder("stty").redirectInput(ProcessBuilder.Redirect.INHERIT);
+        builder.command().addAll(List.of(arguments));
+        try (InputStream output = builder.start().getInputStream()) {
+            return new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
         }
     }
 
@@ -59,7 +83,7 @@ public final class StandardStreams {
         boolean hidden = isTerminal(0);
         if (hidden) {
             err.print(prompt);
-            setEcho(false);
+            runStty("-echo");
         }
         try {
             var line = new ByteArrayOutputStream();
@@ -71,21 +95,9 @@ public final class StandardStreams {
             return line.toString(StandardCharsets.UTF_8).strip();
         } finally {
             if (hidden) {
-                setEcho(true);
+                runStty("echo");
                 err.println();
             }
-        }
-    }
-
-    /// Switches the terminal's echo of typed characters on or off, with `stty`.
-    private static void setEcho(boolean on) throws IOException {
-        try {
-            new ProcessBuilder("stty", on ? "echo" : "-echo")
-                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                    .start()
-                    .waitFor();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -17,6 +17,10 @@ public final class OpenFileLimit {
     /// Returns the current limit of open descriptors (`RLIMIT_NOFILE`), or `Long.MAX_VALUE` if unlimited. The JVM
     /// raises the limit to the maximum at startup.
     public static long read() throws IOException {
+        if (!Files.exists(LIMITS)) {
+            // Only Linux has this file, and the dashboard also runs on laptops.
+            return Long.MAX_VALUE;
+        }
         try (Stream<String> rows = Files.lines(LIMITS)) {
             return rows.filter(row -> row.startsWith(OPEN_FILES_ROW))
                     .map(row -> row.substring(OPEN_FILES_ROW.length()).strip().split(" ", 2)[0])

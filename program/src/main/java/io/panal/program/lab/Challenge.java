@@ -110,6 +110,8 @@ final class Challenge {
                 "The challenge is done (%s). Open http://%s:%d/".formatted(console.formatTotalTime(), address, PORT));
         console.println("For https://%s, add \"%s %1$s\" to /etc/hosts, and import `panal route ca` into your browser."
                 .formatted(ROUTE_HOSTNAME, address));
+        console.println(
+                "The short way needs no registry: panal stack deploy builds and deploys. See \"Your first application\" in the manual.");
         console.println("docker stack rm challenge removes the stack, panal lab rm the whole lab.");
         return 0;
     }

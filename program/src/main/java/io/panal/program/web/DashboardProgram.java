@@ -4,7 +4,6 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.Session;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.session.CommandFailure;
-import io.panal.web.cluster.DockerClient;
 import io.panal.web.http.PageFiles;
 import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.server.DashboardServer;
@@ -22,8 +21,7 @@ public final class DashboardProgram {
     /// Starts the dashboard's server, prints the links, and blocks until the process is interrupted.
     public static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<DaemonAddress> managers = session.endpoints(arguments);
-        var cluster = new DashboardServer.Cluster(
-                managers, arguments.isOn("read-only"), new DockerClient(session.variable("PATH")));
+        var cluster = new DashboardServer.Cluster(managers, arguments.isOn("read-only"));
         Path directory = Files.createDirectories(Path.of(session.variable("HOME"), ".panal", "dashboard"));
         var address = PageAddress.parseListenAddress(arguments, "127.0.0.1:8881");
         var pageAddress = PageAddress.of(address, directory, Optional.empty());

@@ -23,9 +23,13 @@ record ImageRegistry(RegistryServer server, String host) implements AutoCloseabl
     ///
     /// @param names the image names, such as `nginx`; machines pull `library/postgres:15` as `postgres:15`
     static ImageRegistry start(MachineFixture place, String... names) throws IOException {
-        var address = new InetSocketAddress(place.host(), PORT);
-        var registry =
-                new ImageRegistry(RegistryServer.start(address, place.storage().resolve("registry")), place.host());
+        return start(place.host(), place.storage(), names);
+    }
+
+    /// Starts a registry on an address of this host, with its files below `storage`, and pushes the named images.
+    static ImageRegistry start(String host, Path storage, String... names) throws IOException {
+        var registry = new ImageRegistry(
+                RegistryServer.start(new InetSocketAddress(host, PORT), storage.resolve("registry")), host);
         try (var client = new RegistryClient("panal-it", List.of(), List.of(), OutboundSettings.direct())) {
             for (String name : names) {
                 Reference made = Reference.parse(name).withDefaultTag();

@@ -47,7 +47,7 @@ class PackageIT {
     @Test
     void aServerIsInstalledUpgradedAndCleaned() throws IOException {
         Path _ = Distribution.launcher();
-        run("../panal", "package", folder.toString());
+
         Path made = findPackageFile();
         run("dpkg-deb", "--extract", made.toString(), folder.resolve("files").toString());
         Path manual = folder.resolve("files/usr/share/doc/panal/manual");
@@ -61,7 +61,7 @@ class PackageIT {
         String server = folder.resolve("server").toString();
         run(FRESH, "--boot", server, "true");
         Path home = folder.resolve("server").resolve("root").resolve("root");
-        Files.move(made, home.resolve("panal.deb"));
+        Files.copy(made, home.resolve("panal.deb"));
         String previous = System.getenv().getOrDefault("PANAL_FORMER_PACKAGE", "");
         if (!previous.isEmpty()) {
             Files.copy(Path.of(previous), home.resolve("former.deb"));
@@ -96,7 +96,7 @@ class PackageIT {
     }
 
     private Path findPackageFile() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(Distribution.packages())) {
             return files.filter(file -> file.toString().endsWith(".deb"))
                     .findFirst()
                     .orElseThrow();

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the manual's CI pipeline with the stock Docker client and the key of a deployer (a non-admin user).
+/// Tests the manual's CI pipeline with the key of a deployer (a non-admin user).
 class PipelineIT {
     private static final String FILE = """
             services:
@@ -31,8 +31,7 @@ class PipelineIT {
     @Test
     void aBadReleaseFailsThePipelineAndTheStackRollsBack() throws IOException {
         String pipeline = "SHOP_KEY=$(base64 -w0 pipeline.zip)\n"
-                + Files.readString(Guide.page("start/production.md"))
-                        .replaceFirst("(?s).*(docker context rm -f shop.*?)```.*", "$1");
+                + Files.readString(Guide.page("start/production.md")).replaceFirst("(?s).*?(PANAL_KEY=.*?)```.*", "$1");
         try (place) {
             place.create("one");
             try (var _ = ImageRegistry.start(place, "library/busybox")) {
@@ -40,6 +39,7 @@ class PipelineIT {
                         .requireSuccess();
                 shell("""
                         panal user add pipeline --deploy shop >pipeline.zip
+                        panal context import shop pipeline.zip
                         panal user add vera --view shop | docker context import vera -
                         panal user add otto --deploy other | docker context import otto -
                         """).requireSuccess();
@@ -48,7 +48,7 @@ class PipelineIT {
                 writeComposeFile("web", "exit 3");
                 ProcessResult bad = shell(pipeline);
                 assertThat(bad.isSuccess()).isFalse();
-                assertThat(bad.output()).contains("shop_web rollback_");
+                assertThat(bad.output()).contains("shop_web", "rolled back");
                 writeComposeFile("web", "sleep 901");
                 shell(pipeline).requireSuccess();
                 writeComposeFile("renamed", "sleep 900");

@@ -483,29 +483,14 @@ class UsersIT {
         }
     }
 
-    @Test
-    void theClientAloneNeedsNeitherRootNorSystemCalls() {
-        assertThat(shell("""
-                work=$(mktemp -d -p /tmp); trap 'rm -rf $work' EXIT; cp -r contexts stack.yml $work; cd $work
-                %s %s client.tgz; tar xf client.tgz; chown -R nobody .
-                sed -i s/--enable-native-access=ALL-UNNAMED/--illegal-native-access=deny/ panal-client/panal
-                for words in "stack deploy -c stack.yml blog" "service logs blog_web"; do
-                    setpriv --reuid nobody env JAVA_HOME=%s DOCKER_CONFIG=. panal-client/panal -c ana $words
-                done
-                """.formatted(
-                                        Path.of("../setup/client.sh").toAbsolutePath(),
-                                        place.launcher().getParent(),
-                                        System.getProperty("java.home")))
-                        .requireSuccess())
-                .contains("hello");
-    }
-
     @TestFactory
     Stream<DynamicTest> theDashboardOffersWhatTheKeyMayDo() throws Exception {
         addUser("mixed", "--deploy blog --view bank");
         try (var server = PageServer.start(
                 home.resolve("dashboard.log"),
-                Map.of("DOCKER_CONFIG", home.toString(), "DOCKER_HOST", "", "DOCKER_CONTEXT", "mixed"),
+                Map.of("DOCKER_CONFIG", home.toString()),
+                "--context",
+                "mixed",
                 "dashboard")) {
             return server.runTests("rights.mjs");
         }

@@ -11,18 +11,17 @@ import io.panal.http.Router;
 import io.panal.http.Tls;
 import io.panal.http.WebSocket;
 import io.panal.web.cluster.ClusterWatch;
-import io.panal.web.cluster.DockerClient;
 import io.panal.web.cluster.ManagerSelector;
 import io.panal.web.cluster.TaskContainerAddress;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.http.PageFiles;
 import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.VisitorRole;
+import io.panal.web.terminal.ContainerProgram;
 import io.panal.web.terminal.SessionTerminals;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,8 +57,7 @@ public final class DashboardServer implements Closeable {
     ///
     /// @param managers the managers' addresses, any of which may serve a request
     /// @param readOnly whether changes are forbidden for all users
-    /// @param docker the client that opens shells in containers
-    public record Cluster(List<DaemonAddress> managers, boolean readOnly, DockerClient docker) {
+    public record Cluster(List<DaemonAddress> managers, boolean readOnly) {
         public Cluster {
             managers = List.copyOf(managers);
         }
@@ -153,10 +151,11 @@ public final class DashboardServer implements Closeable {
     private void openTaskTerminal(Call call) throws IOException {
         access.requireWriteAccess(call);
         TaskContainerAddress place = TaskContainerAddress.of(managers.select(), call.name("task"));
-        var words = new ArrayList<>(List.of("exec", "--interactive", "--tty", place.container()));
-        words.addAll(SHELL);
         MachineRoutes.serveTerminal(
-                call, terminals, place.container(), () -> cluster.docker().commandLine(place.engine(), words));
+                call,
+                terminals,
+                place.container(),
+                size -> ContainerProgram.start(place.engine(), place.container(), SHELL, size));
     }
 
     @Override

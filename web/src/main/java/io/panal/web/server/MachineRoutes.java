@@ -10,6 +10,7 @@ import io.panal.web.play.FaultSetting;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.SessionView.MachineView;
 import io.panal.web.play.Student;
+import io.panal.web.terminal.LocalProgram;
 import io.panal.web.terminal.SessionTerminals;
 import io.panal.web.terminal.Terminal;
 import java.io.IOException;
@@ -169,7 +170,11 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     /// Attaches a WebSocket to a terminal in a playground machine, and starts `command` if the terminal is new.
     private static void serveTerminal(Call call, PlaySession session, MachineName machine, List<String> command)
             throws IOException {
-        serveTerminal(call, session.terminals(), machine.text(), () -> session.terminalCommand(machine, command));
+        serveTerminal(
+                call,
+                session.terminals(),
+                machine.text(),
+                size -> LocalProgram.start(session.terminalCommand(machine, command), size));
     }
 
     /// Upgrades the request to a WebSocket, and attaches the browser to the terminal named in the path, which is

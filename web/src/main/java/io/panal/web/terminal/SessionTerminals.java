@@ -16,10 +16,10 @@ public final class SessionTerminals implements Closeable {
     /// The running browser terminals, by `MACHINE/ID` or `CONTAINER/ID`.
     private final Map<String, Terminal> terminalsByName = new HashMap<>();
 
-    /// Lazily supplies the command for a terminal that has to be started.
+    /// Starts the program of a terminal that does not exist yet.
     public interface Command {
-        /// Returns the program and arguments to run in the new terminal.
-        List<String> commandLine() throws IOException;
+        /// Starts the program in a terminal of this size.
+        TerminalProgram start(Terminal.Size size) throws IOException;
     }
 
     /// Returns the terminal with this name, and starts the terminal if not running yet.
@@ -34,7 +34,7 @@ public final class SessionTerminals implements Closeable {
             if (terminalsByName.size() >= TERMINALS_MAX) {
                 throw new HttpRefusal(409, "%d terminals are open: close some first".formatted(TERMINALS_MAX));
             }
-            Terminal started = Terminal.start(command.commandLine(), size, () -> unregister(name));
+            Terminal started = Terminal.start(command.start(size), () -> unregister(name));
             terminalsByName.put(name, started);
             return started;
         }

@@ -3,15 +3,12 @@ package io.panal.web.terminal;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.http.WebSocket;
-import io.panal.kernel.system.PseudoTerminal;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -29,17 +26,20 @@ public final class Terminal implements Closeable {
     /// The time without any frame from a browser after which the connection is closed.
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(70);
 
-    private final PseudoTerminal pty;
     /// The program, usually a shell, that runs in the pseudo-terminal.
-    private final Process process;
+    private final TerminalProgram program;
     /// The recent terminal output, which all attached browsers read.
     private final ScrollbackBuffer output = new ScrollbackBuffer();
     /// The browsers' keyboard input that is not yet written to the pseudo-terminal.
     private final BlockingQueue<byte[]> inputQueue = new ArrayBlockingQueue<>(QUEUED_INPUTS_MAX);
 
-    private Terminal(PseudoTerminal pty, Process process) {
-        this.pty = pty;
-        this.process = process;
+    /// Records whether the program's output has not ended yet.
+    private volatile boolean isRunning = true;
+    /// The program's exit code, after the output has ended; 1 if the exit code could not be read.
+    private volatile int exitCode = 1;
+
+    private Terminal(TerminalProgram program) {
+        this.program = program;
     }
 
     /// The width and height of a terminal, in characters.
@@ -51,45 +51,28 @@ public final class Terminal implements Closeable {
         }
     }
 
-    /// Starts a program in a new pseudo-terminal, with one thread each for input and output.
+    /// Starts relaying for a running program, with one thread each for input and output.
     ///
     /// @param onExit a callback that runs once, after the program has exited
-    public static Terminal start(List<String> command, Size size, Runnable onExit) throws IOException {
-        PseudoTerminal pty = PseudoTerminal.open();
-        try {
-            pty.resize(size.columns(), size.rows());
-            // A child shell opens the device. Opened here, the device might become this process's controlling
-            // terminal, whose hangup would kill the server.
-            var line = new ArrayList<>(List.of(
-                    "/bin/sh",
-                    "-c",
-                    "exec setsid -c \"$@\" <>\"$0\" >&0 2>&0",
-                    pty.device().toString()));
-            line.addAll(command);
-            Process process = new ProcessBuilder(line).start();
-            process.getOutputStream().close();
-            var terminal = new Terminal(pty, process);
-            Thread.ofPlatform().name("terminal output").daemon().start(() -> terminal.pumpOutput(onExit));
-            Thread.ofPlatform().name("terminal input").daemon().start(terminal::pumpInput);
-            return terminal;
-        } catch (IOException failed) {
-            pty.close();
-            throw failed;
-        }
+    public static Terminal start(TerminalProgram program, Runnable onExit) {
+        var terminal = new Terminal(program);
+        Thread.ofPlatform().name("terminal output").daemon().start(() -> terminal.pumpOutput(onExit));
+        Thread.ofPlatform().name("terminal input").daemon().start(terminal::pumpInput);
+        return terminal;
     }
 
     /// Copies the pseudo-terminal's output to the scrollback buffer until the program exits, and then runs
     /// `onExit`.
     private void pumpOutput(Runnable onExit) {
         try {
-            pty.readAll(output::append);
-            process.waitFor();
+            exitCode = program.readUntilExit(output::append);
         } catch (IOException broken) {
             LOG.log(Level.WARNING, () -> "terminal failed reason=" + broken.getMessage());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
-            process.destroyForcibly();
+            isRunning = false;
+            program.abort();
             output.finish();
             onExit.run();
         }
@@ -101,14 +84,13 @@ public final class Terminal implements Closeable {
     /// The last user must close the descriptor, or a thread might use a number that already belongs to another
     /// file.
     private void pumpInput() {
-        try (pty) {
-            while (process.isAlive()) {
+        try (program) {
+            while (isRunning) {
                 byte[] next = inputQueue.poll(1, TimeUnit.SECONDS);
                 if (next != null) {
-                    pty.write(next);
+                    program.write(next);
                 }
             }
-            process.waitFor();
             output.awaitEnd();
         } catch (IOException ended) {
             LOG.log(Level.DEBUG, () -> "terminal accepts no more input reason=" + ended.getMessage());
@@ -147,9 +129,9 @@ public final class Terminal implements Closeable {
                 if (control.has("seen")) {
                     viewer.onAcknowledged(control.number("seen"));
                 }
-                if (control.has("columns") && process.isAlive()) {
+                if (control.has("columns") && isRunning) {
                     var size = new Size((int) control.number("columns"), (int) control.number("rows"));
-                    pty.resize(size.columns(), size.rows());
+                    program.resize(size);
                 }
             }
         }
@@ -160,13 +142,11 @@ public final class Terminal implements Closeable {
     private void streamOutput(Viewer viewer, WebSocket socket) {
         try {
             if (viewer.stream()) {
-                socket.send("{\"ended\":%d}".formatted(process.waitFor()));
+                socket.send("{\"ended\":%d}".formatted(exitCode));
                 socket.close();
             }
         } catch (IOException gone) {
             LOG.log(Level.DEBUG, () -> "viewer gone reason=" + gone.getMessage());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -186,9 +166,9 @@ public final class Terminal implements Closeable {
         }
     }
 
-    /// Kills the program with SIGKILL, because interactive shells ignore SIGTERM.
+    /// Kills or disconnects the program.
     @Override
     public void close() {
-        process.destroyForcibly();
+        program.abort();
     }
 }

@@ -2,7 +2,6 @@ package io.panal.web.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.web.cluster.DockerClient;
 import io.panal.web.cluster.FakeEngine;
 import io.panal.web.http.PageFiles;
 import io.panal.web.http.RequestAuthenticator;
@@ -41,7 +40,7 @@ class DashboardServerTest {
     private void startServer(boolean readOnly) throws Exception {
         engine = new FakeEngine();
         Files.writeString(page.resolve("index.html"), "the page");
-        var cluster = new DashboardServer.Cluster(List.of(engine.endpoint()), readOnly, new DockerClient(""));
+        var cluster = new DashboardServer.Cluster(List.of(engine.endpoint()), readOnly);
         server = new DashboardServer(
                 cluster,
                 new RequestAuthenticator(new RequestAuthenticator.Tokens("owner", "reader"), false),

@@ -35,7 +35,8 @@ class TerminalTest {
 
     @BeforeEach
     void start() throws IOException {
-        terminal = Terminal.start(List.of("/bin/sh"), new Terminal.Size(80, 24), shellExited::countDown);
+        terminal = Terminal.start(
+                LocalProgram.start(List.of("/bin/sh"), new Terminal.Size(80, 24)), shellExited::countDown);
         server = new HttpServer(
                 exchange -> terminal.serve(WebSocket.accept(exchange)), ClientLimits.standard(), Map.of());
         int port = server.listenTcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
