@@ -174,7 +174,7 @@ public final class BuildCalls {
                     scope.isConfined() ? BuildLimit.CONTEXT_BYTES.max() : Long.MAX_VALUE);
         }
         UploadedArchive upload = scope.isConfined() ? uploads.storeOfDeployer(body) : uploads.store(body);
-        return new StackContexts.OpenContext(upload.archive(), upload::close);
+        return new StackContexts.OpenContext(upload.archive(), upload);
     }
 
     /// Builds an image without BuildKit, from the uploaded or remote context.

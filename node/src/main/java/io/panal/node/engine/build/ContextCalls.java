@@ -17,6 +17,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,7 +101,7 @@ public final class ContextCalls implements AutoCloseable {
             }
             int _ = uploads.drainPermits();
             Thread.sleep(SWEEP_INTERVAL);
-            for (Map.Entry<String, Deadline> entry : deadlines.entrySet()) {
+            for (Map.Entry<String, Deadline> entry : List.copyOf(deadlines.entrySet())) {
                 String stack = entry.getKey();
                 boolean isStored = contexts.listStacks().contains(stack);
                 if (isStored && hasServices(stack)) {
