@@ -96,6 +96,8 @@ class EverydayCommandsTest {
         assertThat(complete("--context default sta")).containsExactly("stack");
         assertThat(complete("--context=default -D service logs -f shop_w")).containsExactly("shop_web");
         assertThat(complete("--context missing service logs ")).isEmpty();
+        assertThat(complete("--context ")).contains("default");
+        assertThat(complete("exec -it ")).containsExactly("shop_db.1", "shop_web.1");
         assertThat(complete("--cont")).containsExactly("--context");
         assertThat(complete("volume backup ")).containsExactly("shop_data");
         assertThat(complete("volume move shop_data "))

@@ -18,14 +18,15 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Adds "Did you mean" to errors about unknown commands, options, services and stacks.
+/// Adds "Did you mean" to errors about unknown commands, options, services, tasks and stacks.
 ///
 /// A hint follows Docker's message and leaves that message unchanged, because scripts match it.
 final class Hints {
     private static final int SUGGESTIONS_MAX = 5;
-    /// Matches the messages of Docker 28.5 for a missing service or stack. The Engine API has no error codes.
+    /// Matches the messages of Docker 28.5 for a missing object. The Engine API has no error codes.
     private static final String MISSING_OBJECT =
             "(?m)(?:no such (?:task or )?service: |service (?=\\S+ not found$))(?<service>\\S+)"
+                    + "|No such container: (?<task>\\S+)"
                     + "|(?:nothing found in stack: |stack (?=\\S+ (?:not found$|has no recorded release)))(?<stack>\\S+)";
 
     private Hints() {}
@@ -44,7 +45,7 @@ final class Hints {
                         .collect(Collectors.joining("\n  ", "\n\nDid you mean this?\n  ", ""));
     }
 
-    /// Returns an error's text, followed by similar names if the error is about a missing service or stack.
+    /// Returns an error's text, followed by similar names if the error is about a missing service, task or stack.
     static String addSimilarObjects(String error, Session session) {
         List<MatchResult> missing =
                 Pattern.compile(MISSING_OBJECT).matcher(error).results().toList();
@@ -58,17 +59,32 @@ final class Hints {
                         service.text("Spec.Name"),
                         service.strings("Spec.Labels").getOrDefault(StackPlan.LABEL, ""));
             }
+            String task = missing.getFirst().group("task");
+            if (task != null) {
+                return error + format(suggestTasks(task, TaskNames.listRunning(session), stacksByService));
+            }
         } catch (IOException | CommandFailure _) {
             // The first error matters more than a failed search for hints.
             return error;
         }
         return error
                 + format(missing.stream()
+                        .filter(match -> match.group("task") == null)
                         .flatMap(match -> match.group("stack") == null
                                 ? suggestServices(match.group("service"), stacksByService).stream()
                                 : suggestStacks(match.group("stack"), stacksByService).stream())
                         .distinct()
                         .toList());
+    }
+
+    /// Returns the running tasks of the services that a name may mean, with or without a slot.
+    static List<String> suggestTasks(String name, List<String> tasks, Map<String, String> stacksByService) {
+        String prefix = name.split("\\.", -1)[0];
+        List<String> services =
+                stacksByService.containsKey(prefix) ? List.of(prefix) : suggestServices(prefix, stacksByService);
+        return tasks.stream()
+                .filter(task -> !task.equals(name) && services.contains(task.substring(0, task.lastIndexOf('.'))))
+                .toList();
     }
 
     /// Returns the services that a name may mean: by their name in the compose file, by their stack, or by a typo.

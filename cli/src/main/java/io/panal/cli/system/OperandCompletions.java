@@ -3,7 +3,9 @@ package io.panal.cli.system;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.TaskNames;
 import io.panal.cli.stack.StackNames;
+import io.panal.client.engine.DockerContexts;
 import io.panal.client.session.CommandFailure;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.access.Operation;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /// Fetches object names from the daemon, for shell completion of a command's arguments and option values.
 ///
@@ -30,6 +33,10 @@ final class OperandCompletions {
         }
         String[] placeholders = usage.operands().replace("[OPTIONS] ", "").split(" ", -1);
         String placeholder = placeholders[Math.min(operands.size(), placeholders.length - 1)];
+        // Only `exec` takes a task's name; `service logs SERVICE|TASK` needs the task's ID.
+        if (placeholder.equals("TASK")) {
+            return listNames("TASK-NAME", operands, session);
+        }
         List<String> candidates = new ArrayList<>();
         for (String choice : placeholder.replaceAll("=.*|[\\[\\]().]", "").split("\\|", -1)) {
             // NAME stands for an object of the command's group, such as a user.
@@ -63,10 +70,16 @@ final class OperandCompletions {
         try {
             return switch (kind) {
                 case "SERVICE", "SECRET", "CONFIG" -> fetchNames(Verb.LIST.of(kind), "Spec.Name", session);
+                case "TASK-NAME" -> TaskNames.listRunning(session);
                 case "NODE" -> fetchNames(Operation.NODE_LIST, "Description.Hostname", session);
                 case "NETWORK" -> fetchNames(Operation.NETWORK_LIST, "Name", session);
                 case "VOLUME" -> fetchNames(Operation.VOLUME_LIST, "Name", session);
                 case "USER" -> fetchNames(Operation.USER_LIST, "Name", session);
+                case "CONTEXT" ->
+                    Stream.concat(
+                                    Stream.of(DockerContexts.DEFAULT),
+                                    new DockerContexts(session.configuration()).list().keySet().stream())
+                            .toList();
                 case "STACK" ->
                     session.engine().list(Operation.SERVICE_LIST).stream()
                             .map(service -> service.strings("Spec.Labels").getOrDefault(StackPlan.LABEL, ""))

@@ -46,6 +46,16 @@ class ContextCommandsTest {
     }
 
     @Test
+    void completionKnowsTheContextsWithoutADaemon() {
+        run(0, "context create shop --docker host=ssh://a");
+
+        for (String line : List.of("--context s", "-c s", "context use s", "context rm other s")) {
+            assertThat(run(0, "__complete " + line)).as(line).isEqualTo("shop\n");
+        }
+        assertThat(run(0, "__complete --context=d")).isEqualTo("--context=default\n");
+    }
+
+    @Test
     void anArchiveWritesOnlyThePrivateFilesOfItsContext() throws IOException {
         input = DockerContexts.archive("x", "tcp://a", Map.of("key.pem", "k", "../../../../config.json", "{}"));
         run(0, "context import shop -");
