@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.agent.LoadReport;
 import io.panal.core.agent.TrafficReport;
 import io.panal.core.agent.Upward;
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problems;
+import io.panal.core.model.Problem;
 import io.panal.core.model.RequestCounts;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.traffic.RouteHistory;
+import io.panal.core.traffic.RouteTraffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +28,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReleaseSymptomsTest {
     private static final String WEB =
             "services: {web: {image: %s, deploy: {replicas: 2, labels: {io.panal.https: 'shop.test:%d'}}}}";
+    private static final String GUARDED = """
+            services:
+              web:
+                image: %s
+                deploy:
+                  labels: {io.panal.https: 'shop.test:80', io.panal.update.max-5xx: 10%%}
+                  update_config: {order: start-first, failure_action: rollback, monitor: 30s}
+                  rollback_config: {order: start-first}
+              db: {image: '%s'}
+            """;
 
     private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 3, 0);
     private final World world = swarm.world();
@@ -86,6 +101,22 @@ class ReleaseSymptomsTest {
         return client.expect(0, "stack history --format {{.Verdict}} shop")
                 .lines()
                 .toList();
+    }
+
+    /// Returns the problems that the leader would list if the route's requests failed now.
+    private List<Problem> problems() {
+        var counts = new RequestCounts(20, 20, 0, 0, 0);
+        var failure = new RouteHistory.Failure(world.now(), world.now(), counts, true);
+        List<RouteHistory.Sample> samples = List.of(new RouteHistory.Sample(world.now(), counts));
+        var route = new RouteTraffic.Key(
+                swarm.view().serviceNamed("shop_web").orElseThrow().id(), "shop.test");
+        return Problems.of(new Observation(
+                swarm.view(),
+                swarm.machines().getFirst().id(),
+                world.now(),
+                Duration.ZERO,
+                Map.of(),
+                Map.of(route, new RouteHistory(counts, samples, samples, Optional.of(failure)))));
     }
 
     private void changeLeader() {
@@ -236,6 +267,45 @@ class ReleaseSymptomsTest {
         for (int second = 0; second < 300; second += 10) {
             assertThat(verdictsAfter(10)).containsExactly("failed");
         }
+    }
+
+    @Test
+    void aDeploymentAwaitsItsRollbackAndBlamesNoEarlierRelease() {
+        swarm.images().configure("crash", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(1)));
+        assertThat(client.deploy(GUARDED.formatted("web", "db"))).isZero();
+        assertThat(client.deploy(GUARDED.formatted("crash", "db"))).isEqualTo(1);
+        assertThat(client.takeOutput()).contains("exit (3)").doesNotContain("stack rollback");
+
+        assertThat(client.deploy(GUARDED.formatted("broken", "db"))).isEqualTo(1);
+
+        assertThat(client.takeOutput())
+                .containsOnlyOnce("Waiting for its rollback")
+                .contains("the previous version of shop_web runs again", "\nshop_web: update rolled back due to 5xx")
+                .doesNotContain("stack rollback", "exit (3)");
+        assertThat(client.expect(0, "service ps -f desired-state=running shop_web"))
+                .doesNotContain("broken");
+    }
+
+    @Test
+    void aPartlyRolledBackStackGetsTheCommandThatReturnsTheRest() {
+        assertThat(client.deploy(GUARDED.formatted("web", "db"))).isZero();
+
+        assertThat(client.deploy(GUARDED.formatted("broken", "db:2"))).isEqualTo(1);
+
+        assertThat(client.takeOutput()).endsWith("To return to release 1, run: panal stack rollback shop\n");
+    }
+
+    @Test
+    void noRemedyUndoesAStackRollback() {
+        deploy("web", 80, 0);
+        deploy("web:2", 80, 0);
+        world.advance(Duration.ofMinutes(2));
+        assertThat(problems().toString()).contains("service rollback");
+
+        client.expect(0, "stack rollback -d shop");
+        world.advance(Duration.ofMinutes(2));
+
+        assertThat(problems().toString()).contains("service logs").doesNotContain("service rollback");
     }
 
     @Test

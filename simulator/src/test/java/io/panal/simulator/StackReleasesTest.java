@@ -97,6 +97,7 @@ class StackReleasesTest {
     void deployingThePreviousFileEndsTheProblem() {
         deploy(WEB.formatted("web", "1"), 0);
         deploy(WEB.formatted("bad", "1"), 1);
+        assertThat(problems().getFirst().cure()).contains("keep the restored one");
         deploy(WEB.formatted("web", "1"), 0);
 
         assertThat(problems()).isEmpty();

@@ -13,7 +13,8 @@ import java.util.Optional;
 ///
 /// @param release the entry of `GET /panal/stacks/NAME/releases`; empty if the daemon has recorded none
 /// @param rollbackTarget the number of the release to which `stack rollback` returns; 0 if there is none
-public record NewestRelease(String stack, JsonObject release, long rollbackTarget) {
+/// @param isAtRollbackTarget whether the services have the specs of that release already
+public record NewestRelease(String stack, JsonObject release, long rollbackTarget, boolean isAtRollbackTarget) {
     /// Fetches a stack's newest release.
     public static NewestRelease fetch(String stack, EngineClient engine) throws IOException {
         try {
@@ -21,12 +22,13 @@ public record NewestRelease(String stack, JsonObject release, long rollbackTarge
             return new NewestRelease(
                     stack,
                     history.trees("Releases").stream().findFirst().orElse(JsonObject.empty()),
-                    history.number("RollbackTarget"));
+                    history.number("RollbackTarget"),
+                    history.isTrue("AtRollbackTarget"));
         } catch (RefusedException refused) {
             if (FailureKind.of(refused) == FailureKind.NOBODY_THERE) {
                 throw refused;
             }
-            return new NewestRelease(stack, JsonObject.empty(), 0);
+            return new NewestRelease(stack, JsonObject.empty(), 0, false);
         }
     }
 
@@ -46,9 +48,9 @@ public record NewestRelease(String stack, JsonObject release, long rollbackTarge
     }
 
     /// Returns the line with the command that undoes the release; empty if the release has succeeded, or the stack
-    /// has no good one.
+    /// has no good one or has returned to it already.
     Optional<String> describeRollback() {
-        return rollbackTarget == 0 || hasVerdict(StackRecord.Verdict.SUCCEEDED)
+        return rollbackTarget == 0 || isAtRollbackTarget || hasVerdict(StackRecord.Verdict.SUCCEEDED)
                 ? Optional.empty()
                 : Optional.of("To return to release %d, run: panal stack rollback %s".formatted(rollbackTarget, stack));
     }

@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 
 /// Waits until all tasks of a stack run, and watches each changed service for the service's monitoring period.
 /// A stack with routes must also get a good verdict from the leader, who knows the ports and the responses.
+/// If the swarm rolls a service back, the rollout fails only after that rollback has ended.
 public final class Rollout {
     /// The time for which a changed service's tasks must keep running, if the update config sets no period.
     private static final Duration DEFAULT_MONITOR_PERIOD = Duration.ofSeconds(5);
@@ -65,6 +66,8 @@ public final class Rollout {
     /// The normalized spec of each changed service at the first poll, to detect changes by other clients.
     private final Map<String, JsonObject> deployed = new TreeMap<>();
 
+    /// The reason for each rollback, by service name. The swarm overwrites the reason when the rollback ends.
+    private final Map<String, String> rollbackReasons = new HashMap<>();
     /// The names of the services whose crash loop has been reported with a task's output.
     private final Set<String> reportedCrashLoops = new HashSet<>();
     /// The monotonic clock reading at which to stop waiting for a verdict; empty while tasks are not stable.
@@ -161,7 +164,7 @@ public final class Rollout {
     /// Displays the result of one poll, and returns whether the rollout has succeeded.
     private boolean evaluate(StackProgress snapshot) throws CommandFailure, IOException {
         failIfChangedByOthers(snapshot.services());
-        boolean isOver = true;
+        boolean isOver = !reportRollbacks(snapshot);
         boolean allConverged = true;
         for (Map.Entry<String, ProgressState> entry : snapshot.progress().entrySet()) {
             ProgressState state = entry.getValue();
@@ -191,6 +194,20 @@ public final class Rollout {
         verdictDeadline = Optional.empty();
         reportCrashLoops(snapshot);
         return false;
+    }
+
+    /// Announces each rollback of a changed service once, and returns whether any is still in progress.
+    private boolean reportRollbacks(StackProgress snapshot) {
+        List<JsonObject> returning = snapshot.services().values().stream()
+                .filter(service -> changed.contains(service.text("Spec.Name")) && isRollingBack(service))
+                .toList();
+        for (JsonObject service : returning) {
+            String name = service.text("Spec.Name");
+            if (rollbackReasons.putIfAbsent(name, service.text("UpdateStatus.Message")) == null) {
+                display.printMessage("", "The update of %s has failed. Waiting for its rollback.".formatted(name));
+            }
+        }
+        return !returning.isEmpty();
     }
 
     /// Returns whether a service's labels request a route.
@@ -271,6 +288,14 @@ public final class Rollout {
         return service.text("UpdateStatus.State").startsWith("rollback");
     }
 
+    private static boolean isRollingBack(JsonObject service) {
+        return service.text("UpdateStatus.State").equals("rollback_started");
+    }
+
+    private static boolean isRestored(JsonObject service) {
+        return service.text("UpdateStatus.State").equals("rollback_completed");
+    }
+
     private static boolean isUpdating(JsonObject service) {
         return service.text("UpdateStatus.State").equals("updating");
     }
@@ -331,12 +356,17 @@ public final class Rollout {
                     "its tasks fail again and again; the swarm goes on trying");
         }
         return changed.contains(service.text("Spec.Name")) && isRolledBack(service)
-                ? new ProgressState(
-                        state.running(),
-                        state.desired(),
-                        state.lacking(),
-                        "rolled back: " + service.text("UpdateStatus.Message"))
+                ? new ProgressState(state.running(), state.desired(), state.lacking(), describeRollback(service))
                 : state;
+    }
+
+    /// Says how far a service's rollback has come, and why it began or paused.
+    private String describeRollback(JsonObject service) {
+        String message = service.text("UpdateStatus.Message");
+        if (isRestored(service)) {
+            return rollbackReasons.getOrDefault(service.text("Spec.Name"), "update rolled back");
+        }
+        return (isRollingBack(service) ? "its rollback continues: " : "could not be rolled back: ") + message;
     }
 
     /// Returns whether one replica's task history has enough failures to count as a crash loop.
@@ -419,12 +449,25 @@ public final class Rollout {
         }
     }
 
+    /// Returns the first line of the error message, which says what runs now.
+    private String summarizeFailure(StackProgress snapshot) {
+        List<String> restored = snapshot.services().values().stream()
+                .filter(Rollout::isRestored)
+                .map(service -> service.text("Spec.Name"))
+                .filter(changed::contains)
+                .toList();
+        return restored.isEmpty() || snapshot.runningTasks() < snapshot.desiredTasks()
+                ? "stack %s does not run completely: %d of %d tasks run"
+                        .formatted(stack, snapshot.runningTasks(), snapshot.desiredTasks())
+                : "the deployment of stack %s has failed; the previous version of %s runs again"
+                        .formatted(stack, String.join(", ", restored));
+    }
+
     /// Builds the error message that explains, service by service, why the stack does not run completely.
     private String describeFailure(StackProgress snapshot) throws IOException {
         var reasons = new MissingTaskReasons(engine, session.now());
         List<String> lines = new ArrayList<>();
-        lines.add("stack %s does not run completely: %d of %d tasks run"
-                .formatted(stack, snapshot.runningTasks(), snapshot.desiredTasks()));
+        lines.add(summarizeFailure(snapshot));
         for (Map.Entry<String, ProgressState> entry : snapshot.progress().entrySet()) {
             JsonObject service = snapshot.services().getOrDefault(entry.getKey(), JsonObject.empty());
             if (!entry.getValue().isDone()) {

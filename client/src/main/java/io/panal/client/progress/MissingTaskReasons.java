@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /// Explains to the user why tasks of a service do not run, from task errors and the scheduler's reasons for each
@@ -70,8 +69,7 @@ public final class MissingTaskReasons {
     ///
     /// The tasks that cause a rollback do not have the current spec, so no other line mentions the failure.
     public Optional<String> explainRollback(JsonObject service) throws IOException {
-        RequestPath all = RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service.text("ID"))));
-        return engine.list(all).stream()
+        return TaskOutputs.fetchDeployedTasks(service, engine).stream()
                 .filter(task -> TaskStateRanks.actualRank(task) > TaskStateRanks.COMPLETE && hasFailed(task))
                 .max(Comparator.comparing(task -> Instant.parse(task.text("Status.Timestamp"))))
                 .map(task -> service.text("Spec.Name") + taskNameSuffix(task) + ": " + describeSlot(List.of(task)));

@@ -24,6 +24,9 @@ public final class TaskOutputs {
     private static final int OUTPUT_LINES = 10;
     /// The length at which a log line is truncated.
     private static final int LINE_LENGTH_MAX = 300;
+    /// Orders tasks from the oldest to the newest.
+    private static final Comparator<JsonObject> BY_AGE =
+            Comparator.comparing(task -> Instant.parse(task.text("CreatedAt")));
 
     private TaskOutputs() {}
 
@@ -67,27 +70,31 @@ public final class TaskOutputs {
     ///
     /// @return no lines if no such task has had a container
     public static List<String> describeFailed(JsonObject service, EngineClient engine) throws IOException {
+        return fetchDeployedTasks(service, engine).stream()
+                .filter(task -> !task.text("Status.ContainerStatus.ContainerID").isEmpty())
+                .filter(task -> List.of("starting", "running", "complete", "shutdown", "failed")
+                        .contains(task.text("Status.State")))
+                .max(Comparator.comparing(MissingTaskReasons::hasFailed).thenComparing(BY_AGE))
+                .map(task -> describe(service.text("Spec.Name"), task, engine))
+                .orElse(List.of());
+    }
+
+    /// Fetches the tasks of a service's last deployed spec: after a rollback, the tasks of the undone update.
+    static List<JsonObject> fetchDeployedTasks(JsonObject service, EngineClient engine) throws IOException {
         List<String> id = List.of(service.text("ID"));
         List<JsonObject> tasks = engine.list(
                 RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", id, "_up-to-date", List.of("true"))));
-        Comparator<JsonObject> byAge = Comparator.comparing(task -> Instant.parse(task.text("CreatedAt")));
         if (service.text("UpdateStatus.State").startsWith("rollback")) {
             Set<String> restored = tasks.stream().map(task -> task.text("ID")).collect(Collectors.toSet());
             List<JsonObject> others =
                     engine.list(RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", id))).stream()
                             .filter(task -> !restored.contains(task.text("ID")))
-                            .sorted(byAge)
+                            .sorted(BY_AGE)
                             .toList();
             tasks = others.stream()
                     .filter(task -> task.tree("Spec").equals(others.getLast().tree("Spec")))
                     .toList();
         }
-        return tasks.stream()
-                .filter(task -> !task.text("Status.ContainerStatus.ContainerID").isEmpty())
-                .filter(task -> List.of("starting", "running", "complete", "shutdown", "failed")
-                        .contains(task.text("Status.State")))
-                .max(Comparator.comparing(MissingTaskReasons::hasFailed).thenComparing(byAge))
-                .map(task -> describe(service.text("Spec.Name"), task, engine))
-                .orElse(List.of());
+        return tasks;
     }
 }

@@ -27,7 +27,8 @@ final class StackCalls {
     /// The response body that lists a stack's releases (recorded deployments), newest first.
     ///
     /// @param rollbackTarget the number of the release to which a rollback returns by default; 0 if there is none
-    record HistoryResponse(String stack, List<ReleaseJson> releases, int rollbackTarget) {}
+    /// @param atRollbackTarget whether the services have the specs of that release already
+    record HistoryResponse(String stack, List<ReleaseJson> releases, int rollbackTarget, boolean atRollbackTarget) {}
 
     /// The response body of a stack rollback.
     ///
@@ -69,14 +70,14 @@ final class StackCalls {
             releases.addFirst(toJson(release, history, specs, previous));
             previous = specs;
         }
+        Optional<StackRelease> target = history.defaultRollbackTarget();
         return HttpResult.json(
                 200,
                 new HistoryResponse(
                         stack,
                         releases,
-                        history.defaultRollbackTarget()
-                                .map(StackRelease::number)
-                                .orElse(0)));
+                        target.map(StackRelease::number).orElse(0),
+                        target.filter(history::hasSpecsOf).isPresent()));
     }
 
     /// Summarizes a stack's recorded deployment: outcome, images, and the services changed since the previous

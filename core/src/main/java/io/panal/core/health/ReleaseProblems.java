@@ -48,10 +48,13 @@ final class ReleaseProblems {
                 .orElse("");
         String subject = release.map(bad -> "release %d of stack %s".formatted(bad.number(), history.stack()))
                 .orElse("its update");
-        String remedy = release.isPresent() && history.defaultRollbackTarget().isPresent()
+        String remedy = release.isPresent()
+                        && history.defaultRollbackTarget()
+                                .filter(target -> !history.hasSpecsOf(target))
+                                .isPresent()
                 ? "deploy a corrected version, or return the whole stack with `panal stack rollback %s`"
                         .formatted(history.stack())
-                : "deploy a corrected version, or keep this one with `docker service update %s`".formatted(name);
+                : "deploy a corrected version, or keep the restored one with `panal service update %s`".formatted(name);
         Instant since = service.updateStatus()
                 .flatMap(Service.UpdateStatus::startedAt)
                 .orElse(service.meta().updatedAt());

@@ -1,9 +1,14 @@
 package io.panal.core.health;
 
+import io.panal.core.access.Stacks;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Problem;
 import io.panal.core.model.RequestCounts;
 import io.panal.core.model.Service;
+import io.panal.core.model.StackRecord.StackRelease;
+import io.panal.core.store.StackHistory;
+import io.panal.core.store.View;
 import io.panal.core.traffic.RouteHistory;
 import io.panal.core.traffic.RouteTraffic;
 import java.time.Instant;
@@ -82,6 +87,18 @@ public record TrafficStatus(
                 .toList();
     }
 
+    /// Returns whether a service has a previous spec that no stack rollback has just replaced. Otherwise a rollback
+    /// of the service would deploy the rejected release again.
+    private static boolean mayRollbackHelp(Service service, View view) {
+        String deployment = service.deployment().map(Deployment::id).orElse("");
+        var history = new StackHistory(Stacks.of(service, view), view);
+        return service.previousSpec().isPresent()
+                && history.releases().stream()
+                        .map(StackRelease::origin)
+                        .noneMatch(origin ->
+                                origin.returnsTo() > 0 && origin.deployment().equals(deployment));
+    }
+
     /// Builds the problem for an HTTPS route with failing requests, including troubleshooting advice.
     private static Problem problem(
             String route, Service service, RouteHistory.Failure failure, Observation observation) {
@@ -89,7 +106,7 @@ public record TrafficStatus(
         // A forced update replaces the spec to which a rollback would return.
         String rollback = "if its last update is the cause, run `docker service rollback %1$s`; otherwise ";
         String remedy = "read `docker service logs --tail 20 %1$s`, and check what the service depends on; "
-                + (service.previousSpec().isPresent() ? rollback : "")
+                + (mayRollbackHelp(service, observation.view()) ? rollback : "")
                 + "`docker service update --force %1$s` restarts it";
         var condition = new Condition(
                 Condition.Kind.ROUTES,

@@ -2,6 +2,7 @@ package io.panal.core.store;
 
 import io.panal.core.model.Id;
 import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.StackRecord;
 import io.panal.core.model.StackRecord.Member;
@@ -83,6 +84,16 @@ public record StackHistory(String stack, View view) {
             }
         }
         return Optional.empty();
+    }
+
+    /// Returns whether the stack's services have exactly the specs of a release, as they do after the swarm has
+    /// rolled back each service that a later release changed.
+    public boolean hasSpecsOf(StackRelease release) {
+        return view.servicesOfStack(stack).stream()
+                .map(Service::spec)
+                .sorted(Comparator.comparing(ServiceSpec::name))
+                .toList()
+                .equals(specs(release));
     }
 
     /// Returns whether the newest release's tasks have all started, or are being restored by a rollback.
