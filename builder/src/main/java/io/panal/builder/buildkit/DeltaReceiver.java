@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.zip.CRC32C;
 
 /// Creates a stored context from the previous version and a client's [ContextDelta]. Not thread-safe.
 ///
@@ -52,7 +53,7 @@ final class DeltaReceiver {
     private final BitSet sent = new BitSet();
     private final MessageDigest digest = Hashes.sha256();
     /// The content of an empty file, and the placeholder for a content that has not arrived.
-    private final Content empty = new Content(NEW_SEGMENT, 0, ContextListing.Checksum.of(digest));
+    private final Content empty = new Content(NEW_SEGMENT, 0, ContextListing.Checksum.of(digest), 0);
 
     DeltaReceiver(Path directory, ListBudget budget) {
         this.directory = directory;
@@ -180,7 +181,11 @@ final class DeltaReceiver {
             ContextFile file = files.get(index);
             files.set(
                     index,
-                    file.withContent(new Content(segment, offset, file.content().checksum())));
+                    file.withContent(new Content(
+                            segment,
+                            offset,
+                            file.content().checksum(),
+                            file.content().crc())));
         }
     }
 
@@ -204,13 +209,16 @@ final class DeltaReceiver {
             long offset = segment.position();
             for (int i = sent.nextSetBit(0); i >= 0; i = sent.nextSetBit(i + 1)) {
                 ContextFile file = files.get(i);
+                var crc = new CRC32C();
                 for (long left = file.entry().sizeBytes(); left > 0; left -= buffer.length) {
                     int count = (int) Math.min(left, buffer.length);
                     in.readFully(buffer, 0, count);
                     digest.update(buffer, 0, count);
+                    crc.update(buffer, 0, count);
                     out.write(buffer, 0, count);
                 }
-                files.set(i, file.withContent(new Content(NEW_SEGMENT, offset, ContextListing.Checksum.of(digest))));
+                files.set(i, file.withContent(new Content(NEW_SEGMENT, offset, ContextListing.Checksum.of(digest), (int)
+                        crc.getValue())));
                 offset += file.entry().sizeBytes();
             }
         }

@@ -69,7 +69,8 @@ public final class StackContexts {
                         .map(file -> new ContextListing.ListedFile(
                                 file.stamp(),
                                 file.entry().sizeBytes(),
-                                file.content().checksum()))
+                                file.content().checksum(),
+                                file.content().crc()))
                         .toList());
     }
 

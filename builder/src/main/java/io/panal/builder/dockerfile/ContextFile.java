@@ -20,7 +20,7 @@ import java.util.List;
 /// @param stamp the client's hash of the name and all metadata
 public record ContextFile(TarEntry entry, long stamp, Content content) {
     /// The heap that a file takes in addition to its tar entry.
-    public static final int HEAP_BYTES = 112;
+    public static final int HEAP_BYTES = 120;
 
     private static final String INDEX = "index";
 
@@ -28,7 +28,8 @@ public record ContextFile(TarEntry entry, long stamp, Content content) {
     ///
     /// @param segment the number of the segment, which is also its file name
     /// @param offset the byte offset in the segment
-    public record Content(int segment, long offset, ContextListing.Checksum checksum) {}
+    /// @param crc the CRC-32C of the content
+    public record Content(int segment, long offset, ContextListing.Checksum checksum, int crc) {}
 
     /// Returns a copy of this file with another location of the content.
     public ContextFile withContent(Content other) {
@@ -50,7 +51,7 @@ public record ContextFile(TarEntry entry, long stamp, Content content) {
                 files.add(new ContextFile(
                         ContextDelta.readEntry(in, budget),
                         in.readLong(),
-                        new Content(in.readInt(), in.readLong(), ContextListing.Checksum.read(in))));
+                        new Content(in.readInt(), in.readLong(), ContextListing.Checksum.read(in), in.readInt())));
             }
             return files;
         }
@@ -66,6 +67,7 @@ public record ContextFile(TarEntry entry, long stamp, Content content) {
                 out.writeInt(file.content.segment());
                 out.writeLong(file.content.offset());
                 out.write(file.content.checksum().toBytes());
+                out.writeInt(file.content.crc());
             }
         }
     }

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,10 @@ class StackContextsTest {
             Path context = receive(KEY, new ContextDelta(list(KEY).id(), parts), sent + "C");
 
             assertThat(readContents(context)).isEqualTo(expected);
+            assertThat(list(KEY).files())
+                    .map(ContextListing.ListedFile::crc)
+                    .isEqualTo(
+                            expected.stream().map(StackContextsTest::computeCrc).toList());
             assertThat(Directories.list(directory)).containsExactly(context);
             List<Path> segments = Directories.list(context).stream()
                     .filter(path -> !path.endsWith("index"))
@@ -141,6 +146,12 @@ class StackContextsTest {
         try (var context = contexts.receive(key, new ByteArrayInputStream(body.toByteArray()), BYTES_MAX)) {
             return context.path();
         }
+    }
+
+    private static int computeCrc(String content) {
+        var crc = new CRC32C();
+        crc.update(content.getBytes(StandardCharsets.UTF_8));
+        return (int) crc.getValue();
     }
 
     private ContextListing list(ContextKey key) throws IOException {

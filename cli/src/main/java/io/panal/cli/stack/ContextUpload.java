@@ -16,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /// Compares a build context with the daemon's stored version, and writes the difference.
 ///
@@ -33,6 +35,8 @@ final class ContextUpload {
     /// The indexes of the stored files, by content.
     private final Map<ContextListing.Checksum, Integer> indexByChecksum = new HashMap<>();
     private final Set<Long> storedSizes = new HashSet<>();
+    /// The CRCs of the large stored files.
+    private final Set<Integer> storedCrcs = new HashSet<>();
     /// The parts of the delta so far.
     private final List<ContextDelta.Part> parts = new ArrayList<>();
     /// The total size of the files hashed so far.
@@ -45,6 +49,7 @@ final class ContextUpload {
             indexByStamp.put(file.stamp(), i);
             indexByChecksum.put(file.checksum(), i);
             storedSizes.add(file.sizeBytes());
+            storedCrcs.add(file.crc());
         }
         indexByStamp.remove(NO_STAMP);
         storedSizes.remove(0L);
@@ -80,11 +85,23 @@ final class ContextUpload {
             return;
         }
         TarEntry entry = file.entry();
-        Integer original = storedSizes.contains(entry.sizeBytes()) ? indexByChecksum.get(hash(entry)) : null;
+        Integer original = mayBeStored(entry) ? indexByChecksum.get(hash(entry)) : null;
         parts.add(
                 original == null
                         ? new ContextDelta.Sent(entry, stamp)
                         : new ContextDelta.Reused(entry, stamp, original));
+    }
+
+    /// Returns false if a file's size or CRC proves that its content is new, so that hashing it would be in vain.
+    private boolean mayBeStored(TarEntry entry) throws IOException {
+        return storedSizes.contains(entry.sizeBytes())
+                && (entry.sizeBytes() < ContextListing.CRC_BYTES_MIN || storedCrcs.contains(computeCrc(entry)));
+    }
+
+    private int computeCrc(TarEntry entry) throws IOException {
+        var crc = new CRC32C();
+        context.writeContent(entry, new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+        return (int) crc.getValue();
     }
 
     /// Adds an unchanged file, by extending the last range if possible.

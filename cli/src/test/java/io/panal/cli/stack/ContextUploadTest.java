@@ -3,18 +3,27 @@ package io.panal.cli.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.core.Hashes;
 import io.panal.images.archive.ContextDelta;
 import io.panal.images.archive.ContextListing;
 import io.panal.images.archive.TarEntry;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.List;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests which files the client considers unchanged.
@@ -85,6 +94,30 @@ class ContextUploadTest {
                 .isInstanceOf(BuildContext.ChangedException.class);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void aLargeFileIsReusedOnlyIfCrcAndChecksumMatch(boolean hasSameCrc, boolean hasSameChecksum) throws IOException {
+        byte[] content = new byte[(int) ContextListing.CRC_BYTES_MIN];
+        Files.write(directory.resolve("large"), content);
+        var crc = new CRC32C();
+        crc.update(content);
+        MessageDigest digest = Hashes.sha256();
+        digest.update(content);
+        var stored = new ContextListing.ListedFile(
+                1,
+                content.length,
+                hasSameChecksum ? ContextListing.Checksum.of(digest) : OTHER_CONTENT,
+                hasSameCrc ? (int) crc.getValue() : 1);
+        var wire = new ByteArrayOutputStream();
+        new ContextListing("first", List.of(stored)).write(new DataOutputStream(wire));
+
+        ContextDelta delta = ContextUpload.compare(
+                scan(Instant.MAX),
+                ContextListing.read(new DataInputStream(new ByteArrayInputStream(wire.toByteArray()))));
+
+        assertThat(delta.sentBytes() < content.length).isEqualTo(hasSameCrc && hasSameChecksum);
+    }
+
     private BuildContext scan(Instant now) throws IOException {
         return BuildContext.scan(directory, directory.resolve(".dockerignore"), new byte[1], now);
     }
@@ -96,7 +129,7 @@ class ContextUploadTest {
                 ContextUpload.compare(context, ContextListing.EMPTY).parts().stream()
                         .map(ContextDelta.Sent.class::cast)
                         .map(sent -> new ContextListing.ListedFile(
-                                sent.stamp(), sent.entry().sizeBytes(), OTHER_CONTENT))
+                                sent.stamp(), sent.entry().sizeBytes(), OTHER_CONTENT, 0))
                         .toList());
     }
 

@@ -18,6 +18,9 @@ public record ContextListing(String id, List<ListedFile> files) {
     /// The content type of a response with a listing.
     public static final String MEDIA_TYPE = "application/vnd.panal.context-listing.v1";
 
+    /// The size from which a file is listed with a CRC, which reveals a change much faster than SHA-256 does.
+    public static final long CRC_BYTES_MIN = 1 << 20;
+
     public ContextListing {
         files = List.copyOf(files);
     }
@@ -26,7 +29,8 @@ public record ContextListing(String id, List<ListedFile> files) {
     ///
     /// @param stamp the client's hash of the name and all metadata, which the daemon only stores
     /// @param checksum the SHA-256 of the content, which the daemon has computed
-    public record ListedFile(long stamp, long sizeBytes, Checksum checksum) {}
+    /// @param crc the CRC-32C of the content; meaningless below [#CRC_BYTES_MIN]
+    public record ListedFile(long stamp, long sizeBytes, Checksum checksum, int crc) {}
 
     /// A SHA-256 hash as four numbers, which take half the memory of its text.
     public record Checksum(long first, long second, long third, long fourth) {
@@ -57,12 +61,15 @@ public record ContextListing(String id, List<ListedFile> files) {
         String id = in.readUTF();
         List<ListedFile> files = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
-            files.add(new ListedFile(in.readLong(), in.readLong(), Checksum.read(in)));
+            long stamp = in.readLong();
+            long sizeBytes = in.readLong();
+            files.add(
+                    new ListedFile(stamp, sizeBytes, Checksum.read(in), sizeBytes < CRC_BYTES_MIN ? 0 : in.readInt()));
         }
         return new ContextListing(id, files);
     }
 
-    /// Writes this listing, with 48 bytes for each file.
+    /// Writes this listing, with 48 bytes for each file, and 4 more for a large file.
     public void write(DataOutputStream out) throws IOException {
         out.writeUTF(id);
         out.writeInt(files.size());
@@ -70,6 +77,9 @@ public record ContextListing(String id, List<ListedFile> files) {
             out.writeLong(file.stamp());
             out.writeLong(file.sizeBytes());
             out.write(file.checksum().toBytes());
+            if (file.sizeBytes() >= CRC_BYTES_MIN) {
+                out.writeInt(file.crc());
+            }
         }
     }
 }
