@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// Only a single thread may write.
 public final class LayerOutput extends BlockOutput {
     /// The size of each buffer passed to the background thread that stores the layer.
-    private static final int CHUNK_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 18;
     /// The number of full buffers that may await storage before a write blocks.
     private static final int QUEUED_CHUNKS_MAX = 4;
     /// The sentinel in the chunk queue that marks the end of the layer.
@@ -26,6 +26,9 @@ public final class LayerOutput extends BlockOutput {
     private final BlockingQueue<byte[]> chunks = new ArrayBlockingQueue<>(QUEUED_CHUNKS_MAX);
     /// The background task that stores the queued chunks, and yields the finished layer.
     private final FutureTask<ImageLayer> upload;
+    /// The buffers that the background thread has stored. New buffers would keep the garbage collector busy.
+    private final BlockingQueue<byte[]> freeChunks = new ArrayBlockingQueue<>(QUEUED_CHUNKS_MAX + 1);
+
     /// The buffer being filled, which is queued for storage when full.
     private byte[] currentChunk = new byte[CHUNK_BYTES];
     /// The number of bytes written to the current buffer.
@@ -42,6 +45,7 @@ public final class LayerOutput extends BlockOutput {
         try (blob) {
             for (byte[] next = chunks.take(); next.length > 0; next = chunks.take()) {
                 blob.write(ByteBuffer.wrap(next));
+                boolean _ = freeChunks.offer(next);
             }
             long size = blob.offset();
             String digest = blob.commitUnverified();
@@ -59,7 +63,8 @@ public final class LayerOutput extends BlockOutput {
             done += count;
             if (filledBytes == currentChunk.length) {
                 enqueue(currentChunk);
-                currentChunk = new byte[CHUNK_BYTES];
+                byte[] free = freeChunks.poll();
+                currentChunk = free == null ? new byte[CHUNK_BYTES] : free;
                 filledBytes = 0;
             }
         }

@@ -8,14 +8,23 @@ import io.panal.containerd.types.Descriptor;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageDocuments.Blob;
 import io.panal.containers.store.ImageDocuments.Manifest;
+import io.panal.kernel.system.SingleUseThread;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// Unpacks image layers into snapshots through containerd.
 ///
 /// @param lease the containerd lease that protects the snapshots until an image refers to them
 record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
+
+    /// The size from which a layer is written to the disk while it is still being extracted.
+    private static final long EARLY_FLUSH_BYTES_MIN = 16 << 20;
+    /// The pause after the first such flush. The pause doubles, because a flush of many small files is costly.
+    private static final long FIRST_FLUSH_PAUSE_MILLIS = 50;
     /// A layer blob and the snapshot into which the blob is unpacked.
     ///
     /// @param unpacked the digest of the uncompressed layer
@@ -49,8 +58,7 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
                 .build();
         var mounts = Containerd.call(() -> snapshots.prepare(prepare)).getMountsList();
         try {
-            apply(layer.blob(), layer.unpacked(), ApplyRequest.newBuilder().addAllMounts(mounts));
-            store.flushLayers();
+            applyDurably(layer, ApplyRequest.newBuilder().addAllMounts(mounts));
             var commit = CommitSnapshotRequest.newBuilder()
                     .setSnapshotter(Containerd.SNAPSHOTTER)
                     .setKey(key)
@@ -65,6 +73,35 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
                 throw refused;
             }
         }
+    }
+
+    /// Extracts a layer, and returns when its files are on the disk.
+    private void applyDurably(Layer layer, ApplyRequest.Builder request) throws ContainersException {
+        var applied = new CountDownLatch(layer.blob().sizeBytes() < EARLY_FLUSH_BYTES_MIN ? 0 : 1);
+        var flushes = new FutureTask<>(() -> flushUntil(applied));
+        Thread flusher = Thread.ofVirtual().name("layer-flush").start(flushes);
+        try {
+            apply(layer.blob(), layer.unpacked(), request);
+        } finally {
+            applied.countDown();
+            SingleUseThread.awaitEnd(flusher);
+        }
+        // The kernel reports a write error only once, so the last flush would miss it.
+        if (flushes.state() == FutureTask.State.FAILED) {
+            throw ContainersException.failure(
+                    String.valueOf(flushes.exceptionNow().getMessage()));
+        }
+        store.flushLayers();
+    }
+
+    /// Flushes the layers repeatedly until the latch opens, so that the last flush has little left to write.
+    private boolean flushUntil(CountDownLatch applied) throws ContainersException, InterruptedException {
+        long pauseMillis = 0;
+        while (!applied.await(pauseMillis, TimeUnit.MILLISECONDS)) {
+            store.flushLayers();
+            pauseMillis = Math.max(FIRST_FLUSH_PAUSE_MILLIS, 2 * pauseMillis);
+        }
+        return true;
     }
 
     /// Extracts a layer onto the request's mounts, and verifies the digest of the uncompressed content.
