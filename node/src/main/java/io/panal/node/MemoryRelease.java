@@ -3,6 +3,7 @@ package io.panal.node;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.LibcMemory;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 
 /// Returns unused memory to the operating system when the daemon becomes idle, and limits garbage while the daemon
@@ -22,12 +23,19 @@ final class MemoryRelease {
 
     /// The margin by which the heap may exceed twice the live size before a full collection is forced.
     private static final long GARBAGE_BYTES = 64 << 20;
+    /// Limits the checks by which minor collections postpone a release, because some daemons never rest.
+    private static final int INCONCLUSIVE_CHECKS_MAX = 4;
 
     /// Indicates that the allocation rate showed a busy daemon at the previous check.
     private boolean wasWorking = true;
     private long heapBytesAtLastCheck = usedHeapBytes();
     /// The heap usage in bytes after the last full garbage collection.
     private long liveBytes = heapBytesAtLastCheck;
+
+    /// Refers to an object that was created at the previous check, and that any garbage collection removes.
+    private WeakReference<Object> collectionMarker = new WeakReference<>(new Object());
+    /// The number of checks that a collection has made inconclusive since memory was last released.
+    private int inconclusiveChecks;
 
     /// Starts the background thread that returns unused heap to the operating system. The thread checks every five
     /// seconds until the process exits.
@@ -43,13 +51,23 @@ final class MemoryRelease {
             Thread.sleep(CHECK_INTERVAL);
             long now = usedHeapBytes();
             boolean working = isWorking(now);
+            // A minor collection hides how much was allocated, and a full collection would pause the work.
+            if (wasWorking
+                    && !working
+                    && collectionMarker.refersTo(null)
+                    && inconclusiveChecks < INCONCLUSIVE_CHECKS_MAX) {
+                inconclusiveChecks++;
+                working = true;
+            }
             boolean isQuiet = wasWorking && !working;
             if (isQuiet || now > 2 * liveBytes + GARBAGE_BYTES) {
                 System.gc();
                 LibcMemory.trim();
+                inconclusiveChecks = 0;
                 liveBytes = usedHeapBytes();
             }
             wasWorking = working;
+            collectionMarker = new WeakReference<>(new Object());
             heapBytesAtLastCheck = usedHeapBytes();
         }
     }
