@@ -12,6 +12,8 @@ import java.util.UUID;
 public final class ImageBehaviour {
     /// The scripted behaviour of simulated images, by image name without a tag.
     private final Map<String, Script> scripts = new TreeMap<>();
+    /// The duration of an update's pre-pull on slow machines, by machine name.
+    private final Map<String, Duration> pullTimes = new TreeMap<>();
 
     /// The scripted behaviour of a simulated image: a failing pull, an exit, or a health check.
     public sealed interface Script {
@@ -38,6 +40,16 @@ public final class ImageBehaviour {
     /// @param name the image's name without a tag
     public void configure(String name, Script script) {
         scripts.put(name, script);
+    }
+
+    /// Sets how long a machine needs to pull the images of an update.
+    void setPullTime(String machine, Duration time) {
+        pullTimes.put(machine, time);
+    }
+
+    /// Returns how long a machine needs to pull the images of an update.
+    Duration pullTimeOf(String machine) {
+        return pullTimes.getOrDefault(machine, Duration.ofMillis(100));
     }
 
     /// Restores the default behaviour of an image: containers run until stopped.

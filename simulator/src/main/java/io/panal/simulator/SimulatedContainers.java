@@ -188,7 +188,7 @@ final class SimulatedContainers {
         switch (effect) {
             case AgentEffect.Prepare(Assignment order) ->
                 scheduleWork(world.randomDuration(50, 300), () -> prepare(order));
-            case AgentEffect.Pull pull -> scheduleWork(Duration.ofMillis(100), () -> pull(pull));
+            case AgentEffect.Pull pull -> scheduleWork(images.pullTimeOf(machine.name()), () -> pull(pull));
             case AgentEffect.Start(Id<Task> task, String _) ->
                 scheduleWork(world.randomDuration(10, 60), () -> startWithLease(task));
             // Simulated starts end by themselves.

@@ -7,9 +7,11 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Service;
 import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +72,60 @@ class EarlyPullsTest {
         assertThat(swarm.runningTasks()).hasSameSizeAs(running).doesNotContainAnyElementsOf(running);
         assertThat(user.placements("web")).isSubsetOf(places);
         assertThat(user.problems()).noneMatch(problem -> problem.cause().contains("web"));
+    }
+
+    @Test
+    void replicasDoNotWaitForTheSlowPullOfAnEarlierSlot() {
+        deployOneAtATime("first");
+        Task slow = delayPull(1, Duration.ofMinutes(1));
+
+        deployOneAtATime("second");
+
+        assertThat(user.liveTasks("web"))
+                .filteredOn(
+                        task -> task.origin().revision().equals(slow.origin().revision()))
+                .map(Task::id)
+                .containsExactly(slow.id());
+        world.advance(Duration.ofMinutes(1));
+        assertThat(status().state()).isEqualTo(UpdateState.COMPLETED);
+    }
+
+    @Test
+    void aSecondBadReleaseHitsTheReplicaThatTheFirstHasBroken() {
+        swarm.images().configure("bad", new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.empty()));
+        deployOneAtATime("first");
+        Task first = delayPull(1, Duration.ofSeconds(5));
+        Task second = delayPull(2, Duration.ofSeconds(5));
+
+        deployOneAtATime("bad:1");
+        deployOneAtATime("bad:2");
+
+        assertThat(user.liveTasks("web")).map(Task::id).contains(first.id(), second.id());
+        assertThat(user.liveTasks("web"))
+                .anyMatch(task -> swarm.view().revisionOf(task).imageName().startsWith("bad:2"));
+    }
+
+    private void deployOneAtATime(String image) {
+        String json = """
+                {"Name": "web", "Mode": {"Replicated": {"Replicas": 3}}, "UpdateConfig": {"Parallelism": 1},
+                 "TaskTemplate": {"ContainerSpec": {"Image": "%s"}}}""".formatted(image);
+        user.submit(user.deployCommand(Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class)));
+    }
+
+    /// Slows down the pulls on the node of a slot, and returns the slot's task.
+    private Task delayPull(int slot, Duration time) {
+        Task task = user.liveTasks("web").stream()
+                .filter(live -> live.origin().slot() == slot)
+                .findFirst()
+                .orElseThrow();
+        swarm.images()
+                .setPullTime(
+                        swarm.view()
+                                .nodes()
+                                .require(task.nodeId().orElseThrow())
+                                .hostname(),
+                        time);
+        return task;
     }
 
     @Test

@@ -61,6 +61,21 @@ public final class UpdatePrePulls {
                 && findReportedResult(task, service).isEmpty();
     }
 
+    /// Returns true if a replica whose node has the new images may be replaced before earlier slots. Every update
+    /// step then reads all replicas, so large and global services keep their order, as do those with a budget.
+    static boolean mayReorder(Slot slot, Service service) {
+        return !slot.key().isGlobal()
+                && service.spec().replicas() <= SLOTS_MAX
+                && service.spec().maxUnavailable().isEmpty();
+    }
+
+    /// Returns true if the task's node has pulled the images of the service's current update.
+    static boolean hasPulled(Task task, Service service) {
+        return findReportedResult(task, service)
+                .filter(pull -> pull.failure().isEmpty())
+                .isPresent();
+    }
+
     /// Returns the failed pull of the new image that prevents replacing a running task.
     static Optional<TaskStatus.Pull> findFailure(Task task, Service service, View view) {
         return requiresPull(task, service, view)

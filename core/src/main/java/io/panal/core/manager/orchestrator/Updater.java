@@ -354,7 +354,10 @@ final class Updater {
             } else {
                 cachedSlots.addWatched(key);
             }
-        } else if (progress.dirty() && (progress.isUnscheduled() || isMissingMember(progress))) {
+        } else if (progress.dirty()
+                && (progress.isUnscheduled()
+                        || isMissingMember(progress)
+                        || UpdatePrePulls.mayReorder(progress.slot(), service))) {
             cachedSlots.addWatched(key);
         } else if (progress.dirty()) {
             cachedSlots.addPending(key);
@@ -410,16 +413,30 @@ final class Updater {
         // ones.
         remaining.sort(Comparator.comparing(SlotProgress::isUnscheduled)
                 .thenComparing(this::isMissingMember)
+                .thenComparing(this::rankByRevision)
                 .reversed());
         boolean isHeld = !remaining.isEmpty() && holdForDependencies(status);
+        Service updating = service.withUpdateStatus(status);
+        boolean isPullAwaited = false;
         for (SlotProgress progress : remaining) {
             if (!plan.hasRoom()
                     || (busy >= atOnce && !isMissingMember(progress))
                     || (isHeld && !progress.isUnscheduled())) {
                 return;
             }
-            if (lacksImages(progress.slot(), service.withUpdateStatus(status))) {
+            List<Task> oldTasks = progress.slot().desired();
+            if (isPullAwaited && oldTasks.stream().noneMatch(old -> UpdatePrePulls.hasPulled(old, updating))) {
+                continue;
+            }
+            if (rejectFailedPull(progress.slot(), updating)) {
                 return;
+            }
+            if (oldTasks.stream().anyMatch(old -> UpdatePrePulls.isPending(old, updating, view))) {
+                if (!mayBeOvertaken(progress, remaining)) {
+                    return;
+                }
+                isPullAwaited = true;
+                continue;
             }
             busy += replace(progress.slot(), configuration.order()) ? 1 : 0;
             if (progress.isUnscheduled()) {
@@ -429,10 +446,28 @@ final class Updater {
         }
     }
 
-    /// Returns whether a replica's update must wait, because the pull of the new image is pending or has failed.
-    /// The old task keeps running meanwhile. A failed pull is recorded as a rejected task, which counts as the
-    /// replica's update attempt.
-    private boolean lacksImages(Slot slot, Service updating) {
+    /// Returns the time of a replica's revision, if the service's slots may be reordered. The newest revision is
+    /// replaced first, so that a second bad release hits the replica that the first has already broken.
+    private Instant rankByRevision(SlotProgress progress) {
+        return UpdatePrePulls.mayReorder(progress.slot(), service)
+                ? view.revisions()
+                        .find(progress.slot().newest().origin().revision())
+                        .map(revision -> revision.meta().createdAt())
+                        .orElse(Instant.EPOCH)
+                : Instant.EPOCH;
+    }
+
+    /// Returns whether the other replicas may be replaced while this replica's node still pulls the new image.
+    private boolean mayBeOvertaken(SlotProgress pulling, List<SlotProgress> remaining) {
+        return UpdatePrePulls.mayReorder(pulling.slot(), service)
+                && remaining.stream().map(this::rankByRevision).allMatch(rankByRevision(pulling)::equals);
+    }
+
+    /// Records a failed pull of the new image as a rejected task, which counts as the replica's update attempt.
+    /// The old task keeps running.
+    ///
+    /// @return whether the pull has failed
+    private boolean rejectFailedPull(Slot slot, Service updating) {
         for (Task old : slot.desired()) {
             Optional<TaskStatus.Pull> failure = UpdatePrePulls.findFailure(old, updating, view);
             if (failure.isPresent()) {
@@ -441,7 +476,7 @@ final class Updater {
                 return true;
             }
         }
-        return slot.desired().stream().anyMatch(old -> UpdatePrePulls.isPending(old, updating, view));
+        return false;
     }
 
     /// Returns whether the rolling update must wait for other services on which the new tasks depend. If so, the
