@@ -82,14 +82,16 @@ public final class StackContexts {
 
     /// Receives a [ContextDelta] with its contents, and makes the result the latest version of the context.
     ///
-    /// @param bytesMax the largest size of the whole context. The user's cached contexts take at most twice that
+    /// @param bytesMax the largest size of the whole context; `Long.MAX_VALUE` for no limit. With a limit, the
+    ///     user's cached contexts take at most twice that, and at most a tenth of the disk
     /// @throws HttpRefusal 400 for a malformed delta, 412 if its base is gone, 413 if the context is too large,
     ///     507 if the disk is too full
     public OpenContext receive(ContextKey key, InputStream body, long bytesMax) throws IOException {
         ContextStore.Context next = store.begin();
         try {
             assemble(key, new DataInputStream(new BufferedInputStream(body)), next, bytesMax);
-            store.cache(key, next, 2 * Math.min(bytesMax, Long.MAX_VALUE / 2));
+            long diskBytes = Files.getFileStore(next.segments()).getTotalSpace();
+            store.cache(key, next, bytesMax == Long.MAX_VALUE ? bytesMax : Math.min(2 * bytesMax, diskBytes / 10));
             return new OpenContext(next.segments(), next);
         } catch (IOException | RuntimeException failed) {
             next.close();

@@ -20,6 +20,8 @@ import java.util.function.BiConsumer;
 public final class FileTrees {
     /// Limits the recursion into subdirectories, because each level takes two descriptors and stack space.
     private static final int DEPTH_MAX = 128;
+    /// The disk space that an empty file counts as, because the file takes an inode.
+    private static final int ENTRY_BYTES_MIN = 4096;
 
     /// Limits the memory for the names that a walk buffers for sorting.
     private static final int SORTED_BYTES_MAX = 4 << 20;
@@ -162,6 +164,26 @@ public final class FileTrees {
                         return depth(path) <= DEPTH_MAX;
                     },
                     Optional.empty());
+        } catch (KernelException refused) {
+            refused.rethrowUnless(KernelException.ENOENT);
+        }
+        return totalBytes[0];
+    }
+
+    /// Returns the disk space that a tree counts as in a quota: the allocated blocks, and at least one block for
+    /// each entry. A missing tree counts as zero, and a tree that is too deep to measure as `Long.MAX_VALUE`.
+    public static long allocatedBytes(Path tree) throws IOException {
+        long[] totalBytes = {0};
+        try {
+            walkUnordered(
+                    FileHandle.bytes(tree),
+                    (_, file) -> {
+                        totalBytes[0] += Math.max(file.inode().allocatedBytes(), ENTRY_BYTES_MIN);
+                        return true;
+                    },
+                    Optional.empty());
+        } catch (TooDeep _) {
+            return Long.MAX_VALUE;
         } catch (KernelException refused) {
             refused.rethrowUnless(KernelException.ENOENT);
         }

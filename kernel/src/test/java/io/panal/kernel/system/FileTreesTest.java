@@ -37,6 +37,16 @@ class FileTreesTest {
     }
 
     @Test
+    void aQuotaCountsEmptyFilesAndLetsNoDepthHideFiles() throws IOException {
+        long before = FileTrees.allocatedBytes(tree);
+        Files.createFile(tree.resolve("empty"));
+        assertThat(FileTrees.allocatedBytes(tree)).isEqualTo(before + 4096);
+
+        Files.createDirectories(tree.resolve("d/".repeat(130)));
+        assertThat(FileTrees.allocatedBytes(tree)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
     void entriesAreVisitedInSortedOrder() throws IOException {
         List<String> names = IntStream.range(100, 200).mapToObj(String::valueOf).toList();
         for (String name : names.reversed()) {

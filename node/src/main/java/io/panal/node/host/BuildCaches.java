@@ -142,17 +142,23 @@ public final class BuildCaches {
 
     /// Returns all complete caches, with size and time of last use.
     public List<Cache> list() throws IOException {
-        return list(_ -> true);
+        return list(_ -> true, false);
     }
 
-    /// Returns the complete caches whose names match, and measures only these.
+    /// Returns the complete caches whose names match, each with its [FileTrees#allocatedBytes] as the size.
     public List<Cache> list(Predicate<String> matches) throws IOException {
+        return list(matches, true);
+    }
+
+    private List<Cache> list(Predicate<String> matches, boolean countsBlocks) throws IOException {
         List<Cache> caches = new ArrayList<>();
         for (Path place : listDirectories()) {
             String name = String.valueOf(place.getFileName());
             if (!name.startsWith(TEMPORARY_PREFIX) && matches.test(name)) {
                 caches.add(new Cache(
-                        name, Instant.ofEpochMilli(place.toFile().lastModified()), FileTrees.sizeBytes(place)));
+                        name,
+                        Instant.ofEpochMilli(place.toFile().lastModified()),
+                        countsBlocks ? FileTrees.allocatedBytes(place) : FileTrees.sizeBytes(place)));
             }
         }
         return caches;

@@ -162,7 +162,7 @@ final class StackBuildStore {
         return entries;
     }
 
-    /// Adds up entries, and counts shared data once. The sum saturates, because sparse files can be of any size.
+    /// Adds up entries, and counts shared data once. The sum saturates, because a cache can count as any size.
     private static Usage measure(List<Entry> entries) {
         Map<String, Long> parts = new HashMap<>();
         entries.forEach(entry -> parts.putAll(entry.parts()));
