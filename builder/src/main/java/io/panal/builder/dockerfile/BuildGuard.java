@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -31,6 +32,15 @@ public final class BuildGuard {
     public void requireRunning() throws BuildException {
         if (failure.isPresent()) {
             throw failure.get();
+        }
+    }
+
+    /// Ends a long computation of any cancelled build, which would otherwise notice no interrupt.
+    ///
+    /// @throws CancellationException if the current thread is interrupted
+    static void requireNotInterrupted() {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CancellationException();
         }
     }
 

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Builder {
     /// Preloads the classes that are used under a container's root directory, where the JVM cannot load classes.
     static final List<Class<?>> PRELOADED_CLASSES = List.of(
+            BuildGuard.class,
             ImagePaths.class,
             ImageFiles.class,
             CopiedFiles.class,
@@ -96,6 +97,8 @@ public final class Builder {
             return new Builder(build, environment, listener, plan).run(context);
         } catch (BuildException failed) {
             throw failed.attachExcerpt(build.dockerfile(), "Dockerfile");
+        } catch (CancellationException _) {
+            throw new BuildException("context canceled");
         }
     }
 

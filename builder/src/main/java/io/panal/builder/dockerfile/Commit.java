@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 
 /// Creates an image from a container (`docker commit`) or from an archive (`docker import`), without a Dockerfile.
@@ -100,7 +101,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
         for (String pair : process.env()) {
             String[] parts = pair.split("=", 2);
             if (parts.length == 2) {
-                draft.setEnvironmentVariable(parts[0], parts[1]);
+                draft.setEnvironmentVariables(Map.of(parts[0], parts[1]));
             }
         }
         replaceUnlessEmpty(draft, "WorkingDir", process.workingDir());

@@ -133,6 +133,7 @@ final class FileSet implements AutoCloseable {
         }
         String found = "";
         for (String part : path.split("/", -1)) {
+            BuildGuard.requireNotInterrupted();
             String here = found.isEmpty() ? part : found + "/" + part;
             IndexedEntry placed = here.isEmpty() ? null : files.get(here);
             if (placed != null && placed.entry().kind() == TarEntry.Kind.SYMBOLIC_LINK) {

@@ -12,7 +12,7 @@ final class Globs {
     /// Compiles a glob for plain strings, in which a slash has no special meaning.
     static Glob compileText(String pattern) throws BuildException {
         try {
-            return Glob.compileForText(pattern);
+            return Glob.compileForText(pattern).withCheckpoint(BuildGuard::requireNotInterrupted);
         } catch (Glob.Malformed wrong) {
             throw new BuildException(String.valueOf(wrong.getMessage()));
         }
@@ -21,7 +21,7 @@ final class Globs {
     /// Compiles a glob for file paths. A malformed pattern fails the build.
     static Glob compilePath(String pattern) throws BuildException {
         try {
-            return Glob.compileForPath(pattern);
+            return Glob.compileForPath(pattern).withCheckpoint(BuildGuard::requireNotInterrupted);
         } catch (Glob.Malformed wrong) {
             throw new BuildException(String.valueOf(wrong.getMessage()));
         }

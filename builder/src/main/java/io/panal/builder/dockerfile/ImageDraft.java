@@ -126,9 +126,10 @@ final class ImageDraft {
         return variables;
     }
 
-    void setEnvironmentVariable(String name, String value) {
+    /// Adds or replaces variables. Each call rewrites the whole environment.
+    void setEnvironmentVariables(Map<String, String> changes) {
         Map<String, String> variables = environment();
-        variables.put(name, value);
+        variables.putAll(changes);
         setConfigList(
                 "Env",
                 variables.entrySet().stream()

@@ -17,7 +17,8 @@ import java.util.Set;
 final class ImagePaths {
 
     private static final int SYMLINK_HOPS_MAX = 40;
-    private static final int PATH_LENGTH_MAX = 4096;
+    /// The length of the longest path that Linux accepts.
+    static final int PATH_LENGTH_MAX = 4096;
     /// Limits the memory for the recorded directories, because one deep path implies thousands of them.
     private static final int CREATED_CHARACTERS_MAX = 1 << 20;
 

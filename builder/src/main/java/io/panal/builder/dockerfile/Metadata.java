@@ -20,7 +20,7 @@ final class Metadata {
         return switch (instruction.keyword()) {
             case "ENV" -> {
                 Map<String, String> pairs = parsePairs(instruction, variables);
-                pairs.forEach(draft::setEnvironmentVariable);
+                draft.setEnvironmentVariables(pairs);
                 yield "ENV" + formatPairs(pairs);
             }
             case "LABEL" -> {

@@ -82,6 +82,10 @@ final class RunMounts {
             if (requested.isEmpty() || target.equals(Path.of("/"))) {
                 throw new BuildException("invalid mount target \"/\"");
             }
+            if (target.toString().length() > ImagePaths.PATH_LENGTH_MAX) {
+                throw new BuildException("a mount target has at most %d characters: choose a shorter path"
+                        .formatted(ImagePaths.PATH_LENGTH_MAX));
+            }
             return target.toString();
         }
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 
 /// Builds one stage of a Dockerfile. Not thread-safe. Start at [#run].
 ///
@@ -149,7 +150,7 @@ final class Stage {
         } catch (IOException failed) {
             step.onFailed(String.valueOf(failed.getMessage()));
             throw failed;
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException | CancellationException stopped) {
             step.onFailed("canceled");
             throw stopped;
         }

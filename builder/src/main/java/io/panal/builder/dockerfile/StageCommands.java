@@ -149,6 +149,10 @@ final class StageCommands {
         Map<String, String> variables = scope.variables(draft.environment());
         List<MountRequest> mounts = new ArrayList<>();
         for (RunMounts.MountSpec spec : RunMounts.parseAndExpand(instruction, variables)) {
+            builder.environment()
+                    .scope()
+                    .requireWithin(
+                            BuildLimit.PATTERN_CHARACTERS, spec.field("source").length());
             String from = spec.field("from");
             mounts.add(new MountRequest(
                     spec, from.isEmpty() ? Optional.empty() : Optional.of(builder.resolveSource(from, stage))));

@@ -136,7 +136,9 @@ final class StageCopies implements AutoCloseable {
 
     /// Returns the value of a flag such as `--chown`, with variables expanded.
     private String expandFlag(String flag) throws BuildException {
-        return instruction.expand(instruction.flag(flag), variables);
+        String expansion = instruction.expand(instruction.flag(flag), variables);
+        builder.environment().scope().requireWithin(BuildLimit.PATTERN_CHARACTERS, expansion.length());
+        return expansion;
     }
 
     /// Resolves the last argument of a `COPY` against the working directory. A trailing slash marks a directory.

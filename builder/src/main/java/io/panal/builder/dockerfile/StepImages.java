@@ -128,6 +128,10 @@ final class StepImages {
 
     /// Returns the mount points and parent directories that the image lacks, longest path first.
     List<String> findMissingMountPoints(StoredImage image, List<Build.Mount> mounts) throws IOException {
+        // The result grows with the square of a target's length.
+        scope.requireWithin(
+                BuildLimit.PATTERN_CHARACTERS,
+                mounts.stream().mapToLong(mount -> mount.target().length()).sum());
         List<String> missing = new ArrayList<>();
         if (!mounts.isEmpty()) {
             boolean _ = containers.accessImageFiles(Optional.of(image), () -> {

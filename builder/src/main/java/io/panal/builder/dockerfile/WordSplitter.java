@@ -16,6 +16,8 @@ final class WordSplitter {
     private static final char END = '\0';
     /// The characters that form a shell parameter name alone, as in `$@` or `$?`.
     private static final String SPECIAL_PARAMETERS = "@*#?-$!0";
+    /// Limits the nesting of variable references, because each level takes stack space.
+    private static final int DEPTH_MAX = 100;
 
     /// The Dockerfile arguments being split and expanded.
     private final String text;
@@ -29,6 +31,8 @@ final class WordSplitter {
     private final TextBudget budget;
     /// The index of the next unread character of the input.
     private int position;
+    /// The number of variable references that enclose the position.
+    private int depth;
 
     private WordSplitter(
             String text, Map<String, String> variables, char escape, boolean interpretsQuotes, TextBudget budget) {
@@ -97,7 +101,7 @@ final class WordSplitter {
             } else if (interpretsQuotes && next == '"') {
                 readDoubleQuoted(word);
             } else if (next == '$') {
-                word.append(budget.spend(expandVariable()));
+                word.append(expandWithinLimits());
             } else if (next == escape && position < text.length()) {
                 word.append(raw ? String.valueOf(next) : "").append(text.charAt(position++));
             } else {
@@ -133,7 +137,7 @@ final class WordSplitter {
             }
             char next = text.charAt(position++);
             if (next == '$') {
-                word.append(budget.spend(expandVariable()));
+                word.append(expandWithinLimits());
             } else if (next == escape && (peek() == '"' || peek() == '$' || peek() == escape)) {
                 word.append(text.charAt(position++));
             } else {
@@ -141,6 +145,17 @@ final class WordSplitter {
             }
         }
         position++;
+    }
+
+    /// Expands the variable reference after a `$`, within the limits of nesting and memory.
+    private String expandWithinLimits() throws BuildException {
+        if (++depth > DEPTH_MAX) {
+            throw new BuildException(
+                    "variables are nested more than %d deep: use several ARG instructions".formatted(DEPTH_MAX));
+        }
+        String expansion = budget.spend(expandVariable());
+        depth--;
+        return expansion;
     }
 
     /// Reads the variable reference after a `$`, and returns the value, applying modifiers such as `:-default`.

@@ -261,6 +261,23 @@ class DockerfileTest {
     }
 
     @Test
+    void variablesNestAtMostAHundredDeep() throws BuildException {
+        String nested = "${A:-".repeat(100) + "x" + "}".repeat(100);
+
+        assertThat(WordSplitter.expand(nested + nested, Map.of(), '\\', new TextBudget()))
+                .isEqualTo("xx");
+        assertThatThrownBy(() -> WordSplitter.expand("\"${A:-" + nested + "}\"", Map.of(), '\\', new TextBudget()))
+                .hasMessageContaining("nested more than 100");
+    }
+
+    @Test
+    void theWorkingDirectoryCountsTowardsTheLengthOfAMountTarget() {
+        var mount = new RunMounts.MountSpec("tmpfs", Map.of("target", "b"));
+
+        assertThatThrownBy(() -> mount.target("/a".repeat(2048), "")).hasMessageContaining("at most 4096");
+    }
+
+    @Test
     void manyShortLinesAreRefused() {
         assertThatThrownBy(() -> Dockerfile.parse("USER a\n".repeat(30_000))).hasMessageContaining("too long");
         assertThatThrownBy(() -> Globs.Exclusions.of(Collections.nCopies(40_000, "a")))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.text.Glob;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,20 @@ class GlobTest {
             """)
     void pathsMatchAsInGo(String pattern, String path, boolean fits) throws BuildException {
         assertThat(Globs.compilePath(pattern).matches(path)).isEqualTo(fits);
+    }
+
+    @Test
+    void matchingEndsWhenTheBuildIsCancelled() throws BuildException {
+        Glob text = Globs.compileText("a");
+        Glob path = Globs.compilePath("a");
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(() -> text.replace("b", "", true)).isInstanceOf(CancellationException.class);
+            assertThatThrownBy(() -> text.trimMatch("b", true, true)).isInstanceOf(CancellationException.class);
+            assertThatThrownBy(() -> path.matches("b")).isInstanceOf(CancellationException.class);
+        } finally {
+            boolean _ = Thread.interrupted();
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.panal.core.text;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /// A wildcard pattern for paths or for the values of variables.
@@ -15,6 +16,8 @@ public final class Glob {
 
     /// The compiled pattern's elements, which are the states of the matching automaton.
     private final List<Part> parts;
+    /// Runs before each character of a text, and throws to cancel the matching.
+    private final Runnable checkpoint;
 
     /// An element of a compiled glob pattern, and a state of the matching automaton.
     private sealed interface Part {
@@ -28,8 +31,8 @@ public final class Glob {
         record OptionalGroup(int count) implements Part {}
     }
 
-    /// The start (inclusive) and end (exclusive) of a match, in code points.
-    private record Span(int start, int end) {}
+    /// The range between the previous match, or the text's start, and the next match, in code points.
+    private record Gap(int start, int length) {}
 
     /// Signals an invalid glob pattern. The message is suitable for users.
     public static final class Malformed extends Exception {
@@ -41,7 +44,17 @@ public final class Glob {
     }
 
     private Glob(List<Part> parts) {
+        this(parts, () -> {});
+    }
+
+    private Glob(List<Part> parts, Runnable checkpoint) {
         this.parts = List.copyOf(parts);
+        this.checkpoint = checkpoint;
+    }
+
+    /// Returns this pattern with an action that runs before each character, and throws to cancel the matching.
+    public Glob withCheckpoint(Runnable action) {
+        return new Glob(parts, action);
     }
 
     /// Accepts every code point; the predicate for wildcards that also match slashes.
@@ -210,7 +223,7 @@ public final class Glob {
     }
 
     /// Returns the end positions of all matches that begin at `from`, or also at any later position if
-    /// `isAnywhere` is set.
+    /// `isAnywhere` is set. The positions are relative to `from`.
     private BitSet matchEnds(int[] text, int from, boolean isAnywhere) {
         BitSet first = new BitSet(parts.size() + 1);
         first.set(0);
@@ -219,7 +232,8 @@ public final class Glob {
         BitSet now = (BitSet) first.clone();
         BitSet next = new BitSet(parts.size() + 1);
         for (int i = from; ; i++) {
-            ends.set(i, now.get(parts.size()));
+            checkpoint.run();
+            ends.set(i - from, now.get(parts.size()));
             if (i == text.length || now.isEmpty()) {
                 return ends;
             }
@@ -259,8 +273,9 @@ public final class Glob {
     /// expansions. Not for path patterns.
     public String trimMatch(String value, boolean isEnd, boolean isLongest) {
         int[] letters = value.codePoints().toArray();
-        BitSet fitting =
-                isEnd ? new Glob(parts.reversed()).matchEnds(reverse(letters), 0, false) : matchEnds(letters, 0, false);
+        BitSet fitting = isEnd
+                ? new Glob(parts.reversed(), checkpoint).matchEnds(reverse(letters), 0, false)
+                : matchEnds(letters, 0, false);
         if (fitting.isEmpty()) {
             return value;
         }
@@ -270,40 +285,44 @@ public final class Glob {
 
     /// Finds the first or all matches, from left to right. Follows Go's `regexp.ReplaceAll`, which allows no empty
     /// match directly after another match.
-    private List<Span> findMatches(int[] text, boolean isAll) {
-        BitSet endsOfReversed = new Glob(parts.reversed()).matchEnds(reverse(text), 0, true);
-        List<Span> found = new ArrayList<>();
+    ///
+    /// @param onMatch the receiver of the gap before each match
+    /// @return the end of the last match; zero without a match
+    private int findMatches(int[] text, boolean isAll, Consumer<Gap> onMatch) {
+        BitSet endsOfReversed = new Glob(parts.reversed(), checkpoint).matchEnds(reverse(text), 0, true);
         int last = 0;
-        for (int at = 0; at <= text.length && (isAll || found.isEmpty()); ) {
+        for (int at = 0; at <= text.length && (isAll || at == 0); ) {
             int mirrored = endsOfReversed.previousSetBit(text.length - at);
             if (mirrored < 0) {
                 break;
             }
             int start = text.length - mirrored;
-            int end = matchEnds(text, start, false).length() - 1;
+            int end = start + matchEnds(text, start, false).length() - 1;
             if (end > last || start == 0) {
-                found.add(new Span(start, end));
+                onMatch.accept(new Gap(last, start - last));
             }
             last = end;
             at = Math.max(at + 1, end);
         }
-        return found;
+        return last;
     }
 
     /// Returns the number of matches that [#replace] would replace. Not for path patterns.
     public int count(String value) {
-        return findMatches(value.codePoints().toArray(), true).size();
+        int[] count = {0};
+        int _ = findMatches(value.codePoints().toArray(), true, _ -> count[0]++);
+        return count[0];
     }
 
     /// Returns `value` with the first match, or all matches, replaced. Not for path patterns.
     public String replace(String value, String replacement, boolean isAll) {
         int[] letters = value.codePoints().toArray();
         StringBuilder text = new StringBuilder();
-        int done = 0;
-        for (Span span : findMatches(letters, isAll)) {
-            text.append(new String(letters, done, span.start() - done)).append(replacement);
-            done = span.end();
-        }
+        int done = findMatches(
+                letters,
+                isAll,
+                gap -> text.append(new String(letters, gap.start(), gap.length()))
+                        .append(replacement));
         return text.append(new String(letters, done, letters.length - done)).toString();
     }
 }

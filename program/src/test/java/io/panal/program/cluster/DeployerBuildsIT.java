@@ -263,6 +263,38 @@ class DeployerBuildsIT {
                 """.formatted(Hashes.hex(user), place.address("one"))).requireSuccess();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "RUN --mount=type=tmpfs,target=/a/$A --mount=type=tmpfs,target=/b/$A true",
+                "RUN --mount=source=$A$A,target=/m true",
+                "COPY --chmod=$A$A Dockerfile /"
+            })
+    void flagsAreLimitedAfterExpansion(String step) throws IOException {
+        assertThat(build("ana", "blog", "ARG A=" + "a".repeat(2100) + "\n" + step))
+                .contains("at most 4096 characters");
+    }
+
+    @Test
+    void aCacheMountCannotHideFilesFromTheLimit() throws IOException {
+        String step = "RUN --mount=type=cache,target=/deep ";
+
+        assertThat(build("ana", "blog", step + "mkdir -p /deep" + "/d".repeat(130)))
+                .contains("Successfully");
+        assertThat(build("ana", "blog", step + "test ! -e /deep/d")).contains("Successfully");
+    }
+
+    @Test
+    void aContextAboveATenthOfTheDiskIsNotKept() throws IOException {
+        addUser("mia", "--deploy bank --build");
+        shell("truncate -s 210M bank/large").requireSuccess();
+        ProcessResult result = deploy("mia", "bank", "RUN false");
+        Files.delete(home.resolve("bank/large"));
+
+        assertThat(result.output()).contains("non-zero code: 1");
+        assertThat(listContext("mia")).as("an empty listing").isEqualTo("200 6");
+    }
+
     @Test
     void aBuildHasLimitsOfSize() throws IOException {
         assertThat(build("ana", "blog", "USER 0\n".repeat(300))).contains("at most 300 instructions");
