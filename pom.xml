@@ -3,7 +3,7 @@
     <modelVersion>4.0.0</modelVersion>
     <groupId>io.panal</groupId>
     <artifactId>panal</artifactId>
-    <version>0.3.1</version>
+    <version>0.4.0</version>
     <packaging>pom</packaging>
     <name>Panal</name>
     <description>Docker Swarm, carried on: a container orchestrator that the stock docker client drives unchanged.</description>

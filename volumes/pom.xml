@@ -4,7 +4,7 @@
     <parent>
         <groupId>io.panal</groupId>
         <artifactId>panal</artifactId>
-        <version>0.3.1</version>
+        <version>0.4.0</version>
     </parent>
     <artifactId>panal-volumes</artifactId>
     <name>Panal volumes</name>

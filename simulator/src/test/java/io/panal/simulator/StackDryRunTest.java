@@ -74,6 +74,6 @@ class StackDryRunTest {
         });
 
         assertThat(client.deploy(toFile("a: {}"), "--dry-run")).isZero();
-        assertThat(client.takeOutput()).contains("the check needs Panal 0.3.1", "+ service shop_a");
+        assertThat(client.takeOutput()).contains("the check needs Panal 0.4.0", "+ service shop_a");
     }
 }

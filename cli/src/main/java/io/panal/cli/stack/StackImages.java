@@ -40,7 +40,7 @@ final class StackImages {
         return images;
     }
 
-    /// Fails if the daemon would refuse this user's build. A daemon before 0.3.1 cannot tell.
+    /// Fails if the daemon would refuse this user's build. A daemon before 0.4.0 cannot tell.
     private static void checkRights(ImageBuild build, Session session) throws CommandFailure {
         RequestPath path = RequestPath.of(Operation.BUILD_CHECK);
         build.parameters().forEach(parameter -> path.with(parameter.getKey(), parameter.getValue()));

@@ -73,7 +73,7 @@ public final class EventsCommand {
         } catch (RefusedException refused) {
             if (refused.isNotFound() && arguments.operands().isEmpty()) {
                 throw CommandFailure.because(
-                        "this daemon records no decisions: ask a manager with Panal 0.3.1 or later, or use `docker events`");
+                        "this daemon records no decisions: ask a manager with Panal 0.4.0 or later, or use `docker events`");
             }
             throw refused;
         }

@@ -37,7 +37,7 @@ record DryRunChecks(EngineClient engine, TargetStack target) {
                 throw refused;
             }
             warnings.add("Warning: the manager has not checked these changes, and may refuse them: "
-                    + (refused.isNotFound() ? "the check needs Panal 0.3.1" : refused.reason()));
+                    + (refused.isNotFound() ? "the check needs Panal 0.4.0" : refused.reason()));
         }
         return new StackChanges(planned.present(), planned.changes(), refusals, warnings, planned.volumes());
     }

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 /// @param trust the root certificates to trust, and the issuer for the node's certificate
 /// @param membership the membership orders; always present in orders from the leader
 /// @param logs the retention of removed tasks' logs; empty from a leader of 0.2.0
-/// @param checklist the host requirements to check; empty from a leader before 0.3.1
+/// @param checklist the host requirements to check; empty from a leader before 0.4.0
 public record Assignments(
         long generation,
         List<Assignment> tasks,

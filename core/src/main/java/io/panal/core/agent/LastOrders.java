@@ -17,7 +17,7 @@ public final class LastOrders {
     private Optional<Assignments> last = Optional.empty();
 
     /// Indicates that identical task specs are deduplicated within each message to the node. Nodes support this
-    /// encoding from version 0.3.1.
+    /// encoding from version 0.4.0.
     private final boolean sharesSpecs;
 
     /// Creates a delta codec for a node's desired state: the node's decoder, or the leader's encoder for a node of
@@ -28,9 +28,9 @@ public final class LastOrders {
 
     /// Creates the leader's delta encoder for a node's desired state.
     ///
-    /// @param nodeRelease the node's Panal version; a node before 0.3.1 needs the spec with each task
+    /// @param nodeRelease the node's Panal version; a node before 0.4.0 needs the spec with each task
     public LastOrders(String nodeRelease) {
-        sharesSpecs = !Release.isOlder(nodeRelease, "0.3.1");
+        sharesSpecs = !Release.isOlder(nodeRelease, "0.4.0");
     }
 
     /// Encodes a node's desired state as a message from the leader: in full the first time, and afterwards as a

@@ -148,7 +148,7 @@ public record NetworkOrders(
     /// @param ip the address in the overlay
     /// @param host the underlay address of the hosting node
     /// @param task the task's ID if a replacement may get the same address; otherwise empty. Nodes close
-    ///     connections to the address when this ID changes. Ignored by releases before 0.3.1
+    ///     connections to the address when this ID changes. Ignored by releases before 0.4.0
     public record Peer(
             String ip,
             String host,

@@ -16,7 +16,7 @@ import java.util.Objects;
 public record TrafficReport(
         List<OfRoute> routes,
         List<OfTask> tasks,
-        @Since("0.3.1") List<ClosedPort> closedPorts) {
+        @Since("0.4.0") List<ClosedPort> closedPorts) {
     /// Limits the routes, and separately the tasks, in a report. The node keeps the remainder for the next report.
     public static final int ENTRIES_MAX = 400;
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// that can read a given object.
 public final class Release {
     /// The version of this build of Panal.
-    public static final String CURRENT = "0.3.1";
+    public static final String CURRENT = "0.4.0";
 
     /// Caches whether values of a class can contain anything annotated with [Since]. Most classes cannot, and need
     /// no traversal.

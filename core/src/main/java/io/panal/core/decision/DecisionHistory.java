@@ -15,7 +15,7 @@ import org.pcollections.TreePMap;
 /// The bounded history of the leader's latest decisions, as an immutable part of the replicated state.
 ///
 /// No other state may depend on the history: a manager lacks the decisions that were made while the manager ran a
-/// release before 0.3.1.
+/// release before 0.4.0.
 public final class DecisionHistory {
     /// Limits the number of history entries in each category of decisions.
     public static final int CATEGORY_ENTRIES_MAX = 1_000;

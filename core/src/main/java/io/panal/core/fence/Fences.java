@@ -45,7 +45,7 @@ public final class Fences {
 
     /// The first Panal version that can switch a volume over to its replica, and extend task leases for a planned
     /// daemon stop.
-    private static final String HANDOVER_RELEASE = "0.3.1";
+    private static final String HANDOVER_RELEASE = "0.4.0";
 
     private Fences() {}
 

@@ -19,7 +19,7 @@ public record AddressReport(List<String> interfaces, List<State> states) {
     public static final AddressReport NONE = new AddressReport(List.of(), List.of());
 
     /// The first Panal release that reports blocked ports and address conflicts.
-    public static final String REACHABILITY_RELEASE = "0.3.1";
+    public static final String REACHABILITY_RELEASE = "0.4.0";
 
     /// Limits the interface addresses stored from an untrusted node's report.
     private static final int INTERFACES_MAX = 64;

@@ -7,7 +7,7 @@ import java.time.Instant;
 ///
 /// @param since the start of the current phase
 /// @param rounds the number of replication rounds that the current phase has started
-@Since("0.3.1")
+@Since("0.4.0")
 public record Handover(Cause cause, Instant since, int rounds) {
     /// The reason for switching a volume to an existing copy on another node. The reason decides what happens if
     /// the switch fails.

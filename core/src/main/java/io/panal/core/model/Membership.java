@@ -58,9 +58,9 @@ public record Membership(
     /// @param conditions the faults that the node has found on the host
     /// @param pullsEarly whether the node pulls an update's images while the old tasks run; release 0.2.0 does not
     /// @param addresses the status of moving addresses; empty if sent by release 0.2.0
-    /// @param hostChecks the results for host requirements; empty before release 0.3.1. Older managers may drop
+    /// @param hostChecks the results for host requirements; empty before release 0.4.0. Older managers may drop
     ///     the field, because each session repeats the results
-    /// @param heapBytes the daemon's heap limit; 0 before release 0.3.1, and older managers may drop this field
+    /// @param heapBytes the daemon's heap limit; 0 before release 0.4.0, and older managers may drop this field
     ///     too
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Report(

@@ -36,7 +36,7 @@ public record Route(
     public static final String DEFAULT_CERTIFICATE_HOST = "default.panal.internal";
     /// The first Panal release that accepts routes with a catch-all host, or with any of `+@:=` in the path. See
     /// [#hasExtendedName].
-    public static final String EXTENDED_RELEASE = "0.3.1";
+    public static final String EXTENDED_RELEASE = "0.4.0";
 
     /// Matches the special characters that a URL path may contain only if the route comes from a Traefik rule.
     /// Nodes older than [#EXTENDED_RELEASE] reject these characters.

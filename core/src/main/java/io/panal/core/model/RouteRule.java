@@ -219,7 +219,7 @@ public sealed interface RouteRule {
     /// spellings of the paths with 400.
     ///
     /// @param paths the path patterns as in [Route#path], each ending with `*` or `$`
-    @Since("0.3.1")
+    @Since("0.4.0")
     record Exclude(List<String> hosts, List<String> paths) implements RouteRule {
         public Exclude {
             hosts = List.copyOf(hosts);
@@ -234,7 +234,7 @@ public sealed interface RouteRule {
     ///
     /// @param repeated a string whose repetitions after the prefix are replaced too; may be empty
     /// @param needsBoundary whether a slash or the end of the path must follow the prefix
-    @Since("0.3.1")
+    @Since("0.4.0")
     record ReplacePrefix(String prefix, String repeated, boolean needsBoundary, String replacement)
             implements RouteRule {
         public ReplacePrefix {
@@ -245,11 +245,11 @@ public sealed interface RouteRule {
     }
 
     /// Makes the proxy connect to the tasks over TLS, without verifying the tasks' certificates.
-    @Since("0.3.1")
+    @Since("0.4.0")
     record BackendTls() implements RouteRule {}
 
     /// Makes the proxy serve the route over plain HTTP on port 80, instead of redirecting to HTTPS.
-    @Since("0.3.1")
+    @Since("0.4.0")
     record PlainHttp() implements RouteRule {}
 
     /// Rejects an invalid HTTP header name, and headers that control message framing, such as `Content-Length`.

@@ -11,7 +11,7 @@ import java.util.List;
 public record SlotAddress(Id<Service> service, int slot, Id<Network> network, String address) {
     /// The first Panal version that supports stable IP addresses for replicas. From this version on, a node can
     /// attach a task while the replaced task still has the same address.
-    public static final String RELEASE = "0.3.1";
+    public static final String RELEASE = "0.4.0";
 
     /// Returns whether the address is reserved for the task's service and slot.
     public boolean isForSlotOf(Task task) {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface StackRecord {
     /// The version of Panal that all nodes need before a history stores a [ReleaseSource] or a [Symptom].
-    String DETAILS_RELEASE = "0.3.1";
+    String DETAILS_RELEASE = "0.4.0";
 
     /// A numbered deployment or rollback of a stack, with the outcome.
     ///

@@ -21,7 +21,7 @@ public record Standbys(
         List<Standby> previous,
         Optional<Standby.Failover> takeover,
         Optional<Instant> lastWriteAt,
-        @Since("0.3.1") Optional<Failback> failback) {
+        @Since("0.4.0") Optional<Failback> failback) {
     /// The replication state of a volume with no replica and no past failover.
     static final Standbys NONE =
             new Standbys(Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());

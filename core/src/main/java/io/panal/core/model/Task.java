@@ -80,7 +80,7 @@ public record Task(
             String service,
             long number,
             boolean isEnforced,
-            @Since("0.3.1") Optional<Duration> extendedAt,
+            @Since("0.4.0") Optional<Duration> extendedAt,
             Optional<Instant> expiredAt) {
         /// Creates a task's split-brain protection, with a lease (permission to run) that is neither extended
         /// nor expired.

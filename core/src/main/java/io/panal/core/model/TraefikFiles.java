@@ -33,7 +33,7 @@ public record TraefikFiles(
         Map<String, EntryPoint> entryPoints,
         String constraints,
         boolean exposesByDefault,
-        @Since("0.3.1") Map<String, String> targets) {
+        @Since("0.4.0") Map<String, String> targets) {
     /// The value for a swarm that has imported no Traefik configuration.
     public static final TraefikFiles NONE =
             new TraefikFiles(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), "", false, Map.of());

@@ -106,7 +106,7 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
             List<String> networks,
             List<String> secrets,
             List<String> repositories,
-            @Since("0.3.1") Optional<List<String>> features) {
+            @Since("0.4.0") Optional<List<String>> features) {
         /// Creates grants without any feature.
         public Grants(
                 List<String> names,

@@ -19,7 +19,7 @@ public enum Grant {
     /// Permits a non-admin user to build the images of the user's stacks on a manager.
     BUILD;
 
-    /// The features that every non-admin user with deploy rights had before release 0.3.1. Never add a new grant
+    /// The features that every non-admin user with deploy rights had before release 0.4.0. Never add a new grant
     /// to this list.
     public static final List<Grant> LEGACY_DEFAULTS = List.of(TEMPLATES, VOLUME_LABELS, MOVE, VERIFY, TAKEOVER);
 

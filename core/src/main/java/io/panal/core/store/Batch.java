@@ -18,7 +18,7 @@ public record Batch(
         List<Change> changes,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String needs,
 
-        @Since("0.3.1") @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        @Since("0.4.0") @JsonInclude(JsonInclude.Include.NON_EMPTY)
         List<DecisionEntry> decisions) {
     public Batch {
         changes = List.copyOf(changes);

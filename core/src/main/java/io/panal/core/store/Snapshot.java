@@ -37,7 +37,7 @@ public final class Snapshot {
             Optional<Instant> committedAt,
             Map<String, Long> latest,
             List<String> removed,
-            @Since("0.3.1") List<DecisionEntry> decisions,
+            @Since("0.4.0") List<DecisionEntry> decisions,
             List<Entry> objects) {
         Contents {
             latest = latest == null ? new TreeMap<>() : new TreeMap<>(latest);

@@ -144,7 +144,7 @@ class GrantsTest {
     void aNewUserIsStoredWithoutFeatureGrantsAndRequiresUpgradedNodes() {
         User stored = Codec.BINARY.read(Codec.BINARY.write(swarm.user("ana")), User.class);
         assertThat(stored.rights().features()).isEmpty();
-        assertThat(Release.neededBy(stored)).contains("0.3.1");
+        assertThat(Release.neededBy(stored)).contains("0.4.0");
     }
 
     @Test

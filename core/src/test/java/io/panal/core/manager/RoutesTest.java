@@ -399,7 +399,7 @@ class RoutesTest {
 
         View mixed = cluster.view.after(new Batch(cluster.now, List.of(MixedReleasesTest.node("old", "0.3.0"))));
 
-        assertThat(Routes.resolve(api, mixed).problem()).contains("0.3.1 on all nodes");
+        assertThat(Routes.resolve(api, mixed).problem()).contains("0.4.0 on all nodes");
         assertThat(Routes.resolve(blog, mixed).routes()).containsExactly(new Route("a.test", "", 80));
         assertThat(Routes.blockedRoutes(mixed))
                 .noneMatch(route -> route.hasExtendedName() || !route.rules().isEmpty());

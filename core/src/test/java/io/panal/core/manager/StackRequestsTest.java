@@ -81,7 +81,7 @@ class StackRequestsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3.0, false", "0.3.1, true"})
+    @CsvSource({"0.3.0, false", "0.4.0, true"})
     void aCommitIsRecordedOnlyIfAllNodesCanReadIt(String release, boolean isRecorded) {
         swarm.cluster.view =
                 View.EMPTY.after(new Batch(Instant.EPOCH, List.of(MixedReleasesTest.node("one", release))));

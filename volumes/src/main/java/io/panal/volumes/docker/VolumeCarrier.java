@@ -96,7 +96,7 @@ public final class VolumeCarrier {
             boolean isChanged,
             boolean knowsUsers,
             String error,
-            @Since("0.3.1") List<DockerContainer> containers) {
+            @Since("0.4.0") List<DockerContainer> containers) {
         public Response {
             volumes = List.copyOf(volumes);
             error = Printable.line(error);

@@ -174,7 +174,7 @@ public sealed interface Command {
     /// Validates a service's mounts against the local volumes, which only the leader knows. Changes nothing.
     ///
     /// @param id the ID of the service, or an unused ID for a new service
-    @Since("0.3.1")
+    @Since("0.4.0")
     record CheckVolumes(Id<Service> id, ServiceSpec spec) implements Command {}
 
     /// Redistributes running tasks over the nodes.

@@ -25,11 +25,11 @@ public final class MixedReleases {
     private static final List<Setting<?>> LABELS_SINCE_0_3 =
             List.of(Label.MAX_UNAVAILABLE, Label.PRE_STOP, Label.UPDATE_MAX_5XX, Label.BACKUP_CHECK_ANYWHERE);
 
-    /// The hint in the error for a user update during an upgrade: before Panal 0.3.1, every non-admin user needs
+    /// The hint in the error for a user update during an upgrade: before Panal 0.4.0, every non-admin user needs
     /// all of the listed grants.
     private static final String ALL_GRANTS_HINT = Grant.LEGACY_DEFAULTS.stream()
             .map(Grant::word)
-            .collect(Collectors.joining(",", ". Before 0.3.1, each deployer needs `--grant ", "`"));
+            .collect(Collectors.joining(",", ". Before 0.4.0, each deployer needs `--grant ", "`"));
 
     private MixedReleases() {}
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 ///     meet all
 public record CopyNodes(List<Constraint> constraints) {
     /// The first Panal release whose leader enforces [Label#VOLUME_COPY_NODES].
-    public static final String RELEASE = "0.3.1";
+    public static final String RELEASE = "0.4.0";
 
     /// Returns the constraints on which nodes may receive copies of these volumes, combined from the labels of the
     /// swarm and of each volume.
