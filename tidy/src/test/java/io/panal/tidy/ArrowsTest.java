@@ -33,7 +33,7 @@ class ArrowsTest {
             volumes    | core images kernel http containers
             proxy      | core images kernel network consensus
             builder    | core images kernel http containers buildkit
-            manager    | core kernel http containers consensus proxy
+            manager    | core images kernel http containers consensus proxy
             node       | core images kernel http network containers consensus volumes proxy builder manager
             client     | core compose kernel
             cli        | core compose kernel images machines client

@@ -1,6 +1,7 @@
 package io.panal.core.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Guest;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The desired network configuration of a node's kernel, computed by the leader.
 ///
@@ -65,12 +67,14 @@ public record NetworkOrders(
     /// @param closed the closed routes; see [io.panal.core.route.Routes#blockedRoutes]
     /// @param tokens the tokens of the open HTTP-01 challenges
     /// @param settings the proxy settings; see [HttpsSettings#proxySubset]
+    /// @param dashboard the dashboard to serve; always empty for a worker
     public record Https(
             String thumbprint,
             List<ServedCertificate> certificates,
             List<Route> closed,
             List<String> tokens,
-            HttpsSettings settings) {
+            HttpsSettings settings,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Dashboard> dashboard) {
         /// A proxy configuration without certificates, blocked routes or ACME challenges.
         public static final Https NONE = new Https("", List.of(), List.of(), List.of(), HttpsSettings.NONE);
 
@@ -81,9 +85,36 @@ public record NetworkOrders(
             settings = settings == null ? HttpsSettings.NONE : settings;
         }
 
+        /// Creates a proxy configuration without a dashboard.
+        public Https(
+                String thumbprint,
+                List<ServedCertificate> certificates,
+                List<Route> closed,
+                List<String> tokens,
+                HttpsSettings settings) {
+            this(thumbprint, certificates, closed, tokens, settings, Optional.empty());
+        }
+
+        /// Returns the configuration for a worker: without the dashboard and its key, and with its name closed,
+        /// so that no wildcard route gets its requests.
+        public Https forWorker() {
+            if (dashboard.isEmpty()) {
+                return this;
+            }
+            Route reserved = dashboard.get().route();
+            return new Https(
+                    thumbprint,
+                    certificates.stream()
+                            .filter(served -> !served.host().equals(reserved.host()))
+                            .toList(),
+                    Stream.concat(closed.stream(), Stream.of(reserved)).toList(),
+                    tokens,
+                    settings);
+        }
+
         /// Returns a copy with different TLS certificates for the proxy.
         Https withCertificates(List<ServedCertificate> others) {
-            return new Https(thumbprint, others, closed, tokens, settings);
+            return new Https(thumbprint, others, closed, tokens, settings, dashboard);
         }
     }
 

@@ -90,6 +90,11 @@ public record Certificate(
         return new Certificate(id, meta, Optional.of(next), Optional.empty(), Optional.empty());
     }
 
+    /// Returns a copy without the issued certificate and its key, so that the leader obtains new ones.
+    public Certificate withoutIssued() {
+        return new Certificate(id, meta, Optional.empty(), order, failure);
+    }
+
     /// Returns a copy with another renewal schedule. Changes nothing if no certificate is issued yet.
     public Certificate withRenewal(Renewal next) {
         return new Certificate(id, meta, issued.map(current -> current.withRenewal(next)), order, failure);

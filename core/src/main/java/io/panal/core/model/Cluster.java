@@ -26,7 +26,8 @@ public record Cluster(
         Addressing addressing,
         Optional<String> unlockKey,
         SwarmBackupState backups,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<MovingAddress> movingAddresses)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<MovingAddress> movingAddresses,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Dashboard> dashboard)
         implements Stored<Cluster> {
     /// Moves the backup state out of the spec's labels, which release 0.2.0 uses in place of `backups`.
     public Cluster {
@@ -44,7 +45,7 @@ public record Cluster(
             RootCa rootCa,
             Addressing addressing,
             Optional<String> unlockKey) {
-        this(id, meta, spec, rootCa, addressing, unlockKey, SwarmBackupState.NONE, List.of());
+        this(id, meta, spec, rootCa, addressing, unlockKey, SwarmBackupState.NONE, List.of(), Optional.empty());
     }
 
     /// Returns the spec as serialized to the Raft log and snapshots, with the compatibility labels of the backup
@@ -56,22 +57,27 @@ public record Cluster(
 
     /// Returns a copy with another state of the swarm's backups.
     public Cluster withBackups(SwarmBackupState next) {
-        return new Cluster(id, meta, spec, authority, addressing, unlockKey, next, movingAddresses);
+        return new Cluster(id, meta, spec, authority, addressing, unlockKey, next, movingAddresses, dashboard);
     }
 
     /// Returns a copy with another list of moving addresses (floating IPs).
     public Cluster withMovingAddresses(List<MovingAddress> next) {
-        return new Cluster(id, meta, spec, authority, addressing, unlockKey, backups, next);
+        return new Cluster(id, meta, spec, authority, addressing, unlockKey, backups, next, dashboard);
+    }
+
+    /// Returns a copy with other settings of the served dashboard; empty ends the serving.
+    public Cluster withDashboard(Optional<Dashboard> next) {
+        return new Cluster(id, meta, spec, authority, addressing, unlockKey, backups, movingAddresses, next);
     }
 
     /// Returns a copy with other user settings, as after `docker swarm update`.
     public Cluster withSpec(ClusterSpec next) {
-        return new Cluster(id, meta, next, authority, addressing, unlockKey, backups, movingAddresses);
+        return new Cluster(id, meta, next, authority, addressing, unlockKey, backups, movingAddresses, dashboard);
     }
 
     /// Returns a copy with another state of the root CA and join tokens.
     public Cluster withRootCa(RootCa next) {
-        return new Cluster(id, meta, spec, next, addressing, unlockKey, backups, movingAddresses);
+        return new Cluster(id, meta, spec, next, addressing, unlockKey, backups, movingAddresses, dashboard);
     }
 
     /// Returns a copy that uses the next root CA, without the external CAs of the previous root.
@@ -87,12 +93,12 @@ public record Cluster(
 
     /// Returns a copy with another autolock key; an empty key turns autolock off.
     public Cluster withUnlockKey(Optional<String> key) {
-        return new Cluster(id, meta, spec, authority, addressing, key, backups, movingAddresses);
+        return new Cluster(id, meta, spec, authority, addressing, key, backups, movingAddresses, dashboard);
     }
 
     @Override
     public Cluster withMeta(Meta stamp) {
-        return new Cluster(id, stamp, spec, authority, addressing, unlockKey, backups, movingAddresses);
+        return new Cluster(id, stamp, spec, authority, addressing, unlockKey, backups, movingAddresses, dashboard);
     }
 
     /// The swarm's root CA, with the join tokens and any CA rotation in progress.

@@ -1,5 +1,6 @@
 package io.panal.core.route;
 
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
 import io.panal.core.model.Route;
@@ -51,6 +52,13 @@ public sealed interface CertificateSource {
         return settings.areTermsAccepted()
                 ? new Acme(settings.directory())
                 : new None("accept the CA's terms first: panal route settings --accept-terms");
+    }
+
+    /// Chooses the source of the dashboard's certificate.
+    static CertificateSource of(Dashboard dashboard, View view) {
+        return dashboard.certificate().isEmpty()
+                ? of(dashboard.name(), view.httpsSettings())
+                : ofSecret(dashboard.certificate(), view);
     }
 
     /// Returns the named secret as a certificate source, or [None] if the secret does not exist.

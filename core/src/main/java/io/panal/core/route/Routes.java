@@ -2,6 +2,7 @@ package io.panal.core.route;
 
 import io.panal.core.access.ServiceBindings;
 import io.panal.core.codec.Release;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
@@ -54,6 +55,13 @@ public final class Routes {
     /// Returns the fully resolved routes that nodes serve for a service, or the reason why there are none.
     public static RouteClaim resolve(ServiceSpec spec, View view) {
         RouteClaim claim = resolver(spec, view).resolve(spec, users(spec, view));
+        // A spec that was never validated against the dashboard can return by a rollback.
+        Optional<Dashboard> displaced = view.dashboard()
+                .filter(dashboard ->
+                        claim.routes().stream().anyMatch(route -> route.host().equals(dashboard.name())));
+        if (displaced.isPresent()) {
+            return claim.withRejection(describeReservedName(displaced.get()));
+        }
         if (!claim.isOfTraefik()) {
             return claim;
         }
@@ -70,6 +78,12 @@ public final class Routes {
                         .flatMap(_ -> findRouteConflict(spec, claim, view)))
                 .map(claim::withRejection)
                 .orElse(claim);
+    }
+
+    /// Returns the error message for a route that has the dashboard's name.
+    public static String describeReservedName(Dashboard dashboard) {
+        return "%s is the dashboard's name, with all its paths: give the route another name"
+                .formatted(dashboard.name());
     }
 
     /// Returns an error message if another service already uses any of the requested HTTPS routes.
@@ -247,7 +261,7 @@ public final class Routes {
                 || authReferrers(spec, view).findAny().isPresent();
     }
 
-    /// Returns the host names of all served routes, each with the source of the certificate.
+    /// Returns the host names of all served routes and of the dashboard, each with the source of the certificate.
     public static NavigableMap<String, CertificateSource> hosts(View view) {
         NavigableMap<String, CertificateSource> hosts = new TreeMap<>();
         HttpsSettings settings = view.httpsSettings();
@@ -262,6 +276,7 @@ public final class Routes {
                 }
             }
         }
+        view.dashboard().ifPresent(dashboard -> hosts.put(dashboard.name(), CertificateSource.of(dashboard, view)));
         return hosts;
     }
 

@@ -6,6 +6,7 @@ import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.HttpsSettings;
@@ -232,6 +233,11 @@ public final class View {
     public HttpsSettings httpsSettings() {
         return new HttpsSettings(
                 cluster().map(cluster -> cluster.spec().labels()).orElse(Map.of()));
+    }
+
+    /// Returns the settings of the served dashboard; empty if the managers serve none.
+    public Optional<Dashboard> dashboard() {
+        return cluster().flatMap(Cluster::dashboard);
     }
 
     /// Returns the floating IP addresses configured for the swarm.

@@ -89,9 +89,11 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    /// Returns whether any service requests an HTTPS route, or any certificate is stored.
+    /// Returns whether any service requests an HTTPS route, the dashboard is served, or any certificate is stored.
     private static boolean hasRoutesOrCertificates(View view) {
-        return view.certificates().size() > 0 || Routes.hasClaimants(view);
+        return view.certificates().size() > 0
+                || Routes.hasClaimants(view)
+                || view.dashboard().isPresent();
     }
 
     /// Reconciles the certificates on each change or timer, until interrupted.

@@ -6,6 +6,7 @@ import io.panal.core.codec.Since;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
@@ -287,6 +288,10 @@ public sealed interface Command {
 
     /// Removes a moving address, a floating IP (`panal address rm`).
     record RemoveAddress(String address) implements Command {}
+
+    /// Stores the settings of the served dashboard, or ends the serving if they are empty.
+    @Since("0.4.0")
+    record SetDashboard(Optional<Dashboard> dashboard) implements Command {}
 
     /// Stores the issuer that provides the TLS certificates of HTTPS routes.
     record CreateIssuer(Issuer issuer) implements Command {}

@@ -28,6 +28,7 @@ public final class CommandRetries {
                     Command.UpdateService _,
                     Command.RemoveService _,
                     Command.RebalanceServices _,
+                    Command.SetDashboard _,
                     Command.CheckVolumes _,
                     Command.CreateNetwork _,
                     Command.RemoveNetwork _,
@@ -160,6 +161,7 @@ public final class CommandRetries {
                     Command.AddAddress _,
                     Command.RemoveAddress _,
                     Command.RollBackStack _,
+                    Command.SetDashboard _,
                     Command.CheckVolumes _,
                     Command.StoreCertificates _ -> last;
         };

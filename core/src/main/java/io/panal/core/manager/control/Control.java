@@ -107,6 +107,7 @@ public final class Control {
                                 turn));
             case Command.AddAddress add -> AddressControl.add(add, turn);
             case Command.RemoveAddress remove -> AddressControl.remove(remove, turn);
+            case Command.SetDashboard set -> DashboardControl.set(set, turn);
             case Command.CreateIssuer create -> RouteControl.create(create, turn);
             case Command.StoreCertificates store -> RouteControl.store(store, turn);
             case Command.CreateSecret create -> FileControl.create(create, turn);

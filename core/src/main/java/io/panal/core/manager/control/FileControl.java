@@ -2,6 +2,7 @@ package io.panal.core.manager.control;
 
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Config;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Id;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
@@ -172,6 +173,10 @@ final class FileControl {
                 && turn.view().movingAddresses().stream()
                         .anyMatch(address -> address.hook().equals(name.get()))) {
             return Responses.invalid("secret '%s' is in use as the hook of a moving address".formatted(name.get()));
+        }
+        if (kind.equals("secret")
+                && turn.view().dashboard().map(Dashboard::certificate).equals(name)) {
+            return Responses.invalid("secret '%s' is in use as the dashboard's certificate".formatted(name.get()));
         }
         turn.delete(table, id);
         return Responses.success(id);

@@ -48,8 +48,13 @@ final class RouteControl {
     private RouteControl() {}
 
     /// Returns an error message if the spec's routes are invalid, or if the routes or ports 80 and 443 conflict
-    /// with another service.
+    /// with another service or with the dashboard.
     static Optional<String> validateService(ServiceSpec spec, Id<Service> self, View view) {
+        Optional<String> ofDashboard =
+                view.dashboard().flatMap(dashboard -> DashboardControl.validateService(spec, dashboard, view));
+        if (ofDashboard.isPresent()) {
+            return ofDashboard;
+        }
         List<Route> routes = Routes.of(spec, view);
         if (routes.isEmpty()) {
             return Routes.certificateSecretName(spec, view).isPresent()
@@ -131,7 +136,7 @@ final class RouteControl {
     }
 
     /// Returns 80 or 443 if the service publishes that TCP port, which the reverse proxy needs.
-    private static Optional<Integer> findPublishedProxyPort(ServiceSpec spec) {
+    static Optional<Integer> findPublishedProxyPort(ServiceSpec spec) {
         return spec.ports().stream()
                 .filter(port -> port.protocol() == PortConfig.Protocol.TCP)
                 .map(PortConfig::publishedPort)
@@ -146,7 +151,7 @@ final class RouteControl {
 
     /// Returns the specs whose routes a service may serve: the current spec, and the spec that an automatic
     /// rollback would restore. The second spec counts because a rollback is not validated.
-    private static Stream<ServiceSpec> currentAndFallbackSpecs(Service service) {
+    static Stream<ServiceSpec> currentAndFallbackSpecs(Service service) {
         return Stream.concat(Stream.of(service.spec()), service.automaticRollbackSpec().stream());
     }
 

@@ -37,6 +37,9 @@ public final class Endpoints {
     /// comparisons fast.
     private Optional<NetworkOrders.Https> https = Optional.empty();
 
+    /// Caches the part of [#https] that workers get.
+    private Optional<NetworkOrders.Https> workerHttps = Optional.empty();
+
     /// Caches each node's floating IP address configuration; empty until computed.
     private Optional<Map<Id<Node>, List<AddressOrder>>> movingAddressOrders = Optional.empty();
 
@@ -79,6 +82,7 @@ public final class Endpoints {
     /// addresses. Must be called when a node joins, leaves or changes addresses, or when a route or certificate
     /// changes.
     public void invalidateShared() {
+        workerHttps = Optional.empty();
         https = Optional.empty();
         senders = Optional.empty();
         movingAddressOrders = Optional.empty();
@@ -94,9 +98,9 @@ public final class Endpoints {
         return senders.get();
     }
 
-    /// Returns the certificates, ACME challenge tokens and settings for every node's HTTPS proxy, from the cache
+    /// Returns the certificates, ACME challenge tokens and settings for a node's HTTPS proxy, from the cache
     /// if possible.
-    private NetworkOrders.Https httpsOrders(View view) {
+    private NetworkOrders.Https httpsOrders(Node node, View view) {
         if (https.isEmpty()) {
             List<NetworkOrders.ServedCertificate> served = Routes.hosts(view).keySet().stream()
                     .flatMap(host -> view
@@ -116,9 +120,11 @@ public final class Endpoints {
                     served,
                     Routes.blockedRoutes(view),
                     tokens,
-                    view.httpsSettings().proxySubset()));
+                    view.httpsSettings().proxySubset(),
+                    view.dashboard()));
+            workerHttps = https.map(NetworkOrders.Https::forWorker);
         }
-        return https.get();
+        return (node.isManager() ? https : workerHttps).orElseThrow();
     }
 
     /// Returns the nodes that may send packets to tasks in a network.
@@ -162,7 +168,7 @@ public final class Endpoints {
                 guests,
                 known,
                 senderAddresses(view),
-                httpsOrders(view),
+                httpsOrders(node, view),
                 movingAddressOrders.get().getOrDefault(node.id(), List.of()));
     }
 
