@@ -138,6 +138,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         entry.chargeMemory(ConnectionLimits.MemoryUse.BODY, bytes);
     }
 
+    /// Counts this connection against the limits of another client. Must be called on the event loop.
+    void attributeTo(String client) {
+        entry.attributeTo(client);
+    }
+
     /// Starts an exchange for a decoded request head, or rejects a request that is malformed or exceeds the
     /// connection limit.
     private void beginRequest(ChannelHandlerContext context, HttpObject part) {

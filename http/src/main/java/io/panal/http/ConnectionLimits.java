@@ -58,11 +58,11 @@ final class ConnectionLimits {
         /// The client's socket, which is closed on eviction.
         private final Channel channel;
         /// The client's address, as the key under which connections and memory are accounted.
-        private final String source;
+        private String source;
         /// The fixed memory overhead counted for the connection, which is higher with TLS.
         private final int baseBytes;
         /// This connection's reservation within the listener's memory limit.
-        private final Budget.Share memoryShare;
+        private volatile Budget.Share memoryShare;
         /// The memory that the connection currently holds for headers, body and buffers.
         private final Map<MemoryUse, Long> bytesByUse = new ConcurrentHashMap<>();
         /// This connection's reservation within the listener's limit on the number of connections.
@@ -89,6 +89,19 @@ final class ConnectionLimits {
             bytesByUse.put(use, requested);
             memoryShare.resize(baseBytes
                     + bytesByUse.values().stream().mapToLong(Long::longValue).sum());
+        }
+
+        /// Moves an untrusted connection's shares to the account of another client.
+        void attributeTo(String client) {
+            if (client.equals(source) || !channel.isOpen() || limits.areTrusted()) {
+                return;
+            }
+            source = client;
+            connectionShare.close();
+            connectionShare = used.take(source, 1, this::evict);
+            memoryShare.close();
+            memoryShare = memory.take(source, 0, this::evict);
+            chargeMemory(MemoryUse.HEAD, bytesByUse.getOrDefault(MemoryUse.HEAD, 0L));
         }
 
         /// Returns whether the connection was evicted to enforce the connection or memory limit, so that no

@@ -189,6 +189,14 @@ public final class Exchange {
         onResponse = listener;
     }
 
+    /// Names the client against whose share of the server's limits this connection counts from now on.
+    ///
+    /// A full server evicts connections of the client that holds the most. Behind a proxy, only the handler can
+    /// tell clients apart.
+    public void attributeTo(String client) {
+        channel.eventLoop().execute(() -> connection.attributeTo(client));
+    }
+
     /// Closes the client's connection immediately. Thread-safe.
     public void disconnect() {
         Optional.ofNullable(channel.pipeline().firstContext()).ifPresent(first -> {

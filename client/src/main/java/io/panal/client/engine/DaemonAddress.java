@@ -18,6 +18,11 @@ import java.util.regex.Pattern;
 public record DaemonAddress(String name, Transport place, Optional<Tls> tls) {
     /// The means of reaching a daemon: a socket or a helper program.
     public sealed interface Transport {
+        /// Returns the header lines that every request carries, each ending with CRLF.
+        default String headers() {
+            return "";
+        }
+
         /// A daemon that listens on a Unix socket.
         record Unix(Path path) implements Transport {}
 

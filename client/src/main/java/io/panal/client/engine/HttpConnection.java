@@ -141,7 +141,7 @@ public final class HttpConnection implements EngineTransport {
     }
 
     /// Writes a POST request with chunked transfer encoding, and reads the response's status and headers.
-    private static Response exchangeChunked(EngineStreams wire, String path, String headers, RequestBody body)
+    private Response exchangeChunked(EngineStreams wire, String path, String headers, RequestBody body)
             throws IOException {
         OutputStream chunks = new BlockOutput() {
             @Override
@@ -228,13 +228,19 @@ public final class HttpConnection implements EngineTransport {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static String formatRequestHead(String method, String path, String headers) {
+    /// Returns the request line and all headers.
+    ///
+    /// @throws IOException if the path could end the request line, and so add headers
+    private String formatRequestHead(String method, String path, String headers) throws IOException {
+        if (path.indexOf('\r') >= 0 || path.indexOf('\n') >= 0) {
+            throw new IOException("a request's path must not contain a line break");
+        }
         return method + " " + path + " HTTP/1.1\r\nHost: api.panal\r\nUser-Agent: Panal-Client/0.2.0 (linux)\r\n"
-                + headers + "\r\n";
+                + endpoint.place().headers() + headers + "\r\n";
     }
 
     /// Writes one HTTP request to an open connection, and reads the response's status and headers.
-    private static Response exchange(EngineStreams wire, String method, String path, String headers, byte[] body)
+    private Response exchange(EngineStreams wire, String method, String path, String headers, byte[] body)
             throws IOException {
         String length = body.length > 0 || method.equals("POST") ? "Content-Length: " + body.length + "\r\n" : "";
         byte[] start = bytes(formatRequestHead(method, path, headers + length));

@@ -31,7 +31,7 @@ public final class ClusterWatch implements AutoCloseable {
     /// The callbacks that send updates to each connected browser, by subscription key.
     private final Map<Object, Consumer<ObjectNode>> viewers = new LinkedHashMap<>();
     /// The recent changes and events, which each new viewer receives.
-    private final History history = new History();
+    private final History history;
     /// Keeps the cached cluster state up to date through the Engine API.
     private final ClusterReader reader;
     /// The cluster state last published to viewers, as the base for the next diff.
@@ -68,6 +68,12 @@ public final class ClusterWatch implements AutoCloseable {
     ///
     /// @param managers the cluster's managers, of which any may respond; closed with this watch
     public ClusterWatch(ManagerSelector managers) {
+        this(managers, History.CHANGE_CHARACTERS_MAX);
+    }
+
+    /// Starts a watch that keeps at most this many characters of JSON as the history for new viewers.
+    public ClusterWatch(ManagerSelector managers, long historyCharactersMax) {
+        this.history = new History(historyCharactersMax);
         this.managers = managers;
         this.reader = new ClusterReader(managers, report -> mailbox.add(new Message.Reported(report)), now());
         Thread _ = Thread.ofVirtual().name("cluster watch").start(this::run);

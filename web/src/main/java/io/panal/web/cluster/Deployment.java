@@ -25,6 +25,8 @@ public final class Deployment {
 
     /// The background thread that deploys the stack and waits for the tasks.
     private final Thread thread;
+    /// The ID of the user who deploys; empty where nobody signs in.
+    private final String user;
     /// The most recent output of `stack deploy`.
     private final Tail output = new Tail();
     private final Instant startedAt = Instant.now();
@@ -47,8 +49,14 @@ public final class Deployment {
     }
 
     /// Prepares the deployment of a validated stack through a manager. Nothing happens until [#start].
-    public Deployment(DaemonAddress manager, StackEditing.AcceptedChange accepted) {
+    public Deployment(DaemonAddress manager, StackEditing.AcceptedChange accepted, String user) {
+        this.user = user;
         thread = Thread.ofVirtual().name("deployment").unstarted(() -> run(manager, accepted));
+    }
+
+    /// Returns whether this user has started the deployment. The output may name what other users cannot see.
+    public boolean isStartedBy(String caller) {
+        return user.equals(caller);
     }
 
     /// Starts the deployment on a background thread. May be called only once.

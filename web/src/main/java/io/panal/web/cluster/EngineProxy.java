@@ -35,7 +35,7 @@ public final class EngineProxy {
     private static final List<String> RESPONSE_HEADERS =
             List.of("Api-Version", "Docker-Experimental", "X-Docker-Container-Path-Stat");
     /// The chunk size for streaming an Engine API response to the browser.
-    private static final int BUFFER_BYTES = 65_536;
+    private static final int BUFFER_BYTES = 16_384;
 
     private EngineProxy() {}
 

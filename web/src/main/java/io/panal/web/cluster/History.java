@@ -15,7 +15,7 @@ final class History {
 
     /// Limits the total JSON size of the recent cluster changes that the dashboard replays to a newly connected
     /// browser. The browser gets live updates only after this replay.
-    private static final long CHANGE_CHARACTERS_MAX = 1_000_000;
+    static final long CHANGE_CHARACTERS_MAX = 1_000_000;
 
     /// The maximum number of timeline events that are kept for new dashboard viewers.
     private static final int EVENTS_MAX = 500;
@@ -31,6 +31,12 @@ final class History {
     private Instant baselineAt = Instant.EPOCH;
     /// The total JSON length of the retained diffs, for enforcing the size limit.
     private long characters;
+    /// The limit of [#characters].
+    private final long charactersMax;
+
+    History(long charactersMax) {
+        this.charactersMax = charactersMax;
+    }
 
     /// The difference between two successive cluster states in the dashboard.
     ///
@@ -66,7 +72,7 @@ final class History {
     private void evictOldEntries(Instant now) {
         Instant oldest = now.minus(RETENTION);
         while (!steps.isEmpty()
-                && (characters > CHANGE_CHARACTERS_MAX || steps.getFirst().at().isBefore(oldest))) {
+                && (characters > charactersMax || steps.getFirst().at().isBefore(oldest))) {
             Delta step = steps.remove();
             characters -= step.characters();
             baseline = baseline.withChanges(step.changes());

@@ -4,12 +4,13 @@ import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
@@ -35,9 +36,12 @@ public final class PageFiles {
     /// The web page's static files, by URL path.
     private final Map<String, Path> files;
     /// The gzipped content of each static file requested so far.
-    private final Map<Path, byte[]> gzipCache = new ConcurrentHashMap<>();
+    private final Map<Path, byte[]> gzipCache = new HashMap<>();
+    /// The text of `index.html`.
+    private final String index;
 
-    private PageFiles(Map<String, Path> files) {
+    private PageFiles(Map<String, Path> files, String index) {
+        this.index = index;
         this.files = Map.copyOf(files);
     }
 
@@ -55,7 +59,12 @@ public final class PageFiles {
         try (Stream<Path> all = Files.walk(directory)) {
             all.filter(Files::isRegularFile).forEach(file -> files.put("/" + directory.relativize(file), file));
         }
-        return new PageFiles(files);
+        return new PageFiles(files, Files.readString(directory.resolve("index.html")));
+    }
+
+    /// Returns the same files with a mark in the HTML, by which the scripts know that people sign in.
+    public PageFiles withSignIn() {
+        return new PageFiles(files, index.replace("<html", "<html data-served"));
     }
 
     /// Responds with the requested static file, or with `index.html` for a path that the page routes on the client
@@ -80,25 +89,28 @@ public final class PageFiles {
                 "Cache-Control", name.equals(INDEX) ? "no-cache" : "public, max-age=31536000, immutable");
         String type = CONTENT_TYPES_BY_EXTENSION.getOrDefault(
                 name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
-        if (exchange.header("Accept-Encoding").orElse("").contains("gzip")) {
+        exchange.responseHeader("Vary", "Accept-Encoding");
+        if (name.equals(INDEX)) {
+            exchange.respond(200, type, index.getBytes(StandardCharsets.UTF_8));
+        } else if (exchange.header("Accept-Encoding").orElse("").contains("gzip")) {
             exchange.responseHeader("Content-Encoding", "gzip");
             exchange.respond(200, type, cachedGzipOf(file));
         } else {
-            exchange.respond(200, type, Files.readAllBytes(file));
+            Files.copy(file, exchange.stream(200, type));
         }
     }
 
     /// Returns a static file's gzipped content, which is compressed only on first use.
-    private byte[] cachedGzipOf(Path file) throws IOException {
+    private synchronized byte[] cachedGzipOf(Path file) throws IOException {
         byte[] cached = gzipCache.get(file);
-        if (cached != null) {
-            return cached;
+        if (cached == null) {
+            var bytes = new ByteArrayOutputStream();
+            try (var zip = new GZIPOutputStream(bytes)) {
+                Files.copy(file, zip);
+            }
+            cached = bytes.toByteArray();
+            gzipCache.put(file, cached);
         }
-        var bytes = new ByteArrayOutputStream();
-        try (var zip = new GZIPOutputStream(bytes)) {
-            zip.write(Files.readAllBytes(file));
-        }
-        gzipCache.put(file, bytes.toByteArray());
-        return bytes.toByteArray();
+        return cached;
     }
 }

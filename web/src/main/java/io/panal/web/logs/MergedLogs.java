@@ -34,7 +34,7 @@ public final class MergedLogs {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
     /// The queue from the log readers to the response. The bound applies backpressure if the client is slow.
-    private final BlockingQueue<LogMessage> messages = new ArrayBlockingQueue<>(256);
+    private final BlockingQueue<LogMessage> messages = new ArrayBlockingQueue<>(32);
 
     /// The Engine API from which the logs are read.
     private final DaemonAddress manager;

@@ -24,8 +24,9 @@ public final class Broadcast {
     /// The time without any frame from a browser after which the connection is closed.
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(70);
 
-    /// The outgoing message queue of each connected browser.
-    private final Set<BlockingQueue<String>> listeners = ConcurrentHashMap.newKeySet();
+    /// The outgoing message queue of each connected browser. A message is a string, or a JSON tree that all queues
+    /// share until it is sent.
+    private final Set<BlockingQueue<Object>> listeners = ConcurrentHashMap.newKeySet();
 
     /// Returns whether any browser is connected.
     public boolean hasListeners() {
@@ -39,9 +40,10 @@ public final class Broadcast {
     }
 
     /// Queues a message for one browser, and drops the browser if the queue is full.
-    private void offer(BlockingQueue<String> listener, String message) {
-        if (!listener.offer(message)) {
+    private void offer(BlockingQueue<Object> listener, Object message) {
+        if (listeners.contains(listener) && !listener.offer(message)) {
             listeners.remove(listener);
+            listener.clear();
         }
     }
 
@@ -55,9 +57,9 @@ public final class Broadcast {
     /// Sends the initial messages, the broadcasts and the cluster's updates to one browser, and blocks until the
     /// browser disconnects.
     public void serve(WebSocket socket, InitialMessages initial, ClusterWatch cluster) throws IOException {
-        var queue = new LinkedBlockingQueue<String>(QUEUED_MESSAGES_MAX);
+        var queue = new LinkedBlockingQueue<Object>(QUEUED_MESSAGES_MAX);
         listeners.add(queue);
-        Runnable unsubscribe = cluster.subscribe(message -> offer(queue, message.toString()));
+        Runnable unsubscribe = cluster.subscribe(message -> offer(queue, message));
         Thread sender = Thread.ofVirtual().name("live").start(() -> runSendLoop(socket, queue, initial));
         try {
             while (socket.receive().isPresent()) {
@@ -72,16 +74,16 @@ public final class Broadcast {
 
     /// Sends the initial messages, the queued messages and pings to a browser, until the browser is dropped or
     /// stops responding.
-    private void runSendLoop(WebSocket socket, BlockingQueue<String> queue, InitialMessages initial) {
+    private void runSendLoop(WebSocket socket, BlockingQueue<Object> queue, InitialMessages initial) {
         try (socket) {
             for (String message : initial.messages()) {
                 socket.send(message);
             }
             long pingedNanos = System.nanoTime();
             while (listeners.contains(queue) && socket.silentNanos() < SILENCE_TIMEOUT.toNanos()) {
-                String next = queue.poll(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                Object next = queue.poll(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 if (next != null) {
-                    socket.send(next);
+                    socket.send(next.toString());
                 }
                 // Ping even while messages flow, because a browser sends nothing but pongs.
                 if (System.nanoTime() - pingedNanos >= PING_INTERVAL.toNanos()) {

@@ -3,7 +3,6 @@ package io.panal.web.server;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
-import io.panal.web.cluster.ClusterWatch;
 import java.io.IOException;
 
 /// Resolves the cluster that an HTTP request addresses, and the caller's rights: either the dashboard's cluster,
@@ -15,8 +14,15 @@ interface ClusterAccess {
     /// Returns the address of a responsive manager of the request's cluster.
     DaemonAddress manager(Call call) throws IOException;
 
-    /// Returns the watcher that tracks the live state of the request's cluster.
-    ClusterWatch watch(Call call) throws IOException;
+    /// Returns the ID of the signed-in user; an empty string where all callers act with the server's rights.
+    ///
+    /// @throws HttpRefusal 404 if the request's cluster does not exist
+    String identify(Call call) throws IOException;
+
+    /// Rejects the request unless the caller may deploy the stack, before the server itself does any work for it.
+    default void requireDeployRight(Call call, String stack) throws IOException {
+        requireWriteAccess(call);
+    }
 
     /// Returns whether the caller has read-only access. A read-only user receives no specs, because specs contain
     /// environment variables.

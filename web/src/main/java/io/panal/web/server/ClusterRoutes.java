@@ -3,7 +3,6 @@ package io.panal.web.server;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.http.Call;
 import io.panal.http.Router;
-import io.panal.web.cluster.ClusterWatch;
 import io.panal.web.cluster.EngineProxy;
 import io.panal.web.play.PlaySession;
 import java.io.IOException;
@@ -34,8 +33,9 @@ record ClusterRoutes(SessionAccess gate) implements RouteGroup, ClusterAccess {
     }
 
     @Override
-    public ClusterWatch watch(Call call) throws IOException {
-        return gate.updatesOf(gate.session(call)).cluster();
+    public String identify(Call call) throws IOException {
+        PlaySession _ = gate.session(call);
+        return "";
     }
 
     @Override

@@ -29,7 +29,7 @@ import java.util.Optional;
 /// The HTTP server of `panal dashboard`, which serves the page and the API to view and change one cluster.
 public final class DashboardServer implements Closeable {
     /// The command that starts bash, or else sh, for a terminal in a task's container.
-    private static final List<String> SHELL = List.of("sh", "-c", "exec $(command -v bash || command -v sh)");
+    static final List<String> SHELL = List.of("sh", "-c", "exec $(command -v bash || command -v sh)");
 
     /// Checks each request's origin and access token.
     private final RequestAuthenticator guard;
@@ -119,8 +119,8 @@ public final class DashboardServer implements Closeable {
         }
 
         @Override
-        public ClusterWatch watch(Call call) {
-            return watch;
+        public String identify(Call call) {
+            return "";
         }
 
         /// Returns true if the dashboard is read-only, or the caller uses the second, read-only link.

@@ -188,9 +188,13 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         if (!id.matches("[A-Za-z0-9-]{1,32}")) {
             throw new HttpRefusal(400, "a terminal's name must have 1 to 32 letters, digits or hyphens");
         }
-        var size = new Terminal.Size(intQueryParameter(call, "columns", 80), intQueryParameter(call, "rows", 24));
-        Terminal terminal = terminals.open("%s/%s".formatted(scope, id), command, size);
+        Terminal terminal = terminals.open("%s/%s".formatted(scope, id), command, readTerminalSize(call));
         terminal.serve(WebSocket.accept(call.exchange()));
+    }
+
+    /// Returns the terminal size that the request's query names.
+    static Terminal.Size readTerminalSize(Call call) {
+        return new Terminal.Size(intQueryParameter(call, "columns", 80), intQueryParameter(call, "rows", 24));
     }
 
     /// Parses a query parameter of up to five digits, or returns the default if missing or malformed.

@@ -108,7 +108,7 @@ final class StackRoutes implements RouteGroup {
 
     /// Responds with the changes that deploying the submitted compose file would make, without deploying.
     private void review(Call call) throws IOException {
-        StackKey stack = authorizeStack(call);
+        StackKey stack = authorizeChange(call);
         StackEditing.Change change =
                 JsonRecords.read(call.exchange(), ChangeRequest.class).toChange(stack);
         JsonRecords.respond(call.exchange(), 200, run(access.manager(call), stacks -> stacks.review(change)));
@@ -118,7 +118,7 @@ final class StackRoutes implements RouteGroup {
     ///
     /// @throws HttpRefusal 409 if the stack has changed since the review, or is being deployed
     private void deploy(Call call) throws IOException {
-        StackKey stack = authorizeStack(call);
+        StackKey stack = authorizeChange(call);
         ChangeRequest request = JsonRecords.read(call.exchange(), ChangeRequest.class);
         StackEditing.Change change = request.toChange(stack);
         refuseIfChanging(stack);
@@ -129,22 +129,26 @@ final class StackRoutes implements RouteGroup {
                         manager, stacks -> stacks.accept(change, Objects.requireNonNullElse(request.revision(), "")))
                 .orElseThrow(() -> new HttpRefusal(
                         409, "somebody has changed stack %s meanwhile: review it again".formatted(stack.name())));
-        var deployment = new Deployment(manager, accepted);
+        var deployment = new Deployment(manager, accepted, access.identify(call));
         startDeployment(stack, deployment);
         JsonRecords.respond(call.exchange(), 202, deployment.progress());
     }
 
     /// Responds with the phase and output of the stack's latest deployment from the dashboard.
     private void respondWithProgress(Call call) throws IOException {
+        String user = access.identify(call);
         JsonRecords.respond(
                 call.exchange(),
                 200,
-                find(authorizeStack(call)).map(Deployment::progress).orElse(Deployment.Progress.NONE));
+                find(authorizeStack(call))
+                        .filter(deployment -> deployment.isStartedBy(user))
+                        .map(Deployment::progress)
+                        .orElse(Deployment.Progress.NONE));
     }
 
     /// Removes the stack named in the URL, and responds with the command's output.
     private void remove(Call call) throws IOException {
-        StackKey stack = authorizeStack(call);
+        StackKey stack = authorizeChange(call);
         refuseIfChanging(stack);
         call.exchange().setDisconnectListener(() -> {});
         var output = new ByteArrayOutputStream();
@@ -158,11 +162,18 @@ final class StackRoutes implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, Map.of("output", output.toString(StandardCharsets.UTF_8)));
     }
 
+    /// Returns the stack from the request's path, if the caller may deploy that stack.
+    private StackKey authorizeChange(Call call) throws IOException {
+        StackKey stack = authorizeStack(call);
+        access.requireDeployRight(call, stack.name());
+        return stack;
+    }
+
     /// Checks the caller's write access, and returns the validated stack from the request's path.
     private StackKey authorizeStack(Call call) throws IOException {
         access.requireWriteAccess(call);
         // This refuses the key of a session that does not exist.
-        var _ = access.watch(call);
+        var _ = access.identify(call);
         String name = call.name("name");
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}")) {
             throw new HttpRefusal(

@@ -2,11 +2,11 @@ package io.panal.web.terminal;
 
 import java.util.Arrays;
 
-/// A ring buffer with the last MiB of a terminal's output. Positions are absolute offsets from the first byte ever
+/// A ring buffer with the end of a terminal's output. Positions are absolute offsets from the first byte ever
 /// printed.
 final class ScrollbackBuffer {
-    /// The amount of recent terminal output that is retained.
-    private static final int CAPACITY_BYTES_MAX = 1 << 20;
+    /// The amount of recent terminal output that is retained by default.
+    static final int CAPACITY_BYTES_MAX = 1 << 20;
     private static final int INITIAL_CAPACITY_BYTES = 1 << 14;
 
     /// The circular buffer of terminal output, which grows up to the maximum capacity.
@@ -15,12 +15,18 @@ final class ScrollbackBuffer {
     private long endPosition;
     /// Records that the terminal's program has exited, so that no more output follows.
     private boolean isFinished;
+    /// The size to which the buffer grows.
+    private final int capacityBytes;
+
+    ScrollbackBuffer(int capacityBytes) {
+        this.capacityBytes = capacityBytes;
+    }
 
     /// Appends `count` bytes of terminal output, overwriting the oldest bytes when full, and wakes the readers.
     synchronized void append(byte[] bytes, int count) {
-        if (endPosition + count > ring.length && ring.length < CAPACITY_BYTES_MAX) {
+        if (endPosition + count > ring.length && ring.length < capacityBytes) {
             // The buffer is not full yet, so the bytes are in order.
-            int desired = (int) Math.min(CAPACITY_BYTES_MAX, Long.highestOneBit(endPosition + count) * 2);
+            int desired = (int) Math.min(capacityBytes, Long.highestOneBit(endPosition + count) * 2);
             ring = Arrays.copyOf(ring, desired);
         }
         for (int done = 0; done < count; ) {
@@ -56,7 +62,7 @@ final class ScrollbackBuffer {
     /// The offset is at the start of a line. It is at most half the capacity back, so that the data is not
     /// overwritten soon.
     synchronized long replayPosition() {
-        long first = Math.max(oldestPosition(), endPosition - CAPACITY_BYTES_MAX / 2);
+        long first = Math.max(oldestPosition(), endPosition - capacityBytes / 2);
         for (long at = first; first > 0 && at < endPosition; at++) {
             if (ring[(int) (at % ring.length)] == '\n') {
                 return at + 1;

@@ -2,6 +2,7 @@ package io.panal.web.terminal;
 
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.http.HttpRefusal;
 import io.panal.http.WebSocket;
 import java.io.Closeable;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -19,6 +21,8 @@ public final class Terminal implements Closeable {
     private static final Logger LOG = System.getLogger(Terminal.class.getName());
     /// The number of keyboard input messages that may queue up before reading from the browser blocks.
     private static final int QUEUED_INPUTS_MAX = 256;
+    /// The size of the pieces in which long input is queued, and the limit of a control message.
+    private static final int INPUT_BYTES_MAX = 512;
     /// The largest terminal width or height that a browser may request.
     private static final int COLUMNS_OR_ROWS_MAX = 1000;
     /// The time between WebSocket pings to an attached browser.
@@ -29,7 +33,7 @@ public final class Terminal implements Closeable {
     /// The program, usually a shell, that runs in the pseudo-terminal.
     private final TerminalProgram program;
     /// The recent terminal output, which all attached browsers read.
-    private final ScrollbackBuffer output = new ScrollbackBuffer();
+    private final ScrollbackBuffer output;
     /// The browsers' keyboard input that is not yet written to the pseudo-terminal.
     private final BlockingQueue<byte[]> inputQueue = new ArrayBlockingQueue<>(QUEUED_INPUTS_MAX);
 
@@ -38,7 +42,8 @@ public final class Terminal implements Closeable {
     /// The program's exit code, after the output has ended; 1 if the exit code could not be read.
     private volatile int exitCode = 1;
 
-    private Terminal(TerminalProgram program) {
+    private Terminal(TerminalProgram program, int scrollbackBytes) {
+        this.output = new ScrollbackBuffer(scrollbackBytes);
         this.program = program;
     }
 
@@ -55,7 +60,12 @@ public final class Terminal implements Closeable {
     ///
     /// @param onExit a callback that runs once, after the program has exited
     public static Terminal start(TerminalProgram program, Runnable onExit) {
-        var terminal = new Terminal(program);
+        return start(program, ScrollbackBuffer.CAPACITY_BYTES_MAX, onExit);
+    }
+
+    /// Starts relaying for a running program, and retains only the last `scrollbackBytes` of the output.
+    public static Terminal start(TerminalProgram program, int scrollbackBytes, Runnable onExit) {
+        var terminal = new Terminal(program, scrollbackBytes);
         Thread.ofPlatform().name("terminal output").daemon().start(() -> terminal.pumpOutput(onExit));
         Thread.ofPlatform().name("terminal input").daemon().start(terminal::pumpInput);
         return terminal;
@@ -123,8 +133,15 @@ public final class Terminal implements Closeable {
     /// Queues a binary message as keyboard input, or applies the acknowledgement or resize in a text message.
     private void onBrowserMessage(WebSocket.Message message, Viewer viewer) throws IOException, InterruptedException {
         switch (message) {
-            case WebSocket.Message.Binary(byte[] bytes) -> inputQueue.put(bytes);
+            case WebSocket.Message.Binary(byte[] bytes) -> {
+                for (int at = 0; at < bytes.length; at += INPUT_BYTES_MAX) {
+                    inputQueue.put(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + INPUT_BYTES_MAX)));
+                }
+            }
             case WebSocket.Message.Text(String text) -> {
+                if (text.length() > INPUT_BYTES_MAX) {
+                    throw new HttpRefusal(413, "a terminal's control message is too long");
+                }
                 JsonObject control = JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
                 if (control.has("seen")) {
                     viewer.onAcknowledged(control.number("seen"));

@@ -18,7 +18,7 @@ class HistoryTest {
 
     @Test
     void expiredChangesAreMergedIntoTheFirstSnapshot() {
-        var history = new History();
+        var history = new History(History.CHANGE_CHARACTERS_MAX);
         history.reset(Picture.NONE, BEGIN);
         history.add(new Event(BEGIN, "node", "a", new Text("a is back", "a ha vuelto")));
         Picture last = Picture.NONE;
@@ -45,7 +45,7 @@ class HistoryTest {
 
     @Test
     void aHistoryTakesNoMoreThanItsShareOfMemory() {
-        var history = new History();
+        var history = new History(History.CHANGE_CHARACTERS_MAX);
         history.reset(Picture.NONE, BEGIN);
         String text = "x".repeat(100_000);
         for (int i = 0; i < 100; i++) {

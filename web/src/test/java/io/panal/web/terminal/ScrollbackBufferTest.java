@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ScrollbackBufferTest {
     private static final int MEGABYTE = 1 << 20;
 
-    private final ScrollbackBuffer output = new ScrollbackBuffer();
+    private final ScrollbackBuffer output = new ScrollbackBuffer(ScrollbackBuffer.CAPACITY_BYTES_MAX);
 
     private void print(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

@@ -1,0 +1,87 @@
+package io.panal.web.server;
+
+import io.panal.http.Call;
+import io.panal.http.Endpoint;
+import io.panal.kernel.listener.Budget;
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.Semaphore;
+
+/// Limits the memory that signed-in users' open requests hold in the served dashboard, and knows since when no
+/// such request is open. When the memory is used up, the user who holds the most loses a request.
+final class UserRequests {
+    /// The estimated memory that all open requests may hold together.
+    private static final int TOTAL_BYTES_MAX = 14 << 20;
+    /// Limits the requests of one user for which this process parses the daemon's responses at once.
+    private static final int COMPUTED_PER_USER_MAX = 3;
+
+    private final Budget memory = new Budget(TOTAL_BYTES_MAX);
+    /// The users with open requests, by ID.
+    private final Map<String, Account> accounts = new HashMap<>();
+    /// Measures the time since the last request ended, or else since the start.
+    private Stopwatch sinceLastRequest = Stopwatch.start();
+
+    /// The open requests of one user.
+    private static final class Account {
+        final Semaphore permits = new Semaphore(COMPUTED_PER_USER_MAX, true);
+        int openRequests;
+    }
+
+    /// Serves a user's request within the limits. A request that is no stream waits for the user's earlier ones.
+    ///
+    /// @param route the method and the path pattern, as the router names them
+    void serve(String user, String route, Call call, Endpoint endpoint) throws IOException {
+        OptionalInt streamBytes = estimateStreamBytes(route, call);
+        Account account = enter(user);
+        try (var _ = memory.take(user, streamBytes.orElse(32 << 10), call.exchange()::disconnect)) {
+            if (streamBytes.isPresent()) {
+                endpoint.respond(call);
+                return;
+            }
+            Interrupts.runOrFail(account.permits::acquire, "interrupted while the user's other requests ran");
+            try {
+                endpoint.respond(call);
+            } finally {
+                account.permits.release();
+            }
+        } finally {
+            leave(user, account);
+        }
+    }
+
+    /// Returns the size of the buffers of a request that may stay open; empty for any other request.
+    private static OptionalInt estimateStreamBytes(String route, Call call) {
+        if (route.endsWith("/logs")) {
+            int sources = call.query().all("service").size()
+                    + call.query().all("task").size();
+            return OptionalInt.of((512 + 64 * Math.min(sources, 128)) << 10);
+        }
+        if (route.contains("/terminals/")) {
+            return OptionalInt.of(640 << 10);
+        }
+        return route.endsWith("/live") || route.contains("/engine/") ? OptionalInt.of(160 << 10) : OptionalInt.empty();
+    }
+
+    private synchronized Account enter(String user) {
+        Account account = accounts.computeIfAbsent(user, _ -> new Account());
+        account.openRequests++;
+        return account;
+    }
+
+    private synchronized void leave(String user, Account account) {
+        sinceLastRequest = Stopwatch.start();
+        if (--account.openRequests == 0) {
+            accounts.remove(user);
+        }
+    }
+
+    /// Returns for how long no signed-in browser has been connected.
+    synchronized Duration idleTime() {
+        return accounts.isEmpty() ? sinceLastRequest.elapsed() : Duration.ZERO;
+    }
+}
