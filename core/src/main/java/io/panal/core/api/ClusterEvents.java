@@ -17,6 +17,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
+import io.panal.core.model.UserCredentials;
 import io.panal.core.model.Volume;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
@@ -140,7 +141,16 @@ public final class ClusterEvents {
     private static Optional<Map<String, String>> eventAttributes(Stored<?> object, Optional<Stored<?>> old) {
         Map<String, String> attributes = new TreeMap<>();
         switch (object) {
-            case Cluster _, Revision _, Task _, Guest _, Certificate _, Issuer _, User _, UserAuthority _, Volume _ -> {
+            case Cluster _,
+                    Revision _,
+                    Task _,
+                    Guest _,
+                    Certificate _,
+                    Issuer _,
+                    User _,
+                    UserCredentials _,
+                    UserAuthority _,
+                    Volume _ -> {
                 return Optional.empty();
             }
             case Node node -> {

@@ -10,6 +10,7 @@ import io.panal.core.model.User;
 import io.panal.core.setting.Grant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -24,7 +25,7 @@ public final class UserCalls {
 
     private UserCalls() {}
 
-    /// The request body that creates or updates a user; both fields are required.
+    /// The request body that creates or updates a user. A new user without a key can use only a browser.
     private record Body(Optional<User.Rights> rights, Optional<User.Key> key) {}
 
     /// Serializes a user with the rights, the effective feature grants and the key's metadata.
@@ -40,9 +41,14 @@ public final class UserCalls {
                         Codec.JSON.tree(user.rights().features().stream()
                                 .map(Grant::word)
                                 .toList()));
+        var key = (ObjectNode) Codec.JSON.tree(user.key());
+        if (user.key().expiresAt().equals(User.Key.NEVER)) {
+            key.remove("ExpiresAt");
+        }
+        user.identity().ifPresent(identity -> node.set("Identity", Codec.JSON.tree(identity)));
         return node.setAll((ObjectNode) Codec.JSON.tree(user.meta()))
                 .set("Rights", rights)
-                .set("Key", Codec.JSON.tree(user.key()));
+                .set("Key", key);
     }
 
     /// Responds to `GET /panal/users` with the current users, sorted by name.
@@ -96,11 +102,9 @@ public final class UserCalls {
     private static User parseUser(RequestContext context, Id<User> id, Meta meta, String name) {
         Body body = Codec.JSON.readStrict(context.request().body().getBytes(UTF_8), Body.class);
         User.Rights rights = body.rights().orElseThrow(() -> new ApiRefusal(400, "a user needs Rights"));
-        User.Key key = body.key()
-                .filter(requestedKey -> requestedKey.expiresAt() != null)
-                .orElseThrow(() -> new ApiRefusal(400, "a user needs a Key that expires"));
+        Optional<User> previous = context.view().users().find(id);
+        User.Key key = validateKey(body.key().or(() -> previous.map(User::key)).orElse(User.Key.none(User.Key.NEVER)));
         User.Grants grants = rights.grants();
-        requireAllMatch(List.of(key.fingerprint()), "[0-9a-f]{64}", "fingerprint");
         Stream.of(rights.view(), rights.deploy())
                 .forEach(names -> requireAllMatch(names, NAME_PATTERN, "name of a stack"));
         Stream.of(grants.networks(), grants.secrets(), grants.repositories())
@@ -127,12 +131,20 @@ public final class UserCalls {
         // stored features.
         List<Grant> features = grants.features().isPresent()
                 ? rights.features()
-                : context.view()
-                        .users()
-                        .find(id)
-                        .map(stored -> stored.rights().features())
-                        .orElse(List.of());
-        return new User(id, meta, name, rights.withFeatures(features), key, false);
+                : previous.map(stored -> stored.rights().features()).orElse(List.of());
+        return new User(id, meta, name, rights.withFeatures(features), key, false, previous.flatMap(User::identity));
+    }
+
+    /// Validates a requested key. Only a user without a key needs no expiry time.
+    private static User.Key validateKey(User.Key key) {
+        if (key.fingerprint().isEmpty()) {
+            return User.Key.none(Objects.requireNonNullElse(key.expiresAt(), User.Key.NEVER));
+        }
+        if (key.expiresAt() == null) {
+            throw new ApiRefusal(400, "a user needs a Key that expires");
+        }
+        requireAllMatch(List.of(key.fingerprint()), "[0-9a-f]{64}", "fingerprint");
+        return key;
     }
 
     /// Throws a 400 error if a list is too long, or any value does not match the regular expression.

@@ -24,6 +24,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
+import io.panal.core.model.UserCredentials;
 import io.panal.core.model.Volume;
 import io.panal.core.route.Routes;
 import io.panal.core.store.Batch;
@@ -195,7 +196,7 @@ final class AffectedOrders {
                             .forEach(service -> markInIngress(service, view));
                 // A config is immutable, and cannot be deleted while in use by a service.
                 case Config _ -> {}
-                case User _, UserAuthority _ -> {}
+                case User _, UserCredentials _, UserAuthority _ -> {}
             }
         }
 

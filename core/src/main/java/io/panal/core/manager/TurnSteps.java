@@ -36,6 +36,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
+import io.panal.core.model.UserCredentials;
 import io.panal.core.model.Volume;
 import io.panal.core.route.Routes;
 import io.panal.core.store.Change;
@@ -260,6 +261,7 @@ final class TurnSteps {
                         Certificate _,
                         Issuer _,
                         User _,
+                        UserCredentials _,
                         UserAuthority _ -> {}
             }
         }
@@ -334,7 +336,7 @@ final class TurnSteps {
             // The limit of the task history may have changed.
             case Cluster _ -> view.services().all().forEach(service -> agenda.wake(service.id()));
             case Volume volume -> wakeUsers(List.of(volume), view, agenda);
-            case Secret _, Config _, Guest _, Certificate _, Issuer _, User _, UserAuthority _ -> {}
+            case Secret _, Config _, Guest _, Certificate _, Issuer _, User _, UserCredentials _, UserAuthority _ -> {}
         }
     }
 

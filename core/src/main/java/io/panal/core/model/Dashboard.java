@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 /// @param allowed the addresses and networks of the permitted clients; empty for all clients
 /// @param certificate the name of the secret with the user's certificate; empty if the swarm obtains one
 /// @param idle the time without a signed-in browser after which the page's process ends
+/// @param epoch the id, chosen by the leader, with which all links and sessions end; empty in a request
 @Since("0.4.0")
-public record Dashboard(String name, int port, List<String> allowed, String certificate, Duration idle) {
+public record Dashboard(String name, int port, List<String> allowed, String certificate, Duration idle, String epoch) {
     /// The port on which the managers serve the dashboard.
     public static final int HTTPS_PORT = 443;
 
@@ -50,7 +51,7 @@ public record Dashboard(String name, int port, List<String> allowed, String cert
         Matcher parts = ADDRESS.matcher(text);
         boolean isSplit = parts.matches();
         int port = (isSplit && parts.group(2) != null) ? Integer.parseInt(parts.group(2)) : HTTPS_PORT;
-        return new Dashboard(isSplit ? parts.group(1) : text, port, List.of(), "", DEFAULT_IDLE);
+        return new Dashboard(isSplit ? parts.group(1) : text, port, List.of(), "", DEFAULT_IDLE, "");
     }
 
     /// Rejects all but a single host name.
@@ -70,7 +71,12 @@ public record Dashboard(String name, int port, List<String> allowed, String cert
 
     /// Returns a copy with the same address, and with other options.
     public Dashboard withOptions(List<String> networks, String certificateSecret, Duration idleTime) {
-        return new Dashboard(name, port, networks, certificateSecret, idleTime);
+        return new Dashboard(name, port, networks, certificateSecret, idleTime, epoch);
+    }
+
+    /// Returns a copy in another epoch, in which no earlier link or session works.
+    public Dashboard withEpoch(String next) {
+        return new Dashboard(name, port, allowed, certificate, idle, next);
     }
 
     /// Returns the exact `Origin` header of the dashboard's pages, such as `https://panal.example.com`.

@@ -17,6 +17,7 @@ public sealed interface Stored<T extends Stored<T>>
                 Task,
                 User,
                 UserAuthority,
+                UserCredentials,
                 Volume {
     /// Returns the id under which the object is stored, unique among objects of the same kind.
     Id<T> id();

@@ -8,19 +8,49 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// An account that accesses the Engine API with a personal client key. Ids are never reused, but names may be.
+/// An account that accesses the Engine API with a client key or a browser. Ids are never reused, but names may be.
 ///
 /// @param isRemoved whether the user was removed. The record stays until the key has expired, so that a rejection
 ///     can give the reason
-public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, boolean isRemoved)
+/// @param identity the account at an OIDC provider that this user stands for; empty for a local user
+public record User(
+        Id<User> id,
+        Meta meta,
+        String name,
+        Rights rights,
+        Key key,
+        boolean isRemoved,
+        @Since("0.4.0") Optional<Identity> identity)
         implements Stored<User> {
     /// The TCP port on which managers serve the Engine API to users.
     public static final int PORT = 2386;
 
+    /// Creates a local user, who has no account at an OIDC provider.
+    public User(Id<User> id, Meta meta, String name, Rights rights, Key key, boolean isRemoved) {
+        this(id, meta, name, rights, key, isRemoved, Optional.empty());
+    }
+
+    /// An account at an OIDC provider, identified by the claims `iss` and `sub`.
+    public record Identity(String issuer, String subject) {}
+
     /// The fingerprint and expiry time of a user's client key.
     ///
-    /// @param fingerprint the SHA-256 of the certificate's public key, in hex
-    public record Key(String fingerprint, Instant expiresAt) {}
+    /// @param fingerprint the SHA-256 of the certificate's public key, in hex; empty for a user without a key
+    /// @param expiresAt the end of the user's access, also by every [Credential]
+    public record Key(String fingerprint, Instant expiresAt) {
+        /// The expiry time of a user or credential that does not expire.
+        public static final Instant NEVER = Instant.parse("9999-01-01T00:00:00Z");
+
+        /// Returns the value for a user who has no key and signs in with a browser.
+        public static Key none(Instant expiresAt) {
+            return new Key("", expiresAt);
+        }
+    }
+
+    /// Returns whether an administrator has given this user a client key.
+    public boolean hasKey() {
+        return !key.fingerprint().isEmpty();
+    }
 
     /// A user's permissions and quotas.
     ///
@@ -135,6 +165,11 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
         if (isRemoved) {
             return Optional.of("user %s was removed".formatted(name));
         }
+        if (!hasKey() && !key.expiresAt().isAfter(now)) {
+            return Optional.of(
+                    "user %1$s expired at %2$s: an administrator extends that with `panal user update %1$s --expires 90d`"
+                            .formatted(name, key.expiresAt()));
+        }
         return key.expiresAt().isAfter(now)
                 ? Optional.empty()
                 : Optional.of(
@@ -144,11 +179,11 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
 
     /// Returns a copy marked as removed, whose key is rejected.
     public User markRemoved() {
-        return new User(id, meta, name, rights, key, true);
+        return new User(id, meta, name, rights, key, true, identity);
     }
 
     @Override
     public User withMeta(Meta stamp) {
-        return new User(id, stamp, name, rights, key, isRemoved);
+        return new User(id, stamp, name, rights, key, isRemoved, identity);
     }
 }

@@ -14,6 +14,12 @@ public enum Access {
     HIDDEN(Right.HIDDEN, "Others get 404, so that `docker inspect` tries the next kind of object."),
     /// Allows anybody to ping the API, without authentication.
     PING(Right.ANYBODY, "Clients hide the reason of a refused ping, and the response names no object."),
+    /// Allows anybody to sign in, but only through the served dashboard.
+    SIGN_IN(Right.ANYBODY, "Only the served dashboard reaches it, within a budget, and a failure stores nothing."),
+    /// Allows each user to read and end the user's current session.
+    OWN_SESSION(Right.VIEW, "It only describes or ends the caller's session."),
+    /// Allows each user to change the user's own links, passkeys and keys; a browser needs a recent sign-in.
+    OWN_CREDENTIALS(Right.VIEW, "It changes only how the caller signs in, within limits of number and rate."),
     /// Allows users with view rights to read general information about the swarm.
     SWARM_FACTS(Right.VIEW, "Clients need these facts of the swarm, and users get no token or private key."),
     /// Allows users with view rights to read the objects of the permitted stacks.

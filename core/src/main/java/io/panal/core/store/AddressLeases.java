@@ -17,6 +17,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
+import io.panal.core.model.UserCredentials;
 import io.panal.core.model.Volume;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +148,7 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
                     Certificate _,
                     Issuer _,
                     User _,
+                    UserCredentials _,
                     UserAuthority _ -> List.of();
         };
     }

@@ -1,6 +1,8 @@
 package io.panal.core.store;
 
+import io.panal.core.Hashes;
 import io.panal.core.model.Config;
+import io.panal.core.model.Credential;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
@@ -22,6 +24,7 @@ import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.User;
+import io.panal.core.model.UserCredentials;
 import io.panal.core.model.Volume;
 import io.panal.core.setting.Setting;
 import io.panal.core.store.Table.Index;
@@ -44,8 +47,12 @@ final class Indexes {
     static final String BY_PORT = "port";
     /// The index of services by the ids of the mounted secrets and configs.
     static final String BY_FILE = "file";
-    /// The index of users by the client key's fingerprint.
+    /// The index of users by the client key's fingerprint, and of their credentials by the lookup keys.
     static final String BY_KEY = "key";
+    /// The index of users by their account at an OIDC provider.
+    static final String BY_IDENTITY = "identity";
+    /// The index of users' credentials by the nonces of the answered challenges.
+    static final String BY_CHALLENGE = "challenge";
     /// The index for looking up objects by stack name. A user is indexed under each stack to which that user may
     /// deploy.
     static final String BY_STACK = "stack";
@@ -216,11 +223,37 @@ final class Indexes {
                                 user -> user.isRemoved()
                                         ? List.of()
                                         : user.rights().deploy()),
-                        new Index<>(BY_KEY, user -> List.of(user.key().fingerprint())),
+                        new Index<>(
+                                BY_KEY,
+                                user -> user.hasKey() ? List.of(user.key().fingerprint()) : List.of()),
+                        new Index<>(
+                                BY_IDENTITY,
+                                user -> user.isRemoved()
+                                        ? List.of()
+                                        : user.identity().map(Indexes::identityKey).stream()
+                                                .toList()),
                         new Index<>(BY_NAME, user -> user.isRemoved() ? List.of() : List.of(user.name())))));
+        tables.put(
+                Kind.USER_CREDENTIALS.name(),
+                Table.<UserCredentials>empty(List.of(
+                        new Index<>(
+                                BY_KEY,
+                                credentials -> credentials.all().stream()
+                                        .map(Credential::lookupKey)
+                                        .toList()),
+                        new Index<>(
+                                BY_CHALLENGE,
+                                credentials -> credentials.spentChallenges().stream()
+                                        .map(UserCredentials.Challenge::nonce)
+                                        .toList()))));
         return Kind.ALL.stream()
                 .<Table<?>>map(kind -> tables.getOrDefault(kind.name(), Table.empty(List.of())))
                 .toList();
+    }
+
+    /// Returns the index key of an account at an OIDC provider. The issuer is a URL, and so has no space.
+    static String identityKey(User.Identity identity) {
+        return Hashes.hex(identity.issuer() + " " + identity.subject());
     }
 
     /// Returns the stack name in the labels as an index key; no key outside a stack.

@@ -14,6 +14,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
+import io.panal.core.model.UserCredentials;
 import io.panal.core.model.Volume;
 import java.util.List;
 
@@ -42,6 +43,8 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     public static final Kind<User> USER = new Kind<>("user", User.class);
     /// The kind of the stored CA for the certificates that managers present to API users.
     public static final Kind<UserAuthority> USER_CA = new Kind<>("user authority", UserAuthority.class);
+    /// The kind of the stored links, sessions, passkeys and enrolled keys of a user.
+    public static final Kind<UserCredentials> USER_CREDENTIALS = new Kind<>("user credentials", UserCredentials.class);
 
     /// All kinds of objects, in the order of appearance in snapshots.
     public static final List<Kind<?>> ALL = List.of(
@@ -58,6 +61,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             CERTIFICATE,
             ISSUER,
             USER,
+            USER_CREDENTIALS,
             USER_CA);
 
     /// Returns this kind's index in [#ALL].
@@ -97,6 +101,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             case Certificate _ -> CERTIFICATE;
             case Issuer _ -> ISSUER;
             case User _ -> USER;
+            case UserCredentials _ -> USER_CREDENTIALS;
             case UserAuthority _ -> USER_CA;
         };
     }

@@ -6,6 +6,7 @@ import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Credential;
 import io.panal.core.model.Dashboard;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
@@ -26,6 +27,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
+import io.panal.core.model.UserCredentials;
 import io.panal.core.model.Volume;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -177,9 +179,59 @@ public final class View {
         return table(Kind.USER);
     }
 
-    /// Returns the user whose client key has this fingerprint, even if the user was removed.
+    /// Returns the user whose client key or enrolled key has this fingerprint, even if the user was removed or
+    /// the key has expired.
     public Optional<User> userWithKey(String fingerprint) {
-        return users().lookUp(Indexes.BY_KEY, fingerprint).stream().findFirst();
+        return users().lookUp(Indexes.BY_KEY, fingerprint).stream()
+                .findFirst()
+                .or(() -> userWithCredential(fingerprint)
+                        .filter(user -> credentialsOf(user.id())
+                                .find(Credential.EnrolledKey.class, fingerprint)
+                                .isPresent()));
+    }
+
+    /// Returns the user who has a stored credential with this [Credential#lookupKey], valid or not.
+    public Optional<User> userWithCredential(String lookupKey) {
+        return table(Kind.USER_CREDENTIALS).lookUp(Indexes.BY_KEY, lookupKey).stream()
+                .findFirst()
+                .flatMap(credentials -> users().find(credentials.user()));
+    }
+
+    /// Returns the user who stands for this account at an OIDC provider; empty if unknown or removed.
+    public Optional<User> userWithIdentity(User.Identity identity) {
+        return users().lookUp(Indexes.BY_IDENTITY, Indexes.identityKey(identity)).stream()
+                .findFirst();
+    }
+
+    /// Returns a user's credentials, without the links and sessions of an earlier epoch. Some may have expired.
+    public UserCredentials credentialsOf(Id<User> user) {
+        UserCredentials none = UserCredentials.none(user);
+        return table(Kind.USER_CREDENTIALS).find(none.id()).orElse(none).inEpoch(signInEpoch());
+    }
+
+    /// Returns the credential with this type and lookup key, if both the credential and its user are valid.
+    public <T extends Credential> Optional<T> findValidCredential(Class<T> type, String lookupKey, Instant now) {
+        return userWithCredential(lookupKey)
+                .filter(user -> user.refusal(now).isEmpty())
+                .flatMap(user -> credentialsOf(user.id()).find(type, lookupKey))
+                .filter(credential -> credential.expiresAt().isAfter(now));
+    }
+
+    /// Returns whether any user has answered this challenge.
+    public boolean isSpent(UserCredentials.Challenge challenge) {
+        return !table(Kind.USER_CREDENTIALS)
+                .lookUp(Indexes.BY_CHALLENGE, challenge.nonce())
+                .isEmpty();
+    }
+
+    /// Returns the dashboard's epoch, with which all links and sessions end; empty if no dashboard is served.
+    public String signInEpoch() {
+        return dashboard().map(Dashboard::epoch).orElse("");
+    }
+
+    /// Returns whether this swarm has users, with or without keys, or has opened the port for them.
+    public boolean hasUsers() {
+        return userCa().isPresent() || users().size() > 0;
     }
 
     /// Returns the user with this name; empty if the user is unknown or removed.

@@ -181,7 +181,9 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         role.setHealthResponder(request -> HealthRequest.respond(request, leader::reply));
         Runnable follow = () -> {
             leader.startMissingSenders();
-            role.view().userCa().ifPresent(_ -> usersChanged.run());
+            if (role.view().hasUsers()) {
+                usersChanged.run();
+            }
         };
         role.onLeaderChange(follow);
         Runnable _ = role.state().watch((_, _, _) -> follow.run());

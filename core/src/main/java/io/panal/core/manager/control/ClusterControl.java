@@ -57,7 +57,12 @@ public final class ClusterControl {
         }
         turn.put(self.get().withRole(Node.Role.MANAGER).withManagerAddress(command.managerAddress()));
         // Rewrites the cluster object, so that the object's version marks the start of the new cluster.
-        turn.view().cluster().ifPresent(turn::put);
+        // The state may be a backup or lag behind, so a new epoch keeps ended sessions and used links from returning.
+        turn.view()
+                .cluster()
+                .map(cluster -> cluster.withDashboard(cluster.dashboard()
+                        .map(dashboard -> dashboard.withEpoch(turn.newId().value()))))
+                .ifPresent(turn::put);
         return Responses.success(command.self());
     }
 

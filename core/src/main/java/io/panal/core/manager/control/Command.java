@@ -313,6 +313,10 @@ public sealed interface Command {
     /// @param version the version of the replaced record; 0 for a new user
     record PutUser(User user, long version) implements Command {}
 
+    /// Adds or deletes a user's links, sessions, passkeys or enrolled keys.
+    @Since("0.4.0")
+    record ChangeCredentials(Id<User> user, CredentialChange change) implements Command {}
+
     /// Stores the CA for user certificates. If a CA exists already, only adds the hosts to that CA.
     ///
     /// @param replaced the certificate of an existing CA to replace; the new CA inherits the hosts

@@ -42,6 +42,7 @@ public final class CommandRetries {
                     Command.RemoveConfig _,
                     Command.UpdateNode _,
                     Command.PutUser _,
+                    Command.ChangeCredentials _,
                     Command.PutUserAuthority _,
                     Command.RemoveNode _ -> true;
             case Command.OfUser userCommand -> isIdempotent(userCommand.command());
@@ -146,6 +147,7 @@ public final class CommandRetries {
                         found -> found.equals(put.user().withMeta(found.meta())));
             case Command.HostGuest _,
                     Command.ChangeVolume _,
+                    Command.ChangeCredentials _,
                     Command.PutUserAuthority _,
                     Command.RebalanceServices _,
                     Command.DropGuests _,

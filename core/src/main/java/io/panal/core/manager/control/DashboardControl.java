@@ -22,7 +22,12 @@ final class DashboardControl {
     static Response set(Command.SetDashboard command, Turn turn) {
         View view = turn.view();
         Cluster cluster = view.cluster().orElseThrow();
-        if (command.dashboard().equals(cluster.dashboard())) {
+        Optional<Dashboard> next = command.dashboard()
+                .map(requested -> requested.withEpoch(cluster.dashboard()
+                        .filter(previous -> previous.name().equals(requested.name()))
+                        .map(Dashboard::epoch)
+                        .orElseGet(() -> turn.newId().value())));
+        if (next.equals(cluster.dashboard())) {
             return Responses.success(cluster.id());
         }
         Optional<String> refusal = command.dashboard().flatMap(dashboard -> validate(dashboard, view));
@@ -37,7 +42,7 @@ final class DashboardControl {
                     .map(Certificate::withoutIssued)
                     .ifPresent(turn::put);
         }
-        turn.put(cluster.withDashboard(command.dashboard()));
+        turn.put(cluster.withDashboard(next));
         return Responses.success(cluster.id());
     }
 

@@ -11,6 +11,7 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TraefikFiles;
 import io.panal.core.setting.Grant;
 import io.panal.core.setting.Setting;
+import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,9 @@ public final class MixedReleases {
             .map(Grant::word)
             .collect(Collectors.joining(",", ". Before 0.4.0, each deployer needs `--grant ", "`"));
 
+    /// The first release whose leader accepts users without a key.
+    private static final String KEYLESS_USERS_RELEASE = "0.4.0";
+
     private MixedReleases() {}
 
     /// Returns an error response if any node's Panal version is too old for the command.
@@ -41,7 +45,17 @@ public final class MixedReleases {
     /// @param command a command, or any other value for the Raft log or the nodes' desired state
     /// @return empty if all nodes can read the value
     public static Optional<Response> checkSupported(Object command, View view) {
-        return (limitsCopyNodes(command) ? Optional.of(CopyNodes.RELEASE) : Release.neededBy(command))
+        // A swarm with credentials has been upgraded. An older worker that joins later must not prevent a revocation.
+        if (command instanceof Command.ChangeCredentials
+                && (!view.signInEpoch().isEmpty()
+                        || view.table(Kind.USER_CREDENTIALS).size() > 0)) {
+            return Optional.empty();
+        }
+        boolean isKeyless = command instanceof Command.PutUser put
+                && !put.user().hasKey()
+                && !put.user().isRemoved();
+        return (isKeyless ? Optional.of(KEYLESS_USERS_RELEASE) : Optional.<String>empty())
+                .or(() -> limitsCopyNodes(command) ? Optional.of(CopyNodes.RELEASE) : Release.neededBy(command))
                 .or(() -> findServiceSpec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
                 .or(() -> findServiceSpec(command)
                         .filter(MixedReleases::hasNewLabel)
@@ -53,7 +67,9 @@ public final class MixedReleases {
                         .map(old -> new Response.Unsupported(
                                 "this needs Panal %s on all nodes, and %s runs %s: upgrade it first"
                                                 .formatted(needed, name(old), old.release())
-                                        + (command instanceof Command.PutUser ? ALL_GRANTS_HINT : ""))));
+                                        + ((command instanceof Command.PutUser && !isKeyless)
+                                                ? ALL_GRANTS_HINT
+                                                : ""))));
     }
 
     /// Returns the command in a form that a leader of release 0.2.0 applies without losing data.

@@ -21,7 +21,7 @@ final class UserControl {
     private UserControl() {}
 
     /// Creates or replaces a user, unless the version is stale or the name or key is taken. Also deletes up to 10
-    /// removed users whose keys have expired.
+    /// removed users whose keys have expired, or who had none.
     static Response put(Command.PutUser command, Turn turn) {
         User user = command.user();
         View view = turn.view();
@@ -43,8 +43,16 @@ final class UserControl {
                 .isPresent()) {
             return new Response.Conflict("another user has or had this key: make a new one");
         }
+        if (user.identity()
+                .flatMap(view::userWithIdentity)
+                .filter(other -> !other.id().equals(user.id()))
+                .isPresent()) {
+            return new Response.Conflict("another user stands for this account of the identity provider");
+        }
+        CredentialControl.onUserChange(user, turn);
         view.users().all().stream()
-                .filter(other -> other.isRemoved() && other.key().expiresAt().isBefore(turn.wallTime()))
+                .filter(other -> other.isRemoved()
+                        && (!other.hasKey() || other.key().expiresAt().isBefore(turn.wallTime())))
                 .limit(10)
                 .forEach(other -> turn.delete(Kind.USER, other.id()));
         turn.put(user);

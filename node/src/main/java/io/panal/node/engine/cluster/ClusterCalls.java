@@ -220,7 +220,7 @@ public final class ClusterCalls {
         Deployment deployment = requestedDeployment
                 .orElse(Deployment.NONE)
                 .withCaller(Caller.current().name());
-        return view.userCa().isEmpty()
+        return !view.hasUsers()
                 ? deployment
                 : deployment.withAuthor(new Deployment.Author(
                         Caller.current().name(), Caller.current().nonAdminUser().isPresent()));
