@@ -176,7 +176,7 @@ find "$root" -newermt "@$moment" -exec touch -h -d "@$moment" {} +
 sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@LIBRARIES@/$libraries/" \
     -e "s/@SIZE@/$(du -sk --exclude=DEBIAN "$root" | cut -f 1)/" "$tree/setup/package/control" >"$root/DEBIAN/control"
 echo /etc/default/panal >"$root/DEBIAN/conffiles"
-for script in postinst prerm postrm; do install -m 755 "$tree/setup/package/$script" "$root/DEBIAN/$script"; done
+for script in preinst postinst prerm postrm; do install -m 755 "$tree/setup/package/$script" "$root/DEBIAN/$script"; done
 
 dpkg-deb --root-owner-group -Zzstd -z12 --build "$root" "$work/$name.deb" >&2
 

@@ -47,7 +47,7 @@ class DamagedSwarmTest {
     @ParameterizedTest
     @ValueSource(strings = {"log_inprogress_0", "seat", "swarm-node.key"})
     void theOnlyManagerNamesItsDamagedFile(String name) throws Exception {
-        PreviousReleaseTest.unpack("0.2.0", testDirectory);
+        PreviousReleaseTest.unpack("0.3.0", testDirectory);
         Path file;
         try (Stream<Path> all = Files.walk(testDirectory)) {
             file = all.filter(path -> path.endsWith(name)).findFirst().orElseThrow();

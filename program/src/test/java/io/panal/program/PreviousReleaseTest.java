@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests that this release reads the data that previous releases have written.
 ///
 /// Each release's data is recorded with `setup/record-release.sh`, which shows the data's content. If a test
-/// fails, change the code: a release's data is never recorded again.
+/// fails, change the code: a release's data is never recorded again. The data of an unsupported release
+/// stays, because an upgrade does not rewrite the log, the containers and the files that a swarm began with.
 class PreviousReleaseTest {
     private static final Path RESOURCES = Path.of("src", "test", "resources");
 
@@ -57,6 +58,8 @@ class PreviousReleaseTest {
         lost.removeAll(StoredForms.all());
         // This field only recorded which worker may read the snapshots of release 0.1.0.
         lost.removeIf(field -> field.contains("<Volume>.Backups.Disclosure"));
+        // Only a leader of release 0.2.0 read these flags, and nothing stores them.
+        lost.removeIf(field -> field.contains("<Hello>.Keeps"));
 
         assertThat(lost).as("written by %s, and no longer read", release).isEmpty();
     }

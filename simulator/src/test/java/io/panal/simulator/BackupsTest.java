@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
-import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Cluster;
@@ -150,8 +149,8 @@ class BackupsTest {
         Cluster restored = cluster().withBackups(cluster().backups().withAuthor("id.7"));
         ObjectNode stored = (ObjectNode) Codec.BINARY.parse(Codec.BINARY.write(restored));
         stored.remove("Backups");
-        assertThat(stored.at("/Spec/Labels/" + AUTHOR).asString("")).isEqualTo("id.7");
         stored.withObject("/Spec/Labels")
+                .put(AUTHOR, "id.7")
                 .put("io.panal.backup.last", "1970-01-01T00:00:09Z")
                 .put("io.panal.backup.error", "full");
         Cluster read = Codec.BINARY.read(Codec.BINARY.write(stored), Cluster.class);
@@ -161,12 +160,11 @@ class BackupsTest {
     }
 
     @Test
-    void aRestoredSwarmKeepsItsNameInUpdatesFromAndToThePreviousRelease() {
+    void aRestoredSwarmKeepsItsNameInUpdatesFromThePreviousRelease() {
         assertThat(user.submit(update(Map.of(AUTHOR, "id.7"), Optional.empty())))
                 .isInstanceOf(Response.Done.class);
         user.submit(update(Map.of(), Optional.empty()));
-        assertThat(MixedReleases.toBackwardCompatible(update(Map.of(), Optional.empty()), swarm.view()))
-                .isEqualTo(update(Map.of(AUTHOR, "id.7"), Optional.empty()));
+        assertThat(swarm.view().cluster().orElseThrow().backups().author()).isEqualTo("id.7");
     }
 
     @ParameterizedTest

@@ -130,11 +130,6 @@ public final class StackBackups {
             if (ids.contains(volume.text("Transfer.ID")) || ids.contains(volume.text("LastTransfer.ID"))) {
                 continue;
             }
-            if (snapshots.stream().anyMatch(other -> other.getKey().equals(name))) {
-                session.engine().post(RequestPath.of(Operation.VOLUME_CANCEL, first.getKey()), null);
-                throw CommandFailure.because(
-                        "a manager is too old to restore volumes together: upgrade it, or run `panal volume restore` for each");
-            }
             session.err()
                     .println("Warning: volume %s has no backup in a known repository, and stays as it is."
                             .formatted(name));

@@ -1,5 +1,6 @@
 package io.panal.client.engine;
 
+import io.panal.core.codec.Release;
 import io.panal.kernel.system.BlockOutput;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -235,8 +236,8 @@ public final class HttpConnection implements EngineTransport {
         if (path.indexOf('\r') >= 0 || path.indexOf('\n') >= 0) {
             throw new IOException("a request's path must not contain a line break");
         }
-        return method + " " + path + " HTTP/1.1\r\nHost: api.panal\r\nUser-Agent: Panal-Client/0.2.0 (linux)\r\n"
-                + endpoint.place().headers() + headers + "\r\n";
+        return method + " " + path + " HTTP/1.1\r\nHost: api.panal\r\nUser-Agent: Panal-Client/" + Release.CURRENT
+                + " (linux)\r\n" + endpoint.place().headers() + headers + "\r\n";
     }
 
     /// Writes one HTTP request to an open connection, and reads the response's status and headers.

@@ -55,8 +55,7 @@ public final class SwarmRoutes {
                 nodes.stream().filter(node -> nodeProblem(node).isPresent()).toList());
     }
 
-    /// Fetches the traffic statistics, by route name. Returns an empty map for a daemon of release 0.2.0, and
-    /// during a leader change.
+    /// Fetches the traffic statistics, by route name. Returns an empty map during a leader change.
     private static Map<String, JsonObject> fetchTraffic(EngineClient engine) throws IOException {
         try {
             Map<String, JsonObject> byName = new HashMap<>();

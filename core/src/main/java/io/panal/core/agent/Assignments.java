@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 /// @param role the node's desired role
 /// @param trust the root certificates to trust, and the issuer for the node's certificate
 /// @param membership the membership orders; always present in orders from the leader
-/// @param logs the retention of removed tasks' logs; empty from a leader of 0.2.0
+/// @param logs the retention of removed tasks' logs; always present in orders from the leader
 /// @param checklist the host requirements to check; empty from a leader before 0.4.0
 public record Assignments(
         long generation,

@@ -15,9 +15,8 @@ import java.util.TreeMap;
 /// @param millicores the CPU usage of the tasks on this node, by service ID
 /// @param withAnonymousFiles the IDs of services whose local task has files in an anonymous volume
 /// @param connections the TCP connections of local tasks by service ID, which corroborate the requests that other
-///     nodes report; empty from release 0.2.0
-/// @param traffic the request statistics of all routes; included here because a leader of 0.2.0 could not parse a
-///     new message type
+///     nodes report
+/// @param traffic the request statistics of all routes
 public record LoadReport(
         Map<String, Integer> requests,
         Map<String, Integer> millicores,
@@ -48,7 +47,7 @@ public record LoadReport(
     }
 
     /// Returns the TCP connections of a service's tasks on this node, as an upper bound for open requests;
-    /// `Integer.MAX_VALUE` if the node reports no connections at all (release 0.2.0).
+    /// `Integer.MAX_VALUE` if the node reports no connections at all.
     public int connectionsOf(String service) {
         return connections.map(counts -> counts.getOrDefault(service, 0)).orElse(Integer.MAX_VALUE);
     }

@@ -19,25 +19,18 @@ public sealed interface Upward {
     ///
     /// @param address the node's advertised address; if empty, the leader uses the connection's source address
     /// @param managerAddress the node's Raft address as `host:port`; empty on a worker
-    /// @param keepsOverlays a compatibility flag that is always true, like `keepsBackends`; a leader of 0.2.0
-    ///     reads both
     record Hello(
-            Node.Description description,
-            String address,
-            String managerAddress,
-            boolean keepsOverlays,
-            boolean keepsBackends,
-            Optional<Membership.Report> report)
+            Node.Description description, String address, String managerAddress, Optional<Membership.Report> report)
             implements Upward {
         /// Creates a node's first message to the leader, without a membership report.
         public Hello(Node.Description description, String address, String managerAddress) {
-            this(description, address, managerAddress, true, true, Optional.empty());
+            this(description, address, managerAddress, Optional.empty());
         }
 
         /// Creates a node's first message to the leader, with a membership report that supplies the Raft
         /// address.
         public Hello(Node.Description description, String address, Membership.Report report) {
-            this(description, address, report.managerAddress(), true, true, Optional.of(report));
+            this(description, address, report.managerAddress(), Optional.of(report));
         }
 
         public Hello {
@@ -131,7 +124,7 @@ public sealed interface Upward {
     }
 
     /// Asks the leader to renew the leases of fenced tasks, which must stop when the node loses the leader. Sent
-    /// periodically while the node has such tasks; a leader of 0.2.0 never assigns any.
+    /// periodically while the node has such tasks.
     record OfLeases(LeaseRequest request) implements Upward {
         public OfLeases {
             Objects.requireNonNull(request, "a message about leases needs a request");

@@ -20,6 +20,9 @@ public final class Release {
     /// The version of this build of Panal.
     public static final String CURRENT = "0.4.0";
 
+    /// The oldest version whose nodes work together with this build. The package's `preinst` names it too.
+    public static final String OLDEST_SUPPORTED = "0.3.0";
+
     /// Caches whether values of a class can contain anything annotated with [Since]. Most classes cannot, and need
     /// no traversal.
     private static final ClassValue<Boolean> MAY_BE_NEWER = new ClassValue<>() {
@@ -52,7 +55,7 @@ public final class Release {
     /// Returns whether `release` precedes `other`. A malformed `release`, which a faulty node may report, counts
     /// as older.
     ///
-    /// @param release a version such as `0.2.0`; empty for the first release
+    /// @param release a version such as `0.3.0`; empty for the first release
     /// @param other the version to compare with; if empty, the result is false
     public static boolean isOlder(String release, String other) {
         if (other.isEmpty()) {
@@ -64,6 +67,11 @@ public final class Release {
         } catch (IllegalArgumentException noVersion) {
             return true;
         }
+    }
+
+    /// Returns whether a node's version is known, and too old to work together with this build.
+    public static boolean isUnsupported(String release) {
+        return !release.isEmpty() && isOlder(release, OLDEST_SUPPORTED);
     }
 
     /// Stops a node that is too old to read the data of a newer node.

@@ -14,6 +14,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface Since {
-    /// Returns the version that introduced the annotated element, such as `0.2.0`.
+    /// Returns the version that introduced the annotated element, such as `0.4.0`.
     String value();
 }

@@ -40,9 +40,6 @@ public final class Fences {
     /// The interval at which a node asks the leader to renew the tasks' leases (time-limited permissions to run).
     public static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(2);
 
-    /// The first Panal version that supports fencing: killing a task when its node loses the leader.
-    public static final String RELEASE = "0.3.0";
-
     /// The first Panal version that can switch a volume over to its replica, and extend task leases for a planned
     /// daemon stop.
     private static final String HANDOVER_RELEASE = "0.4.0";
@@ -80,12 +77,10 @@ public final class Fences {
                                 .formatted(LEASE.toSeconds()));
     }
 
-    /// Returns whether a node's Panal version supports fencing (killing a task when the node loses the leader);
-    /// true if the version is not known yet.
+    /// Returns whether a node can be trusted to kill a task when it loses the leader. A node of an unsupported
+    /// release cannot.
     public static boolean isSupportedBy(Node node) {
-        return node.description()
-                .filter(description -> Release.isOlder(description.engine().engineVersion(), RELEASE))
-                .isEmpty();
+        return !Release.isOlder(node.release(), Release.OLDEST_SUPPORTED);
     }
 
     /// Returns an earlier task that must end before the waiting task is scheduled, to prevent split brain. That

@@ -97,8 +97,7 @@ final class FenceProblems {
                                 node.isDown()
                                         ? "start that node; or switch it off for certain, and run `docker node rm %s`"
                                                 .formatted(node.id())
-                                        : "upgrade that node and all managers to Panal %s; if they run it, read that node's log"
-                                                .formatted(Fences.RELEASE))
+                                        : "read that node's log")
                         .withSince(observation.toWallClock(
                                 task.orElseThrow().meta().updatedAt())));
     }

@@ -1,5 +1,6 @@
 package io.panal.core.health;
 
+import io.panal.core.codec.Release;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Membership;
@@ -84,10 +85,10 @@ final class NodeProblems {
                                 && !node.status().hasReason(Node.Reason.LEFT)));
     }
 
-    /// Returns a condition if a node is down, disconnected for too long, not voting, or stuck in a role change.
+    /// Returns a condition if a node is down, disconnected, too old, not voting, or stuck in a role change.
     private static Optional<Condition> findStateCondition(Node node, Observation observation) {
         if (node.status().state() == Node.State.READY) {
-            return findRoleCondition(node, observation);
+            return findUnsupportedRelease(node).or(() -> findRoleCondition(node, observation));
         }
         if (!node.isDown() && !observation.hasLasted(node.meta().updatedAt(), RESTART_GRACE)) {
             return Optional.empty();
@@ -106,6 +107,19 @@ final class NodeProblems {
                 node.isDown() && !isUnexpectedlyDown(node)
                         ? Condition.note(Kind.NODES, cause, remedy)
                         : Condition.critical(Kind.NODES, cause, remedy));
+    }
+
+    /// Reports a node whose release is too old. The node keeps its session, because it would otherwise be marked
+    /// down while its tasks still run.
+    private static Optional<Condition> findUnsupportedRelease(Node node) {
+        if (!Release.isUnsupported(node.release())) {
+            return Optional.empty();
+        }
+        return Optional.of(Condition.critical(
+                Kind.NODES,
+                "node %s runs Panal %s, which %s does not support: it ignores newer settings"
+                        .formatted(node.hostname(), node.release(), Release.CURRENT),
+                "upgrade it to %s, and then to %s".formatted(Release.OLDEST_SUPPORTED, Release.CURRENT)));
     }
 
     /// Returns the remedy for a node that is not connected. Never suggests removing a node that owns volumes,

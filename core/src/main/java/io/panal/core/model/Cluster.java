@@ -29,7 +29,7 @@ public record Cluster(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<MovingAddress> movingAddresses,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Dashboard> dashboard)
         implements Stored<Cluster> {
-    /// Moves the backup state out of the spec's labels, which release 0.2.0 uses in place of `backups`.
+    /// Moves the backup state out of the spec's labels, where log entries of earlier releases have it.
     public Cluster {
         Map<String, String> labels = new TreeMap<>(spec.labels());
         backups = Objects.requireNonNullElse(backups, SwarmBackupState.NONE).extractLegacyLabels(labels);
@@ -46,13 +46,6 @@ public record Cluster(
             Addressing addressing,
             Optional<String> unlockKey) {
         this(id, meta, spec, rootCa, addressing, unlockKey, SwarmBackupState.NONE, List.of(), Optional.empty());
-    }
-
-    /// Returns the spec as serialized to the Raft log and snapshots, with the compatibility labels of the backup
-    /// state added.
-    @JsonProperty("Spec")
-    ClusterSpec storedSpec() {
-        return backups.addAuthorLabel(spec);
     }
 
     /// Returns a copy with another state of the swarm's backups.

@@ -69,9 +69,6 @@ public record HttpsSettings(Map<String, String> labels) {
 
     /// Returns whether Traefik's labels on services define HTTPS routes. Defaults to true if a secret with
     /// Traefik's configuration files is set.
-    ///
-    /// The default protects swarms with mixed releases. A leader of release 0.2.0 would ignore the access checks
-    /// in the secret, but does not see routes that only the secret enables.
     public boolean readsTraefikLabels() {
         return settings()
                 .find(Label.HTTPS_TRAEFIK_LABELS)

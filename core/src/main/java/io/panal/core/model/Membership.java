@@ -56,8 +56,8 @@ public record Membership(
     /// @param managerAddress the manager's `host:port`; empty without a log
     /// @param problem the reason why the node cannot assume the desired role, for a user; empty if there is none
     /// @param conditions the faults that the node has found on the host
-    /// @param pullsEarly whether the node pulls an update's images while the old tasks run; release 0.2.0 does not
-    /// @param addresses the status of moving addresses; empty if sent by release 0.2.0
+    /// @param pullsEarly whether the node pulls an update's images while the old tasks run
+    /// @param addresses the status of moving addresses; empty until the node reports it
     /// @param hostChecks the results for host requirements; empty before release 0.4.0. Older managers may drop
     ///     the field, because each session repeats the results
     /// @param heapBytes the daemon's heap limit; 0 before release 0.4.0, and older managers may drop this field

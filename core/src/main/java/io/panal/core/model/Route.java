@@ -21,8 +21,7 @@ import java.util.stream.Stream;
 ///     label
 /// @param path the prefix in whole segments, such as `/api/v1`; empty for all paths that no other route has.
 ///     `/api*` also matches `/apiary`, and `/api$` matches no subpath
-/// @param allowsTunnels whether [Label#HTTPS_TUNNELS] is set; not a rule, because nodes of 0.2.0 could not read a
-///     new kind of rule
+/// @param allowsTunnels whether [Label#HTTPS_TUNNELS] is set
 public record Route(
         String host,
         String path,

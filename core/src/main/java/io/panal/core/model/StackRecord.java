@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// An entry of a stack's deployment history. Each entry is stored inside a [Revision], because Panal 0.2.0 cannot
-/// read a new kind of object.
+/// An entry of a stack's deployment history. Each entry is stored inside a [Revision].
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface StackRecord {
     /// The version of Panal that all nodes need before a history stores a [ReleaseSource] or a [Symptom].

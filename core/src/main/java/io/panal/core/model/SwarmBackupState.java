@@ -5,7 +5,6 @@ import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// The status of the swarm-state backups, as stored in the cluster state.
 ///
@@ -15,8 +14,7 @@ import java.util.TreeMap;
 public record SwarmBackupState(String author, Optional<Attempt> last) {
     /// The state of a swarm that was never backed up or restored.
     static final SwarmBackupState NONE = new SwarmBackupState("", Optional.empty());
-    /// The key of the swarm label with the backup author, for managers of Panal 0.2.0. The author is the name that
-    /// distinguishes a restored swarm's backup snapshots from the original swarm's snapshots.
+    /// The key of the swarm label in which releases before 0.4.0 store and send the backup author.
     private static final String AUTHOR = "io.panal.backup.author";
 
     /// The result of an attempt to back up the swarm's state.
@@ -34,16 +32,6 @@ public record SwarmBackupState(String author, Optional<Attempt> last) {
     /// Returns a copy with the result of the latest backup attempt.
     public SwarmBackupState withLast(Attempt next) {
         return new SwarmBackupState(author, Optional.of(next));
-    }
-
-    /// Returns the spec with the backup author as a label, for managers of release 0.2.0.
-    ///
-    /// Without the label, such a manager would mistake a restored swarm for the original, and delete the
-    /// original's snapshots.
-    public Cluster.ClusterSpec addAuthorLabel(Cluster.ClusterSpec spec) {
-        Map<String, String> labels = new TreeMap<>(spec.labels());
-        labels.put(AUTHOR, author);
-        return author.isEmpty() ? spec : spec.withLabels(labels);
     }
 
     /// Removes the labels in which release 0.2.0 stored the backup state, and returns this state with the values

@@ -133,8 +133,7 @@ public record Volume(
     /// The state of a volume's moves, restores and standby replicas.
     ///
     /// @param last the outcome of the last move, restore or failover
-    /// @param standbys the replication state; empty for a volume without standbys, so that release 0.2.0 can read
-    ///     the record
+    /// @param standbys the replication state; empty for a volume without standbys
     public record Transfers(Optional<Transfer> current, Optional<Outcome> last, Optional<Standbys> standbys) {}
 
     /// A move or restore of a volume in progress. The target node builds a copy, and a single Raft entry then

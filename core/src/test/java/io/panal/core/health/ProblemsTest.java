@@ -35,17 +35,20 @@ class ProblemsTest {
 
     private final List<Stored<?>> objects = new ArrayList<>();
 
-    private static Node node(String name, Phase phase, boolean responds, Condition... conditions) {
-        var description = new Node.Description(
+    private static Node.Description description(String name, String release) {
+        return new Node.Description(
                 name,
                 new TaskSpec.Platform("", ""),
                 TaskSpec.Resources.NONE,
-                new Node.Engine("", Map.of(), List.of()),
+                new Node.Engine(release, Map.of(), List.of()),
                 new Node.TlsInfo("", "", ""),
                 List.of());
+    }
+
+    private static Node node(String name, Phase phase, boolean responds, Condition... conditions) {
         var report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "", List.of(conditions));
         return Node.create(new Id<>(name), phase.shouldBeVoter() ? Node.Role.MANAGER : Node.Role.WORKER, "")
-                .markReady(description, "")
+                .markReady(description(name, ""), "")
                 .withMembership(
                         new Membership(phase, Optional.empty(), responds, Optional.empty(), Optional.of(report)));
     }
@@ -62,6 +65,17 @@ class ProblemsTest {
         return problems.stream()
                 .map(problem -> "%s %s > %s".formatted(problem.severity(), problem.cause(), problem.cure()))
                 .collect(Collectors.joining("; "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0.2.0 | CRITICAL node w runs Panal 0.2.0, .* > upgrade it to 0.3.0, .*
+            0.3.0 | ''
+            """)
+    void aNodeOfAnUnsupportedReleaseIsReported(String release, String expected) {
+        objects.add(node("w", Phase.WORKER, true).markReady(description("w", release), ""));
+
+        assertThat(describe(problemsAfter(0, Kind.NODES))).matches(expected);
     }
 
     @ParameterizedTest(name = "{1} of {0} answer for {2} s: {3}")

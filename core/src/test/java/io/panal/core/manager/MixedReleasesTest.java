@@ -2,26 +2,20 @@ package io.panal.core.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.codec.Codec;
 import io.panal.core.codec.Since;
-import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// Verifies that, during a rolling upgrade, a request for a new feature is rejected until all nodes run a Panal
 /// release that supports the feature.
@@ -54,22 +48,6 @@ class MixedReleasesTest {
         assertThat(MixedReleases.checkSupported(new Wish("job", "daily"), swarm("0.3.0", "0.4.0")))
                 .isEmpty();
         assertThat(MixedReleases.checkSupported(new Wish("job", ""), swarm("0.1.0")))
-                .isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"fence, true", "max-unavailable, 1", "pre-stop, true", "update.max-5xx, 10%"})
-    void aNewLabelRequiresAllNodesUpgradedEvenIfADeployerSetsIt(String label, String value) {
-        ServiceSpec spec = Codec.JSON.read(
-                "{\"Name\":\"db\",\"Labels\":{\"io.panal.%s\":\"%s\"},\"TaskTemplate\":{}}"
-                        .formatted(label, value)
-                        .getBytes(StandardCharsets.UTF_8),
-                ServiceSpec.class);
-        var command = new Command.OfUser(new Id<>("pipeline"), new Command.CreateService(new Id<>("db"), spec, ""));
-
-        assertThat(MixedReleases.checkSupported(command, swarm("0.3.0", "0.2.0")))
-                .isPresent();
-        assertThat(MixedReleases.checkSupported(command, swarm("0.3.0", "0.3.0")))
                 .isEmpty();
     }
 }

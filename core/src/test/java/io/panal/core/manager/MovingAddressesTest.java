@@ -112,15 +112,6 @@ class MovingAddressesTest {
     }
 
     @Test
-    void aManagerOfThePreviousReleasePreventsAddresses() {
-        cluster.membershipReport = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", ""));
-        cluster.reconnect(cluster.nodes.get(FakeCluster.MANAGER));
-        cluster.settle();
-
-        assertThat(addAddress(ADDRESS, "").toString()).contains("upgrade all managers first");
-    }
-
-    @Test
     void eachNewHolderIsRecordedOnceWhoeverReportsFirst() {
         addAddress(ADDRESS, "");
         report(0, state(true));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
-import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
@@ -211,28 +210,6 @@ class RoutesTest {
 
         setSwarmLabels(Map.of());
         assertThat(routesWithBackendCounts()).isEmpty();
-    }
-
-    @Test
-    void anOlderNodeGetsNeitherNewRulesNorTraefiksFiles() {
-        setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
-        ServiceSpec spec = FakeCluster.replicatedSpec(
-                "blog",
-                1,
-                "blog",
-                TRAEFIK.replace(
-                        "\"80\"",
-                        "\"80\", \"traefik.http.routers.r.middlewares\": \"p\", \"traefik.http.middlewares.p.addprefix.prefix\": \"/p\""));
-        cluster.create(spec);
-        assertThat(routesWithBackendCounts()).containsExactly("a.test 1");
-
-        View mixed = cluster.view.after(new Batch(cluster.now, List.of(MixedReleasesTest.node("old", "0.2.0"))));
-        assertThat(Routes.resolve(spec, mixed).problem()).contains("0.3.0 on all nodes");
-        var naming = new Command.UpdateCluster(
-                1,
-                mixed.cluster().orElseThrow().spec().withLabels(Map.of(Label.HTTPS_TRAEFIK_FILES.key(), "files")),
-                new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty()));
-        assertThat(MixedReleases.checkSupported(naming, mixed).toString()).contains("old runs 0.2.0");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.link.Enrollment;
 import io.panal.core.codec.Codec;
+import io.panal.core.codec.Release;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
@@ -114,6 +115,13 @@ final class Admissions implements Enrollment {
         if (arrival.filter(description -> !ManagerRuntime.isValidNodeAddress(description.address()))
                 .isPresent()) {
             return new Verdict.Refused("the node's address is not an IP address");
+        }
+        String release =
+                arrival.map(info -> info.description().engine().engineVersion()).orElse("");
+        if (Release.isUnsupported(release)) {
+            return new Verdict.Refused(
+                    "the joining host runs Panal %s, and this swarm needs %s or later: upgrade the host first"
+                            .formatted(release, Release.OLDEST_SUPPORTED));
         }
         int dataPathPort = cluster.get().addressing().dataPathPort();
         Optional<Node.UsedPort> taken = arrival.stream()

@@ -50,10 +50,9 @@ final class LeaderRequests {
     /// Has the leader execute a command, and waits until this node's view contains the result.
     Response submit(Command command, Deadline deadline) throws InterruptedException {
         Optional<Response> refusal = MixedReleases.checkSupported(command, manager.view());
-        Command sent = MixedReleases.toBackwardCompatible(command, manager.view());
         return refusal.isPresent()
                 ? refusal.get()
-                : execute(LeaderRequest.forCommand(sent, virtualDeadline(deadline)), deadline);
+                : execute(LeaderRequest.forCommand(command, virtualDeadline(deadline)), deadline);
     }
 
     /// Converts a deadline to the time scale of a request's retry logic, which is independent of the wall clock.

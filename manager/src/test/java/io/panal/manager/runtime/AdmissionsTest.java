@@ -12,6 +12,7 @@ import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.Submission;
 import io.panal.core.api.InitSettings;
 import io.panal.core.codec.Codec;
+import io.panal.core.codec.Release;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
@@ -21,6 +22,7 @@ import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -82,6 +84,19 @@ class AdmissionsTest {
 
     private static NodeName name(Verdict verdict) {
         return ((Verdict.Admitted) verdict).name();
+    }
+
+    @Test
+    void aHostOfAnUnsupportedReleaseCannotJoin() {
+        byte[] info = Codec.JSON.write(new Node.JoinInfo(Managers.description(), Node.Availability.ACTIVE, "10.0.0.3"));
+        String arrival = new String(info, StandardCharsets.UTF_8).replace(Release.CURRENT, "0.2.0");
+        String token =
+                state.view().cluster().orElseThrow().authority().joinTokens().worker();
+
+        assertThat(admissions.enroll(new Enrollment.Applicant(key.getPublic(), token, arrival, "10.0.0.3", List.of())))
+                .isEqualTo(
+                        new Verdict.Refused(
+                                "the joining host runs Panal 0.2.0, and this swarm needs 0.3.0 or later: upgrade the host first"));
     }
 
     /// Verifies that a demoted node keeps a manager certificate while the node is still leaving the Raft group. A

@@ -14,6 +14,7 @@ import io.panal.consensus.link.ManagerLinks;
 import io.panal.consensus.log.ConsensusSettings;
 import io.panal.consensus.log.Retention;
 import io.panal.core.api.InitSettings;
+import io.panal.core.codec.Release;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
@@ -128,7 +129,7 @@ final class Managers implements AutoCloseable {
                 "host",
                 new TaskSpec.Platform("x86_64", "linux"),
                 new TaskSpec.Resources(2_000_000_000L, 4L << 30, List.of()),
-                new Node.Engine("0", Map.of(), List.of()),
+                new Node.Engine(Release.CURRENT, Map.of(), List.of()),
                 TlsInfos.NONE,
                 List.of());
     }

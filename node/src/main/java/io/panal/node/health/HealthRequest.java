@@ -1,7 +1,5 @@
 package io.panal.node.health;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.codec.Codec;
 import io.panal.core.health.TrafficStatus;
@@ -14,9 +12,6 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /// A request from a manager to the leader about the swarm's health.
-///
-/// Release 0.2.0 sends a plain string instead, and treats a serialized record as the name of an unknown alert
-/// receiver.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 sealed interface HealthRequest {
     /// Requests the swarm's current problems.
@@ -35,17 +30,11 @@ sealed interface HealthRequest {
     ///
     /// @param scaling the scaling status as JSON; empty if the service does not scale
     /// @param error the reason why a test alert failed; otherwise empty
-    /// @param isUnderstood a flag that release 0.2.0 reads; always true
-    /// @param readsRecords whether the leader parses requests as records; false from release 0.2.0
+    /// @param readsRecords always true; without it, a manager of 0.3.0 repeats its request in an older format
     record Reply(
-            List<Problem> problems,
-            String scaling,
-            String error,
-            boolean isUnderstood,
-            boolean readsRecords,
-            List<TrafficStatus> traffic) {
+            List<Problem> problems, String scaling, String error, boolean readsRecords, List<TrafficStatus> traffic) {
         Reply(List<Problem> problems, String scaling, String error) {
-            this(problems, scaling, error, true, true, List.of());
+            this(problems, scaling, error, true, List.of());
         }
     }
 
@@ -56,26 +45,11 @@ sealed interface HealthRequest {
         Optional<byte[]> send(byte[] request) throws IOException, InterruptedException;
     }
 
-    /// Sends this request to the leader, and retries in the string format if the leader runs release 0.2.0.
+    /// Sends this request to the leader.
     ///
     /// @return the response; empty if there is no leader
     default Optional<Reply> sendTo(LeaderTransport leader) throws IOException, InterruptedException {
-        Optional<Reply> reply = parseReply(leader.send(Codec.BINARY.write(this)));
-        if (reply.isEmpty() || reply.get().readsRecords()) {
-            return reply;
-        }
-        return switch (this) {
-            case ListProblems _ -> parseReply(leader.send(new byte[0]));
-            case ShowTraffic _ -> reply;
-            case TestReceiver(String name) -> parseReply(leader.send(name.getBytes(UTF_8)));
-            case ShowScaling(Id<Service> service) ->
-                leader.send(("/" + service).getBytes(UTF_8))
-                        .map(json -> new Reply(List.of(), new String(json, UTF_8), ""));
-        };
-    }
-
-    /// Deserializes the leader's response to a health request, if present.
-    private static Optional<Reply> parseReply(Optional<byte[]> response) throws IOException {
+        Optional<byte[]> response = leader.send(Codec.BINARY.write(this));
         try {
             return response.map(bytes -> Codec.BINARY.read(bytes, Reply.class));
         } catch (Codec.Malformed starting) {
@@ -83,20 +57,14 @@ sealed interface HealthRequest {
         }
     }
 
-    /// Handles a serialized request on the leader, and responds in the matching format: records, or the format of
-    /// release 0.2.0.
+    /// Handles a serialized request on the leader, and returns the serialized response.
     static byte[] respond(byte[] request, Function<HealthRequest, Reply> handler) {
         HealthRequest question;
         try {
             question = Codec.BINARY.read(request, HealthRequest.class);
         } catch (Codec.Malformed _) {
-            String text = new String(request, UTF_8);
-            if (text.startsWith("/")) {
-                return handler.apply(new ShowScaling(new Id<>(text.substring(1))))
-                        .scaling()
-                        .getBytes(UTF_8);
-            }
-            question = text.isEmpty() ? new ListProblems() : new TestReceiver(text);
+            return Codec.BINARY.write(new Reply(
+                    List.of(), "", "the leader cannot read this request: run the same release on all managers"));
         }
         return Codec.BINARY.write(handler.apply(question));
     }

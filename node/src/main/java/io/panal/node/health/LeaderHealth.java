@@ -63,7 +63,7 @@ final class LeaderHealth {
             case HealthRequest.ListProblems _ -> new Reply(Problems.truncate(problems()), "", "");
             case HealthRequest.ShowScaling(Id<Service> service) -> new Reply(List.of(), scaling(service), "");
             case HealthRequest.ShowTraffic(String service) ->
-                new Reply(List.of(), "", "", true, true, TrafficStatus.all(service, role.observe()));
+                new Reply(List.of(), "", "", true, TrafficStatus.all(service, role.observe()));
             case HealthRequest.TestReceiver(String name) -> new Reply(List.of(), "", sendTestAlert(name));
         };
     }

@@ -66,11 +66,8 @@ public final class SwarmLogs implements TaskLogs {
     /// A manager's request to read logs on a node.
     ///
     /// @param container the ID of the container whose log is read
-    /// @param takesPacks whether the manager accepts several lines in one message; always true, and read by nodes
-    ///     of 0.2.0
-    /// @param kept a query for the retained logs of removed tasks instead; a node of 0.2.0 finds no container, and
-    ///     sends nothing
-    record Request(String container, LogQuery query, boolean takesPacks, Optional<KeptQuery> kept) {}
+    /// @param kept a query for the retained logs of removed tasks instead
+    record Request(String container, LogQuery query, Optional<KeptQuery> kept) {}
 
     /// Creates a reader for the logs of tasks on this host and on other nodes.
     public SwarmLogs(SwarmNode swarm, Containers containers) {
@@ -84,13 +81,13 @@ public final class SwarmLogs implements TaskLogs {
         if (container.isEmpty() || task.nodeId().isEmpty()) {
             return;
         }
-        readFromNode(task.nodeId().get(), new Request(container.get(), query, true, Optional.empty()), receiver);
+        readFromNode(task.nodeId().get(), new Request(container.get(), query, Optional.empty()), receiver);
     }
 
     @Override
     public Optional<LogSearch> keptLogSearch() {
         LogSearch.Link link = (node, kept, receiver) ->
-                readFromNode(node, new Request("", LogQuery.all(), true, Optional.of(kept)), receiver);
+                readFromNode(node, new Request("", LogQuery.all(), Optional.of(kept)), receiver);
         return swarm.manager().map(role -> new LogSearch(role.state().logHolders(), link));
     }
 

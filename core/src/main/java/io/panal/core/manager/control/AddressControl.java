@@ -9,7 +9,6 @@ import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Ipv6Subnet;
-import io.panal.core.model.Membership;
 import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
@@ -35,8 +34,7 @@ public final class AddressControl {
 
     /// Returns an error response if a floating IP address cannot be added to the swarm.
     ///
-    /// The manager that receives the request calls this method before forwarding, because a leader of release
-    /// 0.2.0 cannot parse the command.
+    /// The manager that receives the request calls this method too, before it probes the address.
     public static Optional<Response> validateAdd(MovingAddress requested, View view) {
         String address = requested.address();
         if (!IpAddresses.normalizeUnicast(address).equals(Optional.of(address))) {
@@ -52,8 +50,7 @@ public final class AddressControl {
                         || node.addressReport().hosts().anyMatch(address::equals))
                 .findFirst()
                 .map(node -> inUse(address, "node " + node.hostname()))
-                .or(() -> checkManagersUpgraded(view)
-                        .or(() -> validateSettings(requested, view))
+                .or(() -> validateSettings(requested, view)
                         .or(() -> validateHookSecret(requested.hook(), view))
                         .or(() -> checkCandidatesExist(requested, view))
                         .map(Response.Refused::new));
@@ -66,18 +63,6 @@ public final class AddressControl {
         return new Response.Conflict(
                 "address %s is in use by %s: choose one that no host has, and that no DHCP server gives away"
                         .formatted(address, user));
-    }
-
-    /// Returns an error message if a manager has not reported support for floating IP addresses.
-    private static Optional<String> checkManagersUpgraded(View view) {
-        return view.managers().stream()
-                .filter(node -> node.membership()
-                        .report()
-                        .flatMap(Membership.Report::addresses)
-                        .isEmpty())
-                .findFirst()
-                .map(node -> "manager %s has not reported that it knows moving addresses: upgrade all managers first"
-                        .formatted(node.hostname()));
     }
 
     /// Returns an error message if a new floating IP address has invalid options or constraints, or the swarm has

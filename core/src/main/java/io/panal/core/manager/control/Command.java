@@ -42,8 +42,7 @@ public sealed interface Command {
     ///
     /// @param version the version of the cluster object on which the spec is based
     /// @param fresh the replacements for current keys
-    /// @param backup a backup of the swarm's state that has just ended. A leader of release 0.2.0 ignores this
-    ///     field, and at worst makes another backup
+    /// @param backup a backup of the swarm's state that has just ended
     record UpdateCluster(
             long version, Cluster.ClusterSpec spec, FreshKeys fresh, Optional<SwarmBackupState.Attempt> backup)
             implements Command {

@@ -1,19 +1,14 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.codec.Release;
-import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.CopyNodes;
-import io.panal.core.model.Cluster;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.TraefikFiles;
 import io.panal.core.setting.Grant;
-import io.panal.core.setting.Setting;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -21,11 +16,6 @@ import java.util.stream.Stream;
 
 /// Rejects commands that need a newer Panal release than some nodes of the swarm run, as during a rolling upgrade.
 public final class MixedReleases {
-    /// The service labels that require Panal 0.3 on all nodes. A leader or node of version 0.2.0 would silently
-    /// ignore these labels.
-    private static final List<Setting<?>> LABELS_SINCE_0_3 =
-            List.of(Label.MAX_UNAVAILABLE, Label.PRE_STOP, Label.UPDATE_MAX_5XX, Label.BACKUP_CHECK_ANYWHERE);
-
     /// The hint in the error for a user update during an upgrade: before Panal 0.4.0, every non-admin user needs
     /// all of the listed grants.
     private static final String ALL_GRANTS_HINT = Grant.LEGACY_DEFAULTS.stream()
@@ -57,10 +47,6 @@ public final class MixedReleases {
         return (isKeyless ? Optional.of(KEYLESS_USERS_RELEASE) : Optional.<String>empty())
                 .or(() -> limitsCopyNodes(command) ? Optional.of(CopyNodes.RELEASE) : Release.neededBy(command))
                 .or(() -> findServiceSpec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
-                .or(() -> findServiceSpec(command)
-                        .filter(MixedReleases::hasNewLabel)
-                        .map(_ -> Fences.RELEASE))
-                .or(() -> enablesTraefikFiles(command, view) ? Optional.of(TraefikFiles.RELEASE) : Optional.empty())
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(node.release(), needed))
                         .findFirst()
@@ -70,15 +56,6 @@ public final class MixedReleases {
                                         + ((command instanceof Command.PutUser && !isKeyless)
                                                 ? ALL_GRANTS_HINT
                                                 : ""))));
-    }
-
-    /// Returns the command in a form that a leader of release 0.2.0 applies without losing data.
-    public static Command toBackwardCompatible(Command command, View view) {
-        if (command instanceof Command.UpdateCluster update && view.cluster().isPresent()) {
-            Cluster.ClusterSpec spec = view.cluster().get().backups().addAuthorLabel(update.spec());
-            return new Command.UpdateCluster(update.version(), spec, update.fresh(), update.backup());
-        }
-        return command;
     }
 
     /// Returns the service spec of a create or update command; empty for any other value. The spec's labels need a
@@ -102,22 +79,6 @@ public final class MixedReleases {
                         .map(ContainerSpec.Mount::volumeLabels);
         return labels.anyMatch(
                 map -> !map.getOrDefault(Label.VOLUME_COPY_NODES.key(), "").isEmpty());
-    }
-
-    /// Returns whether a service uses a label that Panal 0.2.0 does not support, such as split-brain protection or
-    /// volume replication.
-    private static boolean hasNewLabel(ServiceSpec spec) {
-        return spec.isFenced()
-                || StandbyChecks.hasStandby(spec)
-                || LABELS_SINCE_0_3.stream().anyMatch(label -> spec.labels().containsKey(label.key()));
-    }
-
-    /// Returns whether a swarm update turns on routes from Traefik configuration files, which older nodes do not
-    /// support.
-    private static boolean enablesTraefikFiles(Object command, View view) {
-        return command instanceof Command.UpdateCluster update
-                && view.httpsSettings().traefikSecret().isEmpty()
-                && update.spec().labels().containsKey(Label.HTTPS_TRAEFIK_FILES.key());
     }
 
     /// Returns a node's hostname for messages, or the ID if the hostname is unknown.

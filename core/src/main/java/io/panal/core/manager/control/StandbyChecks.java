@@ -80,7 +80,7 @@ final class StandbyChecks {
     }
 
     /// Returns true if a mount's labels request a standby (a replica of the volume on another node).
-    static boolean hasStandby(ServiceSpec spec) {
+    private static boolean hasStandby(ServiceSpec spec) {
         return spec.mounts().stream().anyMatch(mount -> mount.volumeLabels().containsKey(Label.VOLUME_STANDBY.key()));
     }
 

@@ -47,8 +47,8 @@ public final class FencedSlots {
         return plan.build();
     }
 
-    /// Returns true if every manager can grant leases. A manager of release 0.2.0 would renew no lease after
-    /// becoming the leader.
+    /// Returns true if every manager can grant leases. A manager of an unsupported release would renew no lease
+    /// after becoming the leader.
     private static boolean allManagersSupportLeases(View view) {
         return view.managers().stream().allMatch(Fences::isSupportedBy);
     }

@@ -4,7 +4,6 @@ import io.panal.containers.specification.Volumes;
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.Lookup;
 import io.panal.core.codec.Codec;
-import io.panal.core.codec.Release;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.VolumeRequest;
@@ -34,8 +33,6 @@ import java.util.stream.IntStream;
 ///
 /// A manager forwards requests to any node; other daemons respond only for the local server.
 public record CarryCalls(VolumeCarrier local, Swarm swarm) {
-    /// The oldest Panal version that can take volumes over from Docker.
-    private static final String MINIMUM_RELEASE = "0.3.0";
     /// The time limit for a node to list or hand over Docker's volumes.
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(45);
     /// The time limit for the leader to record a volume handover between Docker and Panal.
@@ -128,10 +125,6 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
     /// Asks a node to hand a volume over between Docker and Panal. An empty request only lists Docker's volumes.
     private VolumeCarrier.Response callNode(Node node, Optional<VolumeCarrier.Carry> request)
             throws InterruptedException {
-        String release = node.release();
-        if (Release.isOlder(release, MINIMUM_RELEASE)) {
-            return VolumeCarrier.Response.ofError("the node runs Panal %s: upgrade it first".formatted(release));
-        }
         try {
             return node.isDown()
                     ? VolumeCarrier.Response.ofError("the node is down: try again when it is back")
