@@ -2,7 +2,7 @@
 // services, tasks and networks.
 import { batch, signal } from '@preact/signals';
 import { openAge } from './freshness.js';
-import { ask, connect, Refusal } from './server.js';
+import { ask, connect, isServed, Refusal } from './server.js';
 
 const KINDS = /** @type {const} */ (['nodes', 'services', 'tasks', 'networks']);
 const MOST_STEPS = 2000;
@@ -109,6 +109,8 @@ export function openLive(scope) {
     function updateFreshness() {
         const now = performance.now();
         const isCutOff = !connection.connected.peek() || now - heardAt > SILENT_MS;
+        // If the address has moved to another manager, that manager resets the connection when it receives anything.
+        if (isCutOff) connection.send('');
         const state = isCutOff || !picture.peek()?.reachable ? 'stale' : age.state(now);
         const time = state === 'live' ? NaN : Date.now() - age.age(now);
         const before = freshness.peek();
@@ -157,8 +159,8 @@ export function openLive(scope) {
         try {
             await ask('GET', scope);
         } catch (refusal) {
-            if (refusal instanceof Refusal && refusal.status === 404) end();
-            if (refusal instanceof Refusal && refusal.status === 401) refused.value = true;
+            if (refusal instanceof Refusal && refusal.status === 404 && !isServed) end();
+            if (refusal instanceof Refusal && refusal.status === 401 && !isServed) refused.value = true;
         }
     }
 

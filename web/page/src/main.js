@@ -5,6 +5,7 @@ import './home/words.js';
 import './session/words.js';
 import './terminal/words.js';
 import { render } from 'preact';
+import { SignedIn } from './account/SignIn.js';
 import { Class } from './class/Class.js';
 import { Dashboard } from './dashboard/Dashboard.js';
 import { Home } from './home/Home.js';
@@ -12,10 +13,12 @@ import { Questions } from './parts/dialogs.js';
 import { html } from './parts/html.js';
 import { Toasts } from './parts/toasts.js';
 import { path } from './route.js';
+import { isServed } from './server.js';
 import { SessionPage } from './session/SessionPage.js';
 
 function Here() {
     const at = path.value;
+    if (isServed) return html`<${SignedIn}><${Dashboard} base="/cluster" scope="/api/cluster" /><//>`;
     const key = at.match(/^\/s\/([^/]+)/)?.[1];
     if (key && at.startsWith(`/s/${key}/cluster`)) return html`<${Dashboard} key=${key} base=${`/s/${key}/cluster`} scope=${'/api/sessions/' + key} back=${'/s/' + key} />`;
     if (key) return html`<${SessionPage} key=${key} sessionKey=${key} />`;

@@ -1,17 +1,28 @@
 // The client of the server's API: HTTP requests, and WebSockets that reconnect.
 import { signal } from '@preact/signals';
 
+/** Whether a manager serves this page, so that people sign in and a cookie stands for the session. */
+export const isServed = globalThis.document?.documentElement.dataset?.served !== undefined;
+
+/** What the served dashboard does about refusals that concern the session. */
+export const sessionHandlers = {
+    /** Finds out whether the session has ended, or the leader is lost. */
+    check() {},
+    /** Asks the user to sign in again, and resolves to whether the user did. */
+    renew: async () => false,
+};
+
 // Move the link's token from the address bar to this origin's storage. A cookie would be sent to all ports of the host.
 const urlToken = new URL(location.href).searchParams.get('token');
-if (urlToken) {
+if (urlToken && !isServed) {
     // Each tab keeps the token of the link that opened the tab. A new tab uses the latest token.
     for (const storage of [sessionStorage, localStorage]) storage.setItem('panal.token', urlToken);
     history.replaceState(null, '', location.pathname);
 }
 const token = () => encodeURIComponent(sessionStorage.getItem('panal.token') ?? localStorage.getItem('panal.token') ?? '');
 
-/** Returns the `Authorization` header with the user's bearer token. */
-export const authorization = () => ({ Authorization: 'Bearer ' + token() });
+/** Returns the `Authorization` header with the user's bearer token. @returns {Record<string, string>} */
+export const authorization = () => (isServed ? {} : { Authorization: 'Bearer ' + token() });
 
 /**
  * Redacts session keys, tokens and unlock keys, because errors are shown on projectors and shared as screenshots.
@@ -25,10 +36,11 @@ export function withoutKeys(text) {
 
 /** A failed request. `status` is the HTTP status, or 0 if the server was unreachable. */
 export class Refusal extends Error {
-    /** @param {number} status @param {string} message */
-    constructor(status, message) {
+    /** @param {number} status @param {string} message @param {boolean} [isJson] false for the error page of a proxy */
+    constructor(status, message, isJson = false) {
         super(withoutKeys(String(message)));
         this.status = status;
+        this.isJson = isJson;
     }
 }
 
@@ -56,6 +68,26 @@ async function fetchWithRetry(path, request) {
 }
 
 /**
+ * Sends a request like `askOnce`. If the action needs a recent sign-in, asks the user for one, and repeats the request.
+ *
+ * @param {string} method
+ * @param {string} path
+ * @param {unknown} [body]
+ * @returns {Promise<any>}
+ * @throws {Refusal}
+ */
+export async function ask(method, path, body) {
+    try {
+        return await askOnce(method, path, body);
+    } catch (failure) {
+        const status = failure instanceof Refusal ? failure.status : 0;
+        if (status === 428 && (await sessionHandlers.renew())) return askOnce(method, path, body);
+        if (status === 401 || status === 503) sessionHandlers.check();
+        throw failure;
+    }
+}
+
+/**
  * Sends an authenticated HTTP request. A plain object is serialized as JSON; a string, a blob or bytes are sent unchanged.
  *
  * @param {string} method
@@ -64,7 +96,7 @@ async function fetchWithRetry(path, request) {
  * @returns {Promise<any>} the parsed JSON, the text of any other response, or undefined for an empty body
  * @throws {Refusal}
  */
-export async function ask(method, path, body) {
+export async function askOnce(method, path, body) {
     const isPlain = typeof body === 'object' && !(body instanceof Blob) && !(body instanceof Uint8Array);
     const { answer, text } = await fetchWithRetry(path, {
         method,
@@ -72,7 +104,7 @@ export async function ask(method, path, body) {
         headers: { ...authorization(), ...(isPlain ? { 'Content-Type': 'application/json' } : {}) },
     });
     const value = answer.headers.get('Content-Type')?.includes('json') && text ? JSON.parse(text) : text || undefined;
-    if (!answer.ok) throw new Refusal(answer.status, value?.message || value || answer.statusText);
+    if (!answer.ok) throw new Refusal(answer.status, value?.message || value || answer.statusText, typeof value === 'object');
     return value;
 }
 
@@ -117,7 +149,7 @@ export function connect(path, onMessage, more = {}) {
     function open() {
         const url = new URL(typeof path === 'string' ? path : path(), location.href);
         url.protocol = url.protocol.replace('http', 'ws');
-        url.searchParams.set('token', token());
+        if (!isServed) url.searchParams.set('token', token());
         const mine = (socket = new WebSocket(url));
         mine.binaryType = 'arraybuffer';
         listen();

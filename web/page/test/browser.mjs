@@ -19,7 +19,7 @@ const READY_MS = 300_000;
 let built;
 
 /** Gives the browser the page's scripts with their marks, and notes each press. @param {import('playwright-core').BrowserContext} context */
-async function notePresses(context) {
+export async function notePresses(context) {
     const { scripts, watch } = await (built ??= markedBuild());
     mkdirSync(dirname(PRESSES), { recursive: true });
     await context.exposeFunction('pressed', (/** @type {unknown} */ press) => appendFileSync(PRESSES, JSON.stringify(press) + '\n'));
@@ -30,10 +30,11 @@ async function notePresses(context) {
     });
 }
 
-export function launchBrowser() {
+/** @param {string[]} [flags] more options of Chromium */
+export function launchBrowser(flags = []) {
     return chromium.launch({
         executablePath: fileURLToPath(new URL('chromium.py', import.meta.url)),
-        args: ['--disable-quic', '--disable-component-update', '--disable-sync', '--disable-gpu'],
+        args: ['--disable-quic', '--disable-component-update', '--disable-sync', '--disable-gpu', ...flags],
     });
 }
 

@@ -1,5 +1,6 @@
 // node test/unpressed.mjs [FOLDER...]: after the browser tests, names each control that none of them pressed, and fails
-// if there is one. With folders of src/, it looks only at those.
+// if there is one. With folders of src/, it looks only at those. Without, it leaves out src/account/, which
+// a playground does not show: ServedDashboardIT checks that folder.
 import { existsSync, readFileSync } from 'node:fs';
 import { PRESSES, unpressed } from './controls.mjs';
 
@@ -11,7 +12,7 @@ const EXCEPTIONS = [
 
 const folders = process.argv.slice(2);
 const lines = existsSync(PRESSES) ? readFileSync(PRESSES, 'utf8').split('\n').filter(Boolean) : [];
-const left = unpressed(lines.map((line) => JSON.parse(line))).filter(({ file }) => !folders.length || folders.some((folder) => file.startsWith(folder)));
+const left = unpressed(lines.map((line) => JSON.parse(line))).filter(({ file }) => (folders.length ? folders.some((folder) => file.startsWith(folder)) : !file.startsWith('account/')));
 
 /** @param {typeof EXCEPTIONS[number]} exception @param {typeof left[number]} control */
 const excuses = ([file, part], control) => file === control.file && (control.text.includes(part) || control.label === part);

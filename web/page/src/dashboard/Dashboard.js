@@ -4,6 +4,9 @@ import '../picture/words.js';
 import './words.js';
 import { useSignal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { AccountLink } from '../account/Account.js';
+import { outage } from '../account/session.js';
+import { Outage } from '../account/Ways.js';
 import { NoRight } from '../home/NoRight.js';
 import { openLive } from '../live.js';
 import { Freshness, useFreshness } from '../parts/Freshness.js';
@@ -13,7 +16,7 @@ import { Preferences } from '../parts/theme.js';
 import { attempt } from '../parts/toasts.js';
 import { EVERYTHING, NOTHING, rightsOf } from '../rights.js';
 import { path } from '../route.js';
-import { ask } from '../server.js';
+import { ask, isServed } from '../server.js';
 import { say } from '../words.js';
 import { Loading, Missing } from './Page.js';
 import { useProblems } from './Problems.js';
@@ -82,7 +85,9 @@ export function Dashboard({ base, scope, back }) {
     const picture = live.picture.value;
     const isStale = picture !== null && picture.nodes.size > 0 && live.freshness.value.state === 'stale' && !live.ended.value;
     const rights = rightsOf((about.value && !about.value.readOnly && granted.value) || NOTHING);
-    const sections = SECTIONS.filter((section) => rights.change || !section.needsRights);
+    // Docker has no users, and gives the caller no name.
+    const managesUsers = rights.admin && Boolean(granted.value?.user);
+    const sections = SECTIONS.filter((entry) => (rights.change || !entry.needsRights) && (managesUsers || !entry.needsAdmin) && (isServed || !entry.needsSession));
     const section = sections.find((entry) => entry.key === key);
     const Shown = name ? section?.One : section?.All;
     document.title = [name, say('dashboard.section.' + (section?.key || 'overview')), 'Panal'].filter(Boolean).join(' · ');
@@ -99,11 +104,12 @@ export function Dashboard({ base, scope, back }) {
             <a class="top-home" href=${back ?? base} aria-label=${say(back ? 'dashboard.back' : 'dashboard.section.overview')}><${Cell} /></a>
             <b class="top-name">Panal</b>
             <code class="soft clip grow">${about.value?.name}</code>
-            ${granted.value?.user && !granted.value.admin && html`<span class="mark">${granted.value.user}</span>`}
+            ${!isServed && granted.value?.user && !granted.value.admin && html`<span class="mark">${granted.value.user}</span>`}
             ${about.value?.readOnly && html`<span class="mark read-only">${say('picture.readOnly')}</span>`}
             ${!live.connected.value && !picture && html`<span class="mark warn" role="status">${say('parts.unreachable')}</span>`}
             <${Freshness} live=${live} />
             <${Preferences} />
+            ${isServed && html`<${AccountLink} />`}
         </header>
         <nav aria-label=${say('dashboard.pages')}>
             ${sections.map(
@@ -113,6 +119,6 @@ export function Dashboard({ base, scope, back }) {
             )}
             ${back && html`<a class="back" href=${back}><${Icon} name="terminal" />${say('dashboard.back')}</a>`}
         </nav>
-        <main ref=${main} tabindex="0" class=${isStale ? 'stale' : ''}>${isStale && key !== 'map' && html`<${Stale} live=${live} />`}${content()}</main>
+        <main ref=${main} tabindex="0" class=${isStale ? 'stale' : ''}>${outage.value ? html`<${Outage} />` : isStale && key !== 'map' && html`<${Stale} live=${live} />`}${content()}</main>
     </div>`;
 }

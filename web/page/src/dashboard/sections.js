@@ -1,4 +1,7 @@
 // The dashboard's sections, in the order of its menu.
+import { Account } from '../account/Account.js';
+import { Audit } from '../account/Audit.js';
+import { Users } from '../account/Users.js';
 import { html } from '../parts/html.js';
 import { useDecisions } from '../picture/decisions.js';
 import { Picture } from '../picture/Picture.js';
@@ -21,7 +24,7 @@ function MapPage({ cluster }) {
 /**
  * `All` is shown at `/KEY`, and `One` at `/KEY/NAME` and `/KEY/NAME/TAB`; both get `cluster`, `name` and `tab`.
  *
- * @type {{ key: string, icon: import('../parts/Icon.js').IconName, All: Function, One?: Function, needsRights?: boolean }[]}
+ * @type {{ key: string, icon: import('../parts/Icon.js').IconName, All: Function, One?: Function, needsRights?: boolean, needsAdmin?: boolean, needsSession?: boolean }[]}
  */
 export const SECTIONS = [
     { key: '', icon: 'pulse', All: Overview },
@@ -33,4 +36,7 @@ export const SECTIONS = [
     { key: 'secrets', icon: 'lock', ...pagesOf('secrets'), needsRights: true },
     { key: 'configs', icon: 'file', ...pagesOf('configs'), needsRights: true },
     { key: 'map', icon: 'grid', All: MapPage },
+    { key: 'users', icon: 'people', All: Users, needsAdmin: true },
+    { key: 'audit', icon: 'list', All: Audit, needsAdmin: true },
+    { key: 'account', icon: 'person', All: Account, needsSession: true },
 ];

@@ -53,15 +53,24 @@ record PageServer(Process process, String link) implements AutoCloseable {
 
     /// Runs a Node.js script of `web/page/test` against this server.
     ProcessResult run(String file) {
-        return Commands.run(
-                Map.of("PANAL_PLAY", link),
-                List.of("env", "-C", PAGE.toString(), "node", "--test-reporter=tap", "test/" + file),
-                TIMEOUT);
+        return runScript(Map.of("PANAL_PLAY", link), file);
+    }
+
+    /// Runs a Node.js script of `web/page/test`.
+    static ProcessResult runScript(Map<String, String> environment, String file, String... arguments) {
+        List<String> line =
+                new ArrayList<>(List.of("env", "-C", PAGE.toString(), "node", "--test-reporter=tap", "test/" + file));
+        line.addAll(List.of(arguments));
+        return Commands.run(environment, line, TIMEOUT);
     }
 
     /// Runs a browser test file, and returns each result as a named JUnit dynamic test.
     Stream<DynamicTest> runTests(String file) {
-        ProcessResult ran = run(file);
+        return toTests(file, run(file));
+    }
+
+    /// Returns each result in a browser test file's output as a named JUnit dynamic test.
+    static Stream<DynamicTest> toTests(String file, ProcessResult ran) {
         System.out.print(ran.output());
         List<MatchResult> results = TAP_RESULT.matcher(ran.out()).results().toList();
         Stream<DynamicTest> tests = results.stream()
