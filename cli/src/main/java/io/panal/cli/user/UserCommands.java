@@ -11,6 +11,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
+import io.panal.core.model.Credential;
 import io.panal.core.setting.Grant;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Sizes;
@@ -38,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// Implements `panal user`, which manages users with rights and keys, and `panal whoami`.
 public final class UserCommands {
     /// The subcommands of `panal user`, in the order of the help.
-    private static final List<String> NAMES = List.of("add", "ca", "ls", "rm", "update");
+    private static final List<String> NAMES =
+            List.of("add", "ca", "credentials", "link", "ls", "revoke", "rm", "update");
     /// The maximum number of tasks per stack for a new user without `--max-tasks`.
     private static final int DEFAULT_TASK_QUOTA = 100;
     /// The default table format and column headers of `user ls` and `whoami`.
@@ -79,7 +81,7 @@ public final class UserCommands {
             --admin   Allow everything; that is root on every node
             --build   Let the user build the images of their stacks on a manager; short for --grant build
             --cert string   Enrol the key of this certificate (PEM); the file then has no key
-            --expires string   How long the key is valid, such as 12h or 365d (default 90d)
+            --expires string   How long the user has access, such as 12h or 365d (default 90d with a key, else no end)
             --max-cpus decimal   Most CPUs of each stack, as the sum of its tasks' limits; 0 for no quota
             --max-memory bytes   Most memory of each stack, as the sum of its tasks' limits; 0 for no quota
             --max-tasks uint   Most tasks of each stack (default 100)
@@ -117,8 +119,8 @@ public final class UserCommands {
                         lists,
                         (OPTIONS
                                         + (isUpdate
-                                                ? "--new-key   Replace the key, and print a new file for `panal context import`"
-                                                : ""))
+                                                ? "--new-key   Print a file with a new key; a previous key ends, with all sessions, passkeys and laptop keys"
+                                                : "--link   Make no key, and print a link that signs in to the dashboard once, within a day"))
                                 .lines())
                 .sorted()
                 .collect(Collectors.joining("\n", "", "\n"));
@@ -132,8 +134,8 @@ public final class UserCommands {
                         new Subcommand.Leaf(
                                 CommandUsage.of(
                                         "panal user add",
-                                        "[OPTIONS] NAME >FILE",
-                                        "Add a user, and print a file for `panal context import`",
+                                        "[OPTIONS] NAME [>FILE]",
+                                        "Add a user, and print a file for `panal context import`, or a link",
                                         options(false),
                                         CommandUsage.Arity.ONE),
                                 UserCommands::add);
@@ -146,6 +148,9 @@ public final class UserCommands {
                                         "--rotate   Replace the CA at once; every user then needs the new certificate\n",
                                         CommandUsage.Arity.NONE),
                                 UserCommands::printOrRotateCa);
+                    case "credentials" -> CredentialCommands.credentials();
+                    case "link" -> CredentialCommands.link();
+                    case "revoke" -> CredentialCommands.revoke();
                     case "update" ->
                         new Subcommand.Leaf(
                                 CommandUsage.of(
@@ -183,7 +188,7 @@ public final class UserCommands {
                 });
     }
 
-    /// Implements `user add`: creates a user, and writes a Docker context archive with the user's key to stdout.
+    /// Implements `user add`: creates a user, and writes a link or an archive with the user's key to stdout.
     private static int add(Arguments arguments, Session session) throws CommandFailure, IOException {
         if (!arguments.isOn("admin") && ROLES.stream().noneMatch(role -> arguments.has(role.flag()))) {
             throw CommandFailure.because("a user needs a role: --deploy STACK, --view STACK or --admin");
@@ -196,8 +201,26 @@ public final class UserCommands {
         if (!grantsFeatures(arguments)) {
             user.tree("Rights.Grants").map().remove("Features");
         }
-        storeWithNewKey(arguments, session, user, RequestPath.of(Operation.USER_CREATE, arguments.operand(0)));
+        RequestPath path = RequestPath.of(Operation.USER_CREATE, arguments.operand(0));
+        if (arguments.isOn("link")) {
+            storeWithLink(arguments, session, user, path);
+        } else {
+            storeWithNewKey(arguments, session, user, path);
+        }
         return 0;
+    }
+
+    /// Creates a user without a key, and prints a sign-in link. Creates nothing if no dashboard is served.
+    private static void storeWithLink(Arguments arguments, Session session, JsonObject user, RequestPath path)
+            throws CommandFailure, IOException {
+        if (arguments.has("cert") || arguments.has("address")) {
+            throw CommandFailure.because("--link makes no key and no file: leave out --cert and --address");
+        }
+        if (arguments.has("expires")) {
+            user.make("Key").put("ExpiresAt", expiry(arguments, session).toString());
+        }
+        store(session, path, user);
+        CredentialCommands.printLink(arguments.operand(0), Credential.Link.LIFETIME_MAX, session);
     }
 
     /// Implements `user ca`: prints the CA certificate with which users verify the managers, after an optional
@@ -324,7 +347,10 @@ public final class UserCommands {
             throws CommandFailure, IOException {
         String name = arguments.operand(0);
         if (session.isTerminal()) {
-            throw CommandFailure.because("this prints a zip file with the user's key: add >%s.zip".formatted(name));
+            throw CommandFailure.because("this prints a zip file with the user's key: add >%s.zip".formatted(name)
+                    + (path.operation() == Operation.USER_CREATE
+                            ? ". Or add --link, for a link to the dashboard"
+                            : ""));
         }
         Instant end = expiry(arguments, session);
         Map<String, String> files = new TreeMap<>();

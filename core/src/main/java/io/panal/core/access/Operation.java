@@ -83,6 +83,21 @@ public enum Operation {
     USER_INSPECT("GET /panal/users/{name}", Subject.NONE, Place.CLUSTER),
     USER_UPDATE("POST /panal/users/{name}/update", Subject.NONE, Place.CLUSTER),
     USER_REMOVE("DELETE /panal/users/{name}", Subject.NONE, Place.CLUSTER),
+    /// Makes a sign-in link. A user who is not an administrator needs a key, and gets a link only for that user.
+    USER_LINK("POST /panal/users/{name}/link", Subject.NONE, Place.HOST, Access.OWN_CREDENTIALS),
+    /// Lists a user's links, sessions, passkeys and enrolled keys.
+    USER_CREDENTIALS("GET /panal/users/{name}/credentials", Subject.NONE, Place.HOST),
+    USER_REVOKE("POST /panal/users/{name}/revoke", Subject.NONE, Place.HOST),
+    /// Tells a browser how it can sign in.
+    SIGN_IN_WAYS("GET /panal/sign-in", Subject.NONE, Place.HOST, Access.SIGN_IN),
+    SIGN_IN_LINK("POST /panal/sign-in/link", Subject.NONE, Place.HOST, Access.SIGN_IN),
+    SIGN_IN_PASSKEY_OPTIONS("POST /panal/sign-in/passkey/options", Subject.NONE, Place.HOST, Access.SIGN_IN),
+    SIGN_IN_PASSKEY("POST /panal/sign-in/passkey", Subject.NONE, Place.HOST, Access.SIGN_IN),
+    SESSION_INSPECT("GET /panal/session", Subject.NONE, Place.HOST, Access.OWN_SESSION),
+    SIGN_OUT("DELETE /panal/session", Subject.NONE, Place.HOST, Access.OWN_SESSION),
+    PASSKEY_OPTIONS("POST /panal/passkeys/options", Subject.NONE, Place.HOST, Access.OWN_CREDENTIALS),
+    PASSKEY_CREATE("POST /panal/passkeys", Subject.NONE, Place.HOST, Access.OWN_CREDENTIALS),
+    PASSKEY_REMOVE("DELETE /panal/passkeys/{name}", Subject.NONE, Place.HOST, Access.OWN_CREDENTIALS),
 
     SERVICE_LIST("GET /services", Subject.SERVICE, Place.CLUSTER, Access.STACK_STATE),
     SERVICE_CREATE("POST /services/create", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
@@ -295,8 +310,11 @@ public enum Operation {
         return place;
     }
 
-    /// Returns the operation's name in dotted form, such as `service.update`.
+    /// Returns the operation's name in dotted form, such as `service.update`, or `sign-in` or `sign-out`.
     public String action() {
+        if (access == Access.SIGN_IN || this == SIGN_OUT) {
+            return this == SIGN_OUT ? "sign-out" : "sign-in";
+        }
         return name().toLowerCase(Locale.ROOT).replaceFirst("_", ".").replace('_', '-');
     }
 
@@ -305,9 +323,33 @@ public enum Operation {
         return switch (this) {
             case CONTAINER_EXPORT, CONTAINER_COPY_FROM, IMAGE_GET, SWARM_UNLOCK_KEY -> true;
             case SERVICE_CHECK, STACK_CHECK, BUILD_CHECK, BUILD_CONTEXT -> false;
+            case SIGN_IN_PASSKEY_OPTIONS, PASSKEY_OPTIONS -> false;
             case CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
-            case Operation _ -> !route.startsWith("GET") && !route.startsWith("HEAD");
+            case Operation _ -> !isRead();
         };
+    }
+
+    /// Returns whether a browser must have signed in within the last ten minutes.
+    ///
+    /// That holds for what discards data, reveals a key of the swarm, or changes how somebody signs in. It also
+    /// holds for each change that only administrators may make, unless this method lists the change as routine.
+    public boolean needsRecentSignIn() {
+        return switch (this) {
+            case VOLUME_REMOVE, VOLUME_TAKEOVER, VOLUME_RESTORE, SWARM_UNLOCK_KEY -> true;
+            case NODE_UPDATE,
+                    REBALANCE_BEGIN,
+                    ROUTE_RENEW,
+                    ALERT_TEST,
+                    NETWORK_REPAIR,
+                    SWARM_SNAPSHOTS,
+                    CONTAINER_START,
+                    CONTAINER_STOP -> false;
+            case Operation _ -> !isRead() && (access == Access.ADMIN || access == Access.OWN_CREDENTIALS);
+        };
+    }
+
+    private boolean isRead() {
+        return route.startsWith("GET") || route.startsWith("HEAD");
     }
 
     /// Returns the request path with an object's name or ID substituted for the placeholder, if any.

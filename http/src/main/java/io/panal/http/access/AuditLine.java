@@ -1,5 +1,6 @@
 package io.panal.http.access;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -9,7 +10,8 @@ import java.util.Objects;
 ///
 /// @param node the host name of the node that received the request; filled in by the reader of the log
 /// @param user the user's name; otherwise `unix:ACCOUNT`, `tls:NAME`, or `unknown`
-/// @param key the beginning of the fingerprint of the caller's key
+/// @param key the beginning of the fingerprint of the caller's key, or the id of the browser's session
+/// @param method how a browser has signed in: `link`, `passkey` or `oidc`; empty for other clients
 /// @param from the request's origin: an IP address, `socket`, or [#RELAYED]
 /// @param action the operation, such as `container.start`
 /// @param fields the names of the fields that an update changes
@@ -20,6 +22,7 @@ public record AuditLine(
         String node,
         String user,
         String key,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String method,
         String from,
         String action,
         String object,
@@ -37,6 +40,6 @@ public record AuditLine(
 
     /// Returns a copy that names the node whose audit log contains the line.
     public AuditLine withNode(String hostname) {
-        return new AuditLine(time, hostname, user, key, from, action, object, stack, fields, result, status);
+        return new AuditLine(time, hostname, user, key, method, from, action, object, stack, fields, result, status);
     }
 }

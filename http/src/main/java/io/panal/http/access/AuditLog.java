@@ -114,16 +114,26 @@ public final class AuditLog {
     /// Writes a line to the audit log. Drops the line, and counts the omission, if the user has too many rejected
     /// requests or the write queue is full.
     synchronized void add(AuditLine line) {
+        add(line, line.status() == 401 ? UNAUTHENTICATED_PER_MINUTE_MAX : REFUSALS_PER_MINUTE_MAX);
+    }
+
+    private void add(AuditLine line, int refusalsMax) {
         changeCountsByUser.merge(line.user(), isRefusal(line) ? 0 : 1, Integer::sum);
-        boolean isFlood = isRefusal(line)
-                && refusalCountsByUser.merge(line.user(), 1, Integer::sum)
-                        > (line.status() == 401 ? UNAUTHENTICATED_PER_MINUTE_MAX : REFUSALS_PER_MINUTE_MAX);
+        boolean isFlood = isRefusal(line) && refusalCountsByUser.merge(line.user(), 1, Integer::sum) > refusalsMax;
         if (isFlood || pendingLines.size() >= PENDING_LINES_MAX) {
             omittedCountsByUser.merge(line.user(), 1, Integer::sum);
         } else {
             pendingLines.add(line);
         }
         var _ = flush();
+    }
+
+    /// Logs the refusal of a client that is not authenticated. Such a client changes nothing, so its other
+    /// requests are not logged.
+    synchronized void addAnonymous(AuditLine line) {
+        if (isRefusal(line)) {
+            add(line, UNAUTHENTICATED_PER_MINUTE_MAX);
+        }
     }
 
     /// Writes the queued lines to disk, and resets the rate limits once a minute.
@@ -135,6 +145,7 @@ public final class AuditLog {
                     Instant.now(),
                     "",
                     user,
+                    "",
                     "",
                     "",
                     "audit.omitted",

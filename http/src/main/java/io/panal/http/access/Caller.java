@@ -6,6 +6,8 @@ import io.panal.core.access.Operation;
 import io.panal.core.access.Visibility;
 import io.panal.core.api.ChangedFields;
 import io.panal.core.codec.Codec;
+import io.panal.core.model.Credential;
+import io.panal.core.model.Credential.BrowserSession;
 import io.panal.core.model.User;
 import io.panal.core.store.View;
 import io.panal.core.text.Printable;
@@ -14,10 +16,13 @@ import io.panal.http.Endpoint;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.crypto.Certificates;
+import io.panal.kernel.listener.Budget;
 import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.memory.MemoryExhaustedException;
 import io.panal.kernel.memory.MemoryOwner;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Holds the identity of the client whose request the current thread serves, and collects the details for the
 /// request's audit line.
@@ -87,8 +93,19 @@ public final class Caller {
     /// The request's target object, stack and changed field names, for the audit log.
     private ChangedFields changedFields;
 
+    /// The session or enrolled key by which the user was authenticated; empty for all other callers.
+    volatile Optional<Credential> credential = Optional.empty();
+    /// The way in which the request tries to sign in; empty for other requests.
+    private Optional<Credential.Method> attemptedMethod = Optional.empty();
+
+    /// Indicates that the request comes from a browser, through the served dashboard.
+    boolean isBrowser;
+    /// Indicates that the client must be authenticated, and is not yet.
+    boolean isAnonymous;
     /// Indicates that the request's 404 response hides an existing object that the user may not see.
     boolean isDenied;
+    /// Indicates a `GET /swarm` of a browser whose sign-in is too old for the join tokens.
+    boolean hidesJoinTokens;
     /// Indicates that the request's audit line has been written, or is not needed.
     boolean isAuditDone;
     /// The values of the `label` filters in a non-admin user's request.
@@ -119,6 +136,9 @@ public final class Caller {
     ///
     /// @return empty if the caller may not see the object at all
     public static Optional<Object> filterResponse(Object response) {
+        if (CURRENT.isBound() && current().hidesJoinTokens && response instanceof ObjectNode swarm) {
+            swarm.remove("JoinTokens");
+        }
         Optional<Visibility> visibility = CURRENT.isBound() ? current().visibility() : Optional.empty();
         if (visibility.isEmpty()) {
             return Optional.of(response);
@@ -207,6 +227,53 @@ public final class Caller {
         user = knownUser;
         view = clusterState;
         name = knownUser.map(User::name).orElse("unknown");
+        isAnonymous = knownUser.isEmpty();
+    }
+
+    /// Records for the audit log how this request tries to sign in.
+    public void recordSignInAttempt(Credential.Method method) {
+        attemptedMethod = Optional.of(method);
+    }
+
+    /// Records for the audit log that this request has opened a session.
+    public void recordSignIn(User signedIn, BrowserSession session) {
+        name = signedIn.name();
+        credential = Optional.of(session);
+        isAnonymous = false;
+    }
+
+    /// Returns the browser's session; empty for all other callers.
+    public Optional<BrowserSession> session() {
+        return credential.filter(BrowserSession.class::isInstance).map(BrowserSession.class::cast);
+    }
+
+    /// Returns the fingerprint of the key with which the client has connected; empty without TLS.
+    public Optional<String> keyFingerprint() {
+        return call.exchange().certificate().map(Certificates::fingerprint);
+    }
+
+    /// Returns whether the caller is a browser whose sign-in is not recent.
+    boolean hasStaleSignIn() {
+        return session().filter(session -> !session.isRecent(Instant.now())).isPresent();
+    }
+
+    /// Returns the client's address. The page's process reports the address of a browser.
+    private Optional<InetAddress> address() {
+        if (!isBrowser) {
+            return call.exchange().peer().map(InetSocketAddress::getAddress);
+        }
+        try {
+            return call.exchange().header("X-Forwarded-For").map(InetAddress::ofLiteral);
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Returns the client's IPv4 address or IPv6 /64 prefix, for budgets; empty if unknown.
+    public String source() {
+        return address()
+                .map(address -> Budget.source(new InetSocketAddress(address, 0)))
+                .orElse("");
     }
 
     /// Returns the request's entry in the table of operations and rights; empty for a route that the table does
@@ -302,6 +369,8 @@ public final class Caller {
     /// Returns whether the request is an administrator's `GET /swarm`, whose response contains the join tokens.
     boolean readsJoinTokens() {
         return operation().equals(Optional.of(Operation.SWARM_INSPECT))
+                && !isAnonymous
+                && !hidesJoinTokens
                 && nonAdminUser().isEmpty();
     }
 
@@ -333,28 +402,33 @@ public final class Caller {
                                 + (route.startsWith("DELETE") ? ".remove" : ""));
     }
 
+    /// Returns whether a response with this status denies the request, as opposed to reporting a failure.
+    boolean isDeniedWith(int status) {
+        return isDenied || status == 401 || status == 403 || status == 428 || status == 429;
+    }
+
     /// Builds this request's audit log entry.
     ///
     /// @param status the HTTP status; 0 if no response was sent
     AuditLine toAuditLine(int status) {
-        Exchange exchange = call.exchange();
-        String result = isDenied || status == 401 || status == 403 || status == 429
-                ? "denied"
-                : status >= 400 ? "failed" : status > 0 ? "ok" : "unknown";
-        String key = user.map(known -> known.key().fingerprint())
-                .or(() -> exchange.certificate().map(Certificates::fingerprint))
-                .map(whole -> whole.substring(0, 12))
+        String result = isDeniedWith(status) ? "denied" : status >= 400 ? "failed" : status > 0 ? "ok" : "unknown";
+        String key = credential
+                .map(Credential::id)
+                .or(() -> keyFingerprint().map(whole -> whole.substring(0, Credential.ID_LENGTH)))
                 .orElse("");
         String from = isRelayed
                 ? AuditLine.RELAYED
-                : exchange.peer()
-                        .map(peer -> peer.getAddress().getHostAddress())
-                        .orElse("socket");
+                : address().map(InetAddress::getHostAddress).orElse(isBrowser ? "dashboard" : "socket");
         return new AuditLine(
                 Instant.now(),
                 "",
                 name(),
                 key,
+                session()
+                        .map(BrowserSession::method)
+                        .or(() -> attemptedMethod)
+                        .map(Credential.Method::word)
+                        .orElse(""),
                 from,
                 readsJoinTokens() && status == 200 ? "swarm.join-tokens" : action(),
                 Printable.line(changedFields.object(), NAME_MAX),

@@ -1,5 +1,6 @@
 package io.panal.http.access;
 
+import io.panal.core.Hashes;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.GrantChecks;
 import io.panal.core.access.Operation;
@@ -10,6 +11,8 @@ import io.panal.core.api.ChangedFields;
 import io.panal.core.api.Filters;
 import io.panal.core.api.Lookup;
 import io.panal.core.api.Query;
+import io.panal.core.model.Credential;
+import io.panal.core.model.Credential.BrowserSession;
 import io.panal.core.model.Id;
 import io.panal.core.model.Stored;
 import io.panal.core.model.User;
@@ -19,7 +22,6 @@ import io.panal.core.text.StackImageNames;
 import io.panal.http.Call;
 import io.panal.http.Endpoint;
 import io.panal.http.HttpRefusal;
-import io.panal.kernel.crypto.Certificates;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,6 +41,8 @@ public final class Gate {
     private static final int OPEN_REQUESTS_PER_USER_MAX = 100;
     /// Limits the length of the path and query of a non-admin user's request.
     private static final int TARGET_CHARACTERS_MAX = 32 << 10;
+    /// The beginning of an `Authorization` header with a token.
+    private static final String BEARER = "Bearer ";
 
     /// The longest time for which users' open requests continue without contact with a leader. The requests are
     /// then disconnected, because a user may have been removed in the meantime.
@@ -60,6 +64,8 @@ public final class Gate {
     private final State state;
     /// The log that records changes and denied API requests.
     private final AuditLog audit;
+    /// Limits the work for browsers that have not signed in.
+    private final AnonymousBudget anonymousBudget;
     /// The number of API requests in progress for each user.
     private final Map<Id<User>, Integer> openRequestCounts = new ConcurrentHashMap<>();
     /// The users' requests in progress, tracked so that revoking a user can disconnect the requests.
@@ -78,12 +84,14 @@ public final class Gate {
     public Gate(State state, AuditLog audit) {
         this.state = state;
         this.audit = audit;
+        anonymousBudget = new AnonymousBudget(state, System::nanoTime);
     }
 
     /// Serves a request from the daemon's own sockets, whose clients are administrators. Only a manager records
     /// such requests in the audit log.
     public void admitAdministrator(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, false);
+        requireNoSignInRoute(caller);
         Optional<View> view = caller.isAudited() || caller.readsJoinTokens() ? state.localView() : Optional.empty();
         caller.isAuditDone = view.isEmpty();
         if (view.isPresent()) {
@@ -108,28 +116,103 @@ public final class Gate {
     public void admitUser(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, false);
         caller.setIdentity(Optional.empty(), Optional.empty());
+        requireNoSignInRoute(caller);
         respondWithAudit(
                 caller,
                 requiredRight(caller) == Access.Right.ANYBODY
                         ? endpoint
-                        : _ -> {
-                            User user = authenticate(caller);
-                            try {
-                                if (openRequestCounts.merge(user.id(), 1, Integer::sum) > OPEN_REQUESTS_PER_USER_MAX) {
-                                    throw new HttpRefusal(
-                                            429,
-                                            "user %s has %d open requests at this manager: end some of them"
-                                                    .formatted(user.name(), OPEN_REQUESTS_PER_USER_MAX));
-                                }
-                                User _ = identify(caller, Optional.of(confirmWithLeader()));
-                                activeCallers.add(caller);
-                                caller.respond(endpoint, authorize(caller));
-                            } finally {
-                                activeCallers.remove(caller);
-                                openRequestCounts.computeIfPresent(
-                                        user.id(), (_, count) -> count == 1 ? null : count - 1);
-                            }
-                        });
+                        : _ -> serveUser(authenticate(caller), caller, endpoint));
+    }
+
+    /// Authenticates, authorizes, serves and audits a browser's request, which the page's process has passed on.
+    /// That process has no rights: without a session's token, only the routes for signing in respond.
+    ///
+    /// @throws HttpRefusal as [#admitUser] does, and 428 if the request needs a more recent sign-in
+    public void admitSession(String route, Call call, Endpoint endpoint) throws IOException {
+        var caller = new Caller(route, call, false);
+        caller.isBrowser = true;
+        caller.setIdentity(Optional.empty(), Optional.empty());
+        call.exchange().attributeTo("anonymous");
+        respondWithAudit(caller, _ -> {
+            if (isSignInRoute(caller)) {
+                // A link is charged only if this manager does not know it.
+                if (!caller.operation().equals(Optional.of(Operation.SIGN_IN_LINK))) {
+                    anonymousBudget.charge(caller.source());
+                }
+                endpoint.respond(call);
+                return;
+            }
+            User user = identifySession(caller, anonymousBudget.fetchViewFor(BrowserSession.class, hashToken(call)));
+            call.exchange().attributeTo(user.id().value());
+            serveUser(user, caller, endpoint);
+        });
+    }
+
+    /// Returns the budget through which the routes for signing in read the cluster state.
+    public AnonymousBudget anonymousBudget() {
+        return anonymousBudget;
+    }
+
+    /// Confirms with the leader that the user's key or session is valid, and authorizes and serves the request.
+    private void serveUser(User user, Caller caller, Endpoint endpoint) throws IOException {
+        try {
+            if (openRequestCounts.merge(user.id(), 1, Integer::sum) > OPEN_REQUESTS_PER_USER_MAX) {
+                throw new HttpRefusal(
+                        429,
+                        "user %s has %d open requests at this manager: end some of them"
+                                .formatted(user.name(), OPEN_REQUESTS_PER_USER_MAX));
+            }
+            View confirmed = confirmWithLeader();
+            User _ = caller.isBrowser ? identifySession(caller, confirmed) : identify(caller, Optional.of(confirmed));
+            activeCallers.add(caller);
+            Call authorized = authorize(caller);
+            requireRecentSignIn(caller);
+            caller.respond(endpoint, authorized);
+        } finally {
+            activeCallers.remove(caller);
+            openRequestCounts.computeIfPresent(user.id(), (_, count) -> count == 1 ? null : count - 1);
+        }
+    }
+
+    private static boolean isSignInRoute(Caller caller) {
+        return caller.operation().map(Operation::access).equals(Optional.of(Access.SIGN_IN));
+    }
+
+    private static void requireNoSignInRoute(Caller caller) throws HttpRefusal {
+        if (isSignInRoute(caller)) {
+            throw new HttpRefusal(404, "only a browser signs in, at the dashboard that `panal dashboard serve` starts");
+        }
+    }
+
+    /// Returns the hash of the request's bearer token, or fails with 401.
+    private static String hashToken(Call call) throws HttpRefusal {
+        return call.exchange()
+                .header("Authorization")
+                .filter(header -> header.startsWith(BEARER))
+                .map(header -> Hashes.hex(header.substring(BEARER.length())))
+                .orElseThrow(() -> new HttpRefusal(401, "sign in first"));
+    }
+
+    /// Looks up the request's session in `view`, and records the session and its user in `caller`.
+    ///
+    /// @throws HttpRefusal 401 if the session is unknown or has ended
+    private static User identifySession(Caller caller, View view) throws HttpRefusal {
+        String hash = hashToken(caller.call);
+        caller.credential = Optional.of(view.findValidCredential(BrowserSession.class, hash, Instant.now())
+                .orElseThrow(() -> new HttpRefusal(401, "this session has ended: sign in again")));
+        caller.setIdentity(view.userWithCredential(hash), Optional.of(view));
+        return caller.user().orElseThrow();
+    }
+
+    /// Rejects a browser's request with 428 if the operation needs a recent sign-in, and the session has none.
+    private static void requireRecentSignIn(Caller caller) throws HttpRefusal {
+        if (!caller.hasStaleSignIn()) {
+            return;
+        }
+        caller.hidesJoinTokens = caller.readsJoinTokens();
+        if (caller.operation().map(Operation::needsRecentSignIn).orElseGet(caller::isAudited)) {
+            throw new HttpRefusal(428, "this action needs a sign-in of the last ten minutes: sign in again");
+        }
     }
 
     /// Returns the minimum role for the request's endpoint; an unlisted endpoint needs an administrator.
@@ -162,10 +245,7 @@ public final class Gate {
     ///
     /// @throws HttpRefusal 401 if the key is missing, unknown or no longer valid
     private static User identify(Caller caller, Optional<View> view) throws HttpRefusal {
-        String key = caller.call
-                .exchange()
-                .certificate()
-                .map(Certificates::fingerprint)
+        String key = caller.keyFingerprint()
                 .orElseThrow(() -> new HttpRefusal(
                         401, "this port needs a user's key: an administrator makes one with `panal user add`"));
         caller.setIdentity(view.flatMap(current -> current.userWithKey(key)), view);
@@ -177,7 +257,16 @@ public final class Gate {
         if (reason.isPresent()) {
             throw new HttpRefusal(401, reason.get());
         }
-        return caller.user().orElseThrow();
+        User user = caller.user().orElseThrow();
+        if (!user.key().fingerprint().equals(key)) {
+            caller.credential = Optional.of(view.orElseThrow()
+                    .findValidCredential(Credential.EnrolledKey.class, key, Instant.now())
+                    .orElseThrow(() -> new HttpRefusal(
+                            401,
+                            "the key %.12s of user %s has expired: run `panal login` again"
+                                    .formatted(key, user.name()))));
+        }
+        return user;
     }
 
     /// Returns the cluster state for checking a user's key, after the leader has confirmed that the state is
@@ -220,7 +309,8 @@ public final class Gate {
         Call call = caller.call;
         String nameOrId = caller.objectName();
         Optional<Stored<?>> object = resolveObject(caller, caller.view().orElseThrow());
-        if (caller.nonAdminUser().isEmpty()) {
+        // Neither a budget nor a full disk keeps a user from signing out.
+        if (caller.nonAdminUser().isEmpty() || caller.operation().equals(Optional.of(Operation.SIGN_OUT))) {
             return call;
         }
         if (call.exchange().target().length() > TARGET_CHARACTERS_MAX) {
@@ -368,15 +458,18 @@ public final class Gate {
                             .flatMap(View::cluster)
                             .map(swarm -> swarm.authority().joinTokens())
                             .hashCode());
-        } else if (!caller.isAuditDone
-                && (caller.isAudited() || caller.isDenied || status == 401 || status == 403 || status == 429)) {
-            audit.add(caller.toAuditLine(status));
+        } else if (!caller.isAuditDone && (caller.isAudited() || caller.isDeniedWith(status))) {
+            if (caller.isAnonymous) {
+                audit.addAnonymous(caller.toAuditLine(status));
+            } else {
+                audit.add(caller.toAuditLine(status));
+            }
         }
         caller.isAuditDone = true;
     }
 
     /// Enforces revoked access on running API requests: disconnects each user whose account has changed or whose
-    /// key has expired. Does not block.
+    /// key or session has ended. Does not block.
     ///
     /// If the leader has not confirmed the local cluster state for too long, disconnects all users. Requests the
     /// next confirmation in the background.
@@ -392,7 +485,14 @@ public final class Gate {
             // An administrator who changes their own user must still receive the response.
             boolean isOwnChange =
                     admitted.rights().admin() && caller.action().startsWith("user.") && caller.hasSubmitted();
-            if ((!isValid && !isOwnChange) || sinceLeaderConfirmation.hasReached(LEASE)) {
+            // Signing out, or revoking the caller's credential, must be answered too.
+            boolean hasLostCredential = !caller.hasSubmitted()
+                    && caller.credential
+                            .filter(credential -> view.flatMap(current -> current.findValidCredential(
+                                            credential.getClass(), credential.lookupKey(), Instant.now()))
+                                    .isEmpty())
+                            .isPresent();
+            if ((!isValid && !isOwnChange) || hasLostCredential || sinceLeaderConfirmation.hasReached(LEASE)) {
                 caller.call.exchange().disconnect();
             }
         }

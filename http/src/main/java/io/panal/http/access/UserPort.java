@@ -77,14 +77,16 @@ public final class UserPort implements AutoCloseable {
     }
 
     /// Opens or closes the users' TLS port as the cluster state requires, and rechecks the authorization of
-    /// running requests. Repeats after each state change, and every second while the port should be open.
+    /// running requests. Repeats after each state change, and every second while the swarm has users.
     private void run() {
         boolean isHinted = false;
         try {
             while (true) {
                 // Check again a second after a signal: a starting manager loads the state before this node counts
                 // as a manager.
-                isHinted = stateChangeSignal.tryAcquire(reconcile() || isHinted ? 1 : Long.MAX_VALUE, TimeUnit.SECONDS);
+                boolean hasUsers =
+                        reconcile() || state.localView().filter(View::hasUsers).isPresent();
+                isHinted = stateChangeSignal.tryAcquire((hasUsers || isHinted) ? 1 : Long.MAX_VALUE, TimeUnit.SECONDS);
                 stateChangeSignal.drainPermits();
                 gate.revalidateOpenRequests();
             }

@@ -24,6 +24,8 @@ import io.panal.http.access.Caller;
 import io.panal.http.access.Gate;
 import io.panal.http.access.UserPort;
 import io.panal.images.client.RegistryClient;
+import io.panal.manager.signin.SessionCalls;
+import io.panal.manager.signin.Sessions;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.InvalidNetworkException;
 import io.panal.node.engine.build.BuildCalls;
@@ -246,6 +248,8 @@ public final class Engine implements Handler, AutoCloseable {
                         () -> List.of(parts.swarm().membership().nodeAddress()),
                         port -> shared.networks().listeners().setPort(NodeListeners.Purpose.USERS, port)));
         new AccessCalls(parts.swarm(), parts.engines(), users, audit).routes(router);
+        var sessions = new Sessions(parts.swarm(), parts.swarm()::submit);
+        new SessionCalls(sessions, gate.anonymousBudget()).routes(router);
         router.on("GET", "/panal/api", call -> JsonBodies.respondJson(call, 200, router.routes()));
         containers = shared.containers();
         shared.watch().start(containers, shared.networks().local());

@@ -14,6 +14,8 @@ import io.panal.core.model.UserAuthority;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// Applies the commands that store users and the user CA, and authorizes the commands of non-admin users.
@@ -43,20 +45,32 @@ final class UserControl {
                 .isPresent()) {
             return new Response.Conflict("another user has or had this key: make a new one");
         }
+        if (command.version() == 0 && !user.hasKey() && view.dashboard().isEmpty()) {
+            return new Response.Conflict("a user without a key needs a browser, and " + CredentialControl.NO_DASHBOARD);
+        }
         if (user.identity()
                 .flatMap(view::userWithIdentity)
                 .filter(other -> !other.id().equals(user.id()))
                 .isPresent()) {
             return new Response.Conflict("another user stands for this account of the identity provider");
         }
+        List<String> warnings = new ArrayList<>(PrivilegedServices.warnings(user, view));
         CredentialControl.onUserChange(user, turn);
+        if (!user.isRemoved()
+                && !view.credentialsOf(user.id())
+                        .all()
+                        .equals(turn.view().credentialsOf(user.id()).all())) {
+            warnings.add(
+                    "the sessions, passkeys and laptop keys of user %1$s have ended with the previous key: `panal user link %1$s` prints a link"
+                            .formatted(user.name()));
+        }
         view.users().all().stream()
                 .filter(other -> other.isRemoved()
                         && (!other.hasKey() || other.key().expiresAt().isBefore(turn.wallTime())))
                 .limit(10)
                 .forEach(other -> turn.delete(Kind.USER, other.id()));
         turn.put(user);
-        return new Response.Done(user.id().value(), 0, PrivilegedServices.warnings(user, view));
+        return new Response.Done(user.id().value(), 0, warnings);
     }
 
     /// Stores the CA for user certificates, or adds hosts to the existing CA. Replaces the key if the command
