@@ -43,6 +43,9 @@ lay_out() {
             && echo "$java_home" >"$dist/jdk" && { git -C "$tree" rev-parse --short HEAD 2>/dev/null || :; } >"$dist/commit" || { rm -rf "$dist"; fail "cannot write to $dist: is the disk full?"; }
         panal_say "making the class caches, with which Panal starts quickly ..."
         make_caches
+        copy_page "$dist"
+        # The served dashboard runs without root, whatever the builder's umask is.
+        chmod -R a+rX "$dist"
     fi
     echo "$checksum" >"$dist/built" || fail "cannot write to $dist: is the disk full?"
     previous=$(readlink "$target/panal") || previous=panal-before
@@ -95,8 +98,23 @@ build_page() {
         ) >"$page.log" 2>&1 9>&- || { tail -n 20 "$page.log" >&2; fail "the page could not be built"; }
         rm -rf "$page" && mv "$page.new" "$page"
     fi
+    copy_page "$dist"
+    # Daemons may still run an earlier build that has no page.
+    for build in "$tree"/program/target/panal-*/; do
+        [ -e "$build/page/index.html" ] || copy_page "$build"
+    done
     exec 9>&-
-    ln -sfn "$page" "$dist/page"
+}
+
+# copy_page BUILD: copies the page, if it is built, because the served dashboard sees only its program's directory. The files
+# change in place: the overlay of a running machine would keep showing a replaced directory.
+copy_page() {
+    built_page=$tree/program/target/page
+    [ ! -L "$1/page" ] || rm "$1/page"
+    mkdir -p "$1/page" || fail "cannot write to $1"
+    [ -e "$built_page/index.html" ] && ! diff -rq "$built_page" "$1/page" >/dev/null || return 0
+    cp -R "$built_page/." "$1/page" && chmod -R a+rX "$1/page" || fail "cannot write to $1: is the disk full?"
+    for file in "$1"/page/*; do [ -e "$built_page/${file##*/}" ] || rm -rf "$file"; done
 }
 
 has_page_libraries() {

@@ -31,6 +31,7 @@ import io.panal.kernel.system.Priority;
 import io.panal.kernel.system.ProcessSignals;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
+import io.panal.manager.dashboard.DashboardProcess;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.dataplane.TransferPorts;
@@ -352,10 +353,16 @@ public final class Daemon {
                     HttpServer metrics = new HttpServer(engine.metricsHandler(), ClientLimits.standard(), Map.of());
                     HttpServer tasks =
                             new HttpServer(engine.tasksHandler(), ClientLimits.ofRoot(), Engine.headers(VERSION));
+                    DashboardProcess page = new DashboardProcess(
+                            options.directories().run(),
+                            proxy.dashboard(),
+                            () -> new HttpServer(
+                                    engine.sessionHandler(), ClientLimits.standard(), Engine.headers(VERSION)));
                     HttpServer server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers(VERSION))) {
                 registries.setOwnRegistry(registry);
                 health.watchEngine(engine::conditions, engine.users()::onStateChanged);
                 tasks.listenUnix(tasksSocket());
+                proxy.dashboard().attach(page);
                 Listeners.open(server, options.sockets());
                 if (options.sockets().metrics().isPresent()) {
                     var _ = metrics.listenTcp(options.sockets().metrics().get());

@@ -4,9 +4,12 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.cli.dashboard.DashboardCommands;
 import io.panal.client.session.CommandFailure;
 import io.panal.program.web.DashboardProgram;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 
 /// Declares `panal dashboard`, which shows a cluster in the browser. The dashboard's classes are loaded only when
 /// the command runs.
@@ -27,14 +30,21 @@ final class DashboardCommand implements Subcommand.Action {
 
     /// Returns the definition of `panal dashboard` for the command line.
     static Subcommand command() {
-        return new Subcommand.Leaf(
+        var plain = new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal dashboard",
-                        "[OPTIONS]",
+                        "[OPTIONS | COMMAND]",
                         "Show a cluster in the browser, live",
                         OPTIONS,
                         CommandUsage.Arity.NONE),
                 new DashboardCommand());
+        return new Subcommand.Group(
+                "panal dashboard",
+                plain.usage().summary(),
+                List.of("serve", "status", "stop"),
+                new DashboardCommands(),
+                "",
+                Optional.of(plain));
     }
 
     /// Starts the dashboard. Do not replace this method by a method reference, or every command would load the

@@ -140,6 +140,13 @@ public final class CommandLine {
     /// Runs the group's subcommand named by the first word, or prints the group's help. Returns the exit code.
     private int runGroup(Subcommand.Group group, List<String> words, Session session)
             throws CommandFailure, IOException {
+        boolean namesCommand = !words.isEmpty() && !words.getFirst().startsWith("-");
+        if (group.plain().isPresent()
+                && !namesCommand
+                && !words.equals(List.of("--help"))
+                && !words.equals(List.of("-h"))) {
+            return runLeaf(group.plain().get(), words, session);
+        }
         if (words.isEmpty()) {
             // As in docker, a missing command prints nothing into a pipe.
             session.err().print(Help.of(group));
@@ -235,6 +242,9 @@ public final class CommandLine {
         Optional<Subcommand> command = lookup.find(words.getFirst());
         for (String word : words.subList(1, words.size())) {
             if (command.orElse(null) instanceof Subcommand.Group group) {
+                if (group.plain().isPresent() && word.startsWith("-")) {
+                    return Optional.of(group.plain().get());
+                }
                 command = group.lookup().find(word);
             }
         }
@@ -242,14 +252,16 @@ public final class CommandLine {
     }
 
     /// Returns the definition of the command that the words select: the program's for no words, and empty for a
-    /// group or an unknown command.
+    /// group that needs a subcommand, or an unknown command.
     public Optional<CommandUsage> findUsage(List<String> words) {
         if (words.isEmpty()) {
             return Optional.of(root);
         }
-        return findCommand(words).orElse(null) instanceof Subcommand.Leaf leaf
-                ? Optional.of(leaf.usage())
-                : Optional.empty();
+        return findCommand(words)
+                .flatMap(command -> command instanceof Subcommand.Leaf leaf
+                        ? Optional.of(leaf)
+                        : ((Subcommand.Group) command).plain())
+                .map(Subcommand.Leaf::usage);
     }
 
     /// Returns the names of the commands that may follow the words: the top-level commands, or those of a group.

@@ -1,5 +1,6 @@
 package io.panal.cli.command;
 
+import io.panal.client.session.StandardStreams;
 import java.util.List;
 
 /// Formats help texts like the docker client.
@@ -31,11 +32,11 @@ public final class Help {
 
     /// Returns the help of a command group, with the list of subcommands.
     static String of(Subcommand.Group group) {
-        var out = new StringBuilder("Usage:  ")
-                .append(group.path())
-                .append(" COMMAND\n\n")
-                .append(group.summary())
-                .append("\n\nCommands:\n");
+        var out = new StringBuilder(
+                        group.plain().isPresent()
+                                ? of(group.plain().get().usage(), StandardStreams.width() - 1)
+                                : "Usage:  " + group.path() + " COMMAND\n\n" + group.summary() + "\n")
+                .append("\nCommands:\n");
         appendCommands(out, group.names(), group.lookup());
         return out.append("\nRun '")
                 .append(group.path())

@@ -31,7 +31,14 @@ public sealed interface Subcommand {
     /// @param path the full command, beginning with the program's name
     /// @param shared the options that may precede the subcommand, in the format of [CommandUsage#options]; each is
     ///     passed on if the subcommand defines the same option
-    record Group(String path, String summary, List<String> names, Lookup lookup, String shared) implements Subcommand {
+    /// @param plain the command that runs if no subcommand is named; empty to print the help instead
+    record Group(String path, String summary, List<String> names, Lookup lookup, String shared, Optional<Leaf> plain)
+            implements Subcommand {
+        /// Creates a command group that needs a subcommand.
+        public Group(String path, String summary, List<String> names, Lookup lookup, String shared) {
+            this(path, summary, names, lookup, shared, Optional.empty());
+        }
+
         /// Creates a command group without shared options.
         public Group(String path, String summary, List<String> names, Lookup lookup) {
             this(path, summary, names, lookup, "");

@@ -138,7 +138,8 @@ public final class ShellCompletion {
             CommandLine commands, List<String> before, String start, Session session) {
         boolean hasCommand = !before.isEmpty() && !before.getFirst().startsWith("-");
         Optional<CommandUsage> found = commands.findUsage(hasCommand ? before : List.of());
-        if (found.isEmpty() || (before.isEmpty() && !start.startsWith("-"))) {
+        if (found.isEmpty()
+                || (!start.startsWith("-") && !commands.completions(before).isEmpty())) {
             return commands.completions(before);
         }
         CommandUsage usage = found.get();

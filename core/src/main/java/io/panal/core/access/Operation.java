@@ -166,6 +166,12 @@ public enum Operation {
     /// Removes a floating IP address.
     ADDRESS_REMOVE("DELETE /panal/addresses/{name}", Subject.NONE, Place.HOST),
 
+    /// Reports the settings of the served dashboard, and which managers serve it.
+    DASHBOARD_STATUS("GET /panal/dashboard", Subject.NONE, Place.HOST),
+    /// Has the managers serve the dashboard.
+    DASHBOARD_SERVE("POST /panal/dashboard", Subject.NONE, Place.HOST),
+    /// Ends the serving of the dashboard.
+    DASHBOARD_STOP("DELETE /panal/dashboard", Subject.NONE, Place.HOST),
     /// Lists the services' HTTPS routes.
     ROUTE_LIST("GET /panal/routes", Subject.NONE, Place.CLUSTER, Access.STACK_STATE),
     /// Returns the CA certificate for HTTPS routes with local names.

@@ -4,6 +4,7 @@ import io.panal.core.model.Cluster;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
@@ -197,7 +198,25 @@ public final class Problems {
             Optional.ofNullable(closedPorts.get(route.name()))
                     .ifPresent(closed -> found.add(Problem.of(object, closed)));
         }
+        observation
+                .view()
+                .dashboard()
+                .flatMap(dashboard -> findDashboardProblem(dashboard, observation))
+                .ifPresent(found::add);
         return found;
+    }
+
+    /// Reports that the served dashboard has no certificate, or that its certificate is not renewed.
+    private static Optional<Problem> findDashboardProblem(Dashboard dashboard, Observation observation) {
+        var changedAt = observation.view().cluster().orElseThrow().meta().updatedAt();
+        return RouteStatus.of(dashboard, observation.view())
+                .findProblem(observation.now())
+                .map(reason -> Condition.warning(
+                        Kind.ROUTES,
+                        "%s (the dashboard): %s".formatted(dashboard.name(), reason),
+                        "\"Route errors\" in the manual has a remedy for each reason"))
+                .map(condition -> condition.withSubject("dashboard").withSince(observation.toWallClock(changedAt)))
+                .map(condition -> Problem.of(Problem.Subject.SWARM, condition));
     }
 
     /// Reports a failed or overdue backup of the swarm's state, and a stalled CA rotation.

@@ -40,6 +40,9 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Read `journalctl -u panal` on that node, and run `systemctl restart panal`. Containers keep running
         /// meanwhile.
+        ///
+        /// Or, as a warning, the process of the [served dashboard](../guides/serve-the-dashboard.md) cannot
+        /// start on a manager, or has failed three times in a row. The daemon's log has its output.
         DAEMON,
         /// containerd does not respond, a container's shim is stopped or has not reported the container's
         /// exit, or a task has been paused for a minute. While containerd does not respond, no container
@@ -111,6 +114,8 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Check the clocks, and the [external CA](../guides/external-ca.md) if you use one. A node whose
         /// certificate has expired must [join again](nodes.md#membership).
+        ///
+        /// Or workers hold a route's certificate that also covers the dashboard's name: choose another.
         CERTIFICATES,
         /// Packets through the ingress network are lost between two nodes. Each node tries up to four others.
         /// New tasks avoid a node that reaches none of them.

@@ -1,6 +1,7 @@
 package io.panal.core.route;
 
 import io.panal.core.model.Certificate;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Id;
 import io.panal.core.store.View;
 import io.panal.core.text.Printable;
@@ -53,6 +54,15 @@ public record CertificatePlan(
     ///
     /// @param present the stored record, or [Certificate#forHost] if there is none
     public record Job(Certificate present, CertificateSource source) {
+        /// Returns the state and the source of the dashboard's certificate.
+        public static Job of(Dashboard dashboard, View view) {
+            return new Job(
+                    view.certificates()
+                            .find(new Id<>(dashboard.name()))
+                            .orElseGet(() -> Certificate.forHost(dashboard.name())),
+                    CertificateSource.of(dashboard, view));
+        }
+
         /// Returns the certificate record after a failed attempt, with the retry time set by exponential
         /// backoff.
         ///

@@ -2,6 +2,7 @@ package io.panal.core.route;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.panal.core.model.Certificate;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Route;
@@ -51,7 +52,8 @@ public record RouteStatus(
             return Optional.of("the certificate has expired");
         }
         return end.filter(at -> isUserSupplied && at.isBefore(now.plus(EXPIRY_WARNING_PERIOD)))
-                .map(_ -> "your certificate expires soon: create a new secret, and name it in the service's label");
+                .map(_ -> "your certificate expires soon: create a new secret, and name it in "
+                        + (service.isEmpty() ? "`panal dashboard serve --certificate`" : "the service's label"));
     }
 
     /// Returns the statuses of all routes in the swarm, sorted by name.
@@ -71,7 +73,7 @@ public record RouteStatus(
                                 .find(new Id<>(route.certificateHost()))
                                 .orElseGet(() -> Certificate.forHost(route.certificateHost())),
                         Objects.requireNonNull(hosts.get(route.certificateHost())));
-                RouteStatus status = of(route, service, ready, job);
+                RouteStatus status = of(route, Optional.of(service), ready, job);
                 boolean lacksStickiness =
                         status.problem().isEmpty() && claim.problem().equals(RouteClaim.NOT_STICKY);
                 all.add(authServiceProblem(route, claim, view)
@@ -82,6 +84,11 @@ public record RouteStatus(
         }
         all.sort(Comparator.comparing(RouteStatus::name).thenComparing(RouteStatus::service));
         return all;
+    }
+
+    /// Returns the status of the dashboard's certificate, as that of a route without a service.
+    public static RouteStatus of(Dashboard dashboard, View view) {
+        return of(dashboard.route(), Optional.empty(), 0, CertificatePlan.Job.of(dashboard, view));
     }
 
     /// Returns a copy with `reason` as the error shown for the route.
@@ -112,14 +119,14 @@ public record RouteStatus(
     }
 
     /// Builds a route's status from the number of ready tasks and the certificate state in `job`.
-    private static RouteStatus of(Route route, Service service, long ready, CertificatePlan.Job job) {
+    private static RouteStatus of(Route route, Optional<Service> service, long ready, CertificatePlan.Job job) {
         Optional<Certificate.Issued> issued = job.present().issued();
         Optional<Certificate.Failure> failure = job.present()
                 .failure()
                 .filter(last -> last.source().equals(job.source().key()));
         return new RouteStatus(
                 route.name(),
-                service.spec().name(),
+                service.map(owner -> owner.spec().name()).orElse(""),
                 route.port(),
                 ready,
                 issued.map(Certificate.Issued::issuer).orElse(""),
@@ -130,6 +137,6 @@ public record RouteStatus(
                         : failure.map(last -> "%s (next attempt at %s)"
                                         .formatted(last.why(), last.retryAt().truncatedTo(ChronoUnit.SECONDS)))
                                 .orElse(""),
-                service.isAsleep());
+                service.filter(Service::isAsleep).isPresent());
     }
 }

@@ -38,6 +38,7 @@ import io.panal.node.engine.cluster.BackupCalls;
 import io.panal.node.engine.cluster.BuiltImages;
 import io.panal.node.engine.cluster.CarryCalls;
 import io.panal.node.engine.cluster.ClusterCalls;
+import io.panal.node.engine.cluster.DashboardCalls;
 import io.panal.node.engine.cluster.InvitationCalls;
 import io.panal.node.engine.cluster.ManagerDigests;
 import io.panal.node.engine.cluster.MembershipCalls;
@@ -153,6 +154,8 @@ public final class Engine implements Handler, AutoCloseable {
     private final InvitationCalls invitations;
     /// The endpoints that back up and restore the swarm's state.
     private final BackupCalls backups;
+    /// The endpoints for the settings of the served dashboard.
+    private final DashboardCalls dashboard;
 
     /// Registers all API routes, removes leftovers of earlier uploads and builds, and starts supervising container
     /// restarts.
@@ -175,6 +178,8 @@ public final class Engine implements Handler, AutoCloseable {
         registries.routes(router);
         new SwarmRegistryCalls(host.registry(), parts.swarm()).routes(router);
         new AddressCalls(parts.swarm(), parts.proxies()).routes(router);
+        dashboard = new DashboardCalls(parts.swarm(), parts.proxies());
+        dashboard.routes(router);
         new ProxyCalls(parts.swarm(), parts.proxies()).routes(router);
         invitations = new InvitationCalls(parts.swarm(), shared.networks().listeners());
         invitations.routes(router);
@@ -286,13 +291,18 @@ public final class Engine implements Handler, AutoCloseable {
         });
     }
 
+    /// Returns the handler of the session socket, on which the served dashboard sends its browsers' requests.
+    public Handler sessionHandler() {
+        return createHandler(gate::admitUser, this::dispatch);
+    }
+
     /// Returns the listener on which a manager serves the Engine API to users with keys.
     public UserPort users() {
         return users;
     }
 
     /// Updates the users' API listener, and returns warnings if that port cannot be served or the audit log cannot
-    /// be written.
+    /// be written, or if a worker could pose as the dashboard.
     public List<Condition> conditions() {
         boolean _ = users.reconcile();
         Optional<Condition> ofPort = users.problem()
@@ -301,7 +311,9 @@ public final class Engine implements Handler, AutoCloseable {
         Optional<Condition> ofDisk = audit.flush()
                 .map(reason -> Condition.warning(Condition.Kind.DISK, reason, Remedy.FREE_AUDIT_DISK.text())
                         .withSubject("audit"));
-        return Stream.concat(ofPort.stream(), ofDisk.stream()).toList();
+        return Stream.of(ofPort, ofDisk, dashboard.findExposure())
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /// Stops the users' listener, container restarts, builds, invitations and scheduled backups.

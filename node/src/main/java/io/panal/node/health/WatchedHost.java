@@ -167,6 +167,10 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         proxy.problem()
                 .ifPresent(
                         reason -> found.add(Condition.critical(Kind.ROUTES, reason, Remedy.REMOVE_PROXY_CAUSE.text())));
+        proxy.dashboard()
+                .problem()
+                .ifPresent(reason -> found.add(Condition.warning(Kind.DAEMON, reason, Remedy.REMOVE_PROXY_CAUSE.text())
+                        .withSubject("dashboard")));
         proxy.closedPorts()
                 .forEach((route, reason) ->
                         found.add(Condition.warning(Kind.ROUTES, route + ": " + reason, Remedy.CORRECT_PORT.text())

@@ -4,6 +4,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Node;
 import io.panal.core.text.Printable;
+import io.panal.proxy.haproxy.DashboardLink;
 import io.panal.proxy.keepalived.AddressProbe;
 import java.io.IOException;
 import java.util.List;
@@ -22,7 +23,12 @@ public interface NodeProxies {
     ///
     /// @param problem the reason why the node does not serve all routes; empty normally
     /// @param requests the last lines of the access log, oldest first
-    record Report(String problem, List<ClosedPort> closedPorts, List<String> requests) {
+    /// @param dashboard the dashboard that the node serves
+    record Report(
+            String problem,
+            List<ClosedPort> closedPorts,
+            List<String> requests,
+            Optional<DashboardLink.Report> dashboard) {
         public Report {
             problem = Printable.line(problem, 1000);
             closedPorts = closedPorts.stream().limit(CLOSED_PORTS_MAX).toList();

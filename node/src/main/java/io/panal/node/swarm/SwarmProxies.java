@@ -63,6 +63,7 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
                 proxy.closedPorts().entrySet().stream()
                         .map(route -> new ClosedPort(route.getKey(), route.getValue()))
                         .toList(),
-                proxy.tailAccessLog(requests));
+                proxy.tailAccessLog(requests),
+                proxy.dashboard().report());
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.program.web;
 
+import io.panal.kernel.time.Deadline;
 import io.panal.web.http.PageFiles;
 import io.panal.web.server.ServedDashboard;
 import java.io.IOException;
@@ -13,6 +14,13 @@ import java.util.List;
 /// The arguments are `--listen SOCKET --engine SESSION_SOCKET --origin https://NAME --idle SECONDS`. The page's
 /// files are in `$PANAL_HOME/page`, unless `--page DIRECTORY` names another place.
 public final class ServedDashboardProgram {
+    /// The time in which the requests that the daemon has already admitted arrive from HAProxy.
+    private static final Duration ARRIVAL_TIME = Duration.ofSeconds(1);
+    /// Limits how long open requests delay the end, because new requests wait meanwhile.
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(100);
+
     private ServedDashboardProgram() {}
 
     /// Serves until no signed-in browser has been connected for the idle time, or until stdin closes.
@@ -26,9 +34,17 @@ public final class ServedDashboardProgram {
         try (var server = new ServedDashboard(
                 Path.of(readOption(arguments, "--engine")), readOption(arguments, "--origin"), PageFiles.of(page))) {
             server.listen(Path.of(readOption(arguments, "--listen")));
+            System.out.println("ready");
             Duration remaining = idle;
             while (remaining.isPositive() && !input.join(remaining)) {
                 remaining = idle.minus(server.idleTime());
+            }
+            // From this line on, the daemon holds new requests for the next process.
+            System.out.println("ending");
+            Deadline end = Deadline.after(DRAIN_TIMEOUT);
+            boolean hasDaemonEnded = input.join(ARRIVAL_TIME);
+            while (!hasDaemonEnded && server.hasOpenRequests() && !end.isOver()) {
+                hasDaemonEnded = input.join(DRAIN_POLL_INTERVAL);
             }
         }
         System.exit(0);

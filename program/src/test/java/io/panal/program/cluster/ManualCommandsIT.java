@@ -58,8 +58,7 @@ class ManualCommandsIT {
 
     @Test
     void eachCommandOfABashBlockRuns() throws IOException {
-        // The launcher of the source tree builds the dashboard's page before the program rejects the argument.
-        assertThat(Commands.run(PageServer.LAUNCHER, "dashboard", "none").err()).contains("accepts no arguments");
+        Commands.run(PageServer.LAUNCHER, "build", "--page").requireSuccess();
         List<String> commands = readCommands();
         assertThat(commands).contains("--context luis dashboard");
         try (var place = MachineFixture.make()) {
@@ -68,17 +67,6 @@ class ManualCommandsIT {
                 place.panal("one", "swarm", "init", "--advertise-addr", place.address("one"))
                         .requireSuccess();
                 place.runInside("one", SETUP).requireSuccess();
-                // The page is outside the directory that a machine gets.
-                Commands.run(
-                                "cp",
-                                "-R",
-                                "--parents",
-                                place.launcher()
-                                        .resolveSibling("page")
-                                        .toRealPath()
-                                        .toString(),
-                                "/proc/%d/root/".formatted(place.initPid("one")))
-                        .requireSuccess();
                 assertThat(commands)
                         .filteredOn(command -> !command.startsWith("play"))
                         .allSatisfy(command -> assertRuns(place, command));

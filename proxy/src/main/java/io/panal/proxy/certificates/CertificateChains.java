@@ -75,9 +75,7 @@ final class CertificateChains {
         if (names.isEmpty()) {
             throw new IOException("the certificate has no subjectAltName, which clients require: it needs DNS:" + host);
         }
-        if (!host.equals(Route.DEFAULT_CERTIFICATE_HOST)
-                && !names.contains(host)
-                && !names.contains(host.replaceFirst("^[^.]+", "*"))) {
+        if (!host.equals(Route.DEFAULT_CERTIFICATE_HOST) && !covers(leaf, host)) {
             throw new IOException("the certificate is for %s, not for %s"
                     .formatted(Printable.line(String.join(", ", names), 200), host));
         }
@@ -88,6 +86,12 @@ final class CertificateChains {
         }
         return new Certificate.Issued(
                 source, pem, issuerOf(leaf), leaf.getNotAfter().toInstant(), Certificate.Renewal.NEVER);
+    }
+
+    /// Returns whether a certificate is valid for a host name, directly or by a wildcard.
+    static boolean covers(X509Certificate certificate, String host) throws IOException {
+        List<String> names = dnsNames(certificate);
+        return names.contains(host) || names.contains(host.replaceFirst("^[^.]+", "*"));
     }
 
     /// Returns the DNS names among a certificate's subject alternative names. Browsers read only these names, and

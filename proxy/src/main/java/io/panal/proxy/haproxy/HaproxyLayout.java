@@ -1,5 +1,6 @@
 package io.panal.proxy.haproxy;
 
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Route;
 import java.net.InetAddress;
@@ -29,14 +30,17 @@ import java.util.stream.IntStream;
 /// @param certificates the digest of each certificate, by host name
 /// @param passwords the htpasswd lines, as in [Sites], for a daemon that starts without a leader
 /// @param settings the global settings, whose change needs a reload
+/// @param dashboard the served dashboard, also for a daemon that starts without a leader
 record HaproxyLayout(
         List<Backend> backends,
         Map<String, Map<String, String>> maps,
         Map<String, String> certificates,
         Map<String, List<String>> passwords,
-        HttpsSettings settings) {
+        HttpsSettings settings,
+        Optional<Dashboard> dashboard) {
     /// The empty configuration, without backends, routes or certificates.
-    static final HaproxyLayout NONE = new HaproxyLayout(List.of(), Map.of(), Map.of(), Map.of(), HttpsSettings.NONE);
+    static final HaproxyLayout NONE =
+            new HaproxyLayout(List.of(), Map.of(), Map.of(), Map.of(), HttpsSettings.NONE, Optional.empty());
 
     /// The HAProxy map from a backend's name to the time until which requests wait for a ready task, in seconds
     /// since 1970.
@@ -144,7 +148,12 @@ record HaproxyLayout(
                 .forEach((target, servers) ->
                         next.set(numbers.computeIfAbsent(target, _ -> spare.remove()), new Backend(target, servers)));
         return new HaproxyLayout(
-                next, buildMaps(desired, numbers, now), digests, desired.passwords(), desired.settings());
+                next,
+                buildMaps(desired, numbers, now),
+                digests,
+                desired.passwords(),
+                desired.settings(),
+                desired.dashboard());
     }
 
     /// Returns the entries of all HAProxy map files for the desired routes, by file name.
@@ -158,7 +167,9 @@ record HaproxyLayout(
         backendNumbers.forEach((target, number) -> targets.put(target, "b" + number));
         desired.routes().forEach((key, site) -> {
             site.rules().addTo(rules);
-            routes.put(key, targets.get(site.target()) + site.rules().suffix());
+            String backend =
+                    site.target().equals(DashboardLink.BACKEND) ? DashboardLink.BACKEND : targets.get(site.target());
+            routes.put(key, backend + site.rules().suffix());
         });
         return Map.of(
                 NODES_MAP,

@@ -6,7 +6,9 @@ import io.panal.core.agent.AddressOrder;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.member.NodeFacts.Session;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Id;
+import io.panal.core.model.Route;
 import io.panal.core.model.Service;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
@@ -32,6 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Runs this node's reverse proxy: applies the routes from the leader to HAProxy, and restarts HAProxy after an
 /// exit. Thread-safe.
@@ -63,6 +67,8 @@ public final class HttpsProxy implements AutoCloseable {
     private final RequestCounter counter;
     /// Manages this node's floating IP addresses.
     private final MovingAddresses addresses;
+    /// Connects HAProxy to the process of the served dashboard.
+    private final DashboardLink dashboard;
     /// Guards the pending desired state, the thread and the closed flag.
     private final ReentrantLock lock = new ReentrantLock();
     /// Wakes the proxy's thread when a new desired state is queued.
@@ -110,6 +116,7 @@ public final class HttpsProxy implements AutoCloseable {
         this.ports = new TaskPortChecker(dataplane);
         this.unresponsiveHosts = dataplane::unresponsiveHosts;
         this.counter = new RequestCounter(files);
+        this.dashboard = new DashboardLink(files);
         if (Files.exists(files.directory())) {
             thread = Optional.of(start());
         }
@@ -200,6 +207,11 @@ public final class HttpsProxy implements AutoCloseable {
         return addresses;
     }
 
+    /// Returns the link between HAProxy and the process of the served dashboard.
+    public DashboardLink dashboard() {
+        return dashboard;
+    }
+
     /// Returns the counter of the requests that pass through this node's HAProxy.
     public RequestCounter counter() {
         return counter;
@@ -236,6 +248,7 @@ public final class HttpsProxy implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             loop.haproxy.detach();
+            dashboard.detach();
         }
     }
 
@@ -275,6 +288,7 @@ public final class HttpsProxy implements AutoCloseable {
                 order.ifPresent(_ -> counter.traffic().updateRoutes(Sites.proxiedServices(latestOrders)));
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
                 Set<HaproxyLayout.Server> removedServers = isNew || isDue ? reconcile() : Set.of();
+                updateDashboard();
                 order.ifPresent(current -> addresses.submitOrders(current.addresses(), isNeeded()));
                 order.ifPresent(current -> drains.add(
                         new Drain(new HashSet<>(removedServers), Deadline.after(DRAIN_TIMEOUT), current.done())));
@@ -283,6 +297,24 @@ public final class HttpsProxy implements AutoCloseable {
                 portMonitor.checkIfDue(latestOrders);
                 runMaintenanceIfDue();
                 isUnresponsive = isFirewallOpen && haproxy.isUnresponsive();
+            }
+        }
+
+        /// Keeps the dashboard's process available: as the leader has ordered, or else as HAProxy has it.
+        private void updateDashboard() {
+            Optional<Dashboard> served = desired.map(Sites::dashboard).orElseGet(haproxy.layout()::dashboard);
+            // A worker closes the dashboard's name.
+            counter.traffic()
+                    .excludeHosts(
+                            Stream.concat(served.map(Dashboard::route).stream(), latestOrders.https().closed().stream())
+                                    .filter(route -> route.path().isEmpty())
+                                    .map(Route::host)
+                                    .collect(Collectors.toSet()));
+            try {
+                dashboard.update(served, haproxy.layout());
+            } catch (IOException failed) {
+                retry = retry.or(() -> Optional.of(Deadline.after(RETRY_DELAY)));
+                setProblem(Optional.of("this node does not serve the dashboard: " + failed.getMessage()));
             }
         }
 

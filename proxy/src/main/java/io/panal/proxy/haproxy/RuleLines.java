@@ -3,6 +3,7 @@ package io.panal.proxy.haproxy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.core.Hashes;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.Id;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteRule;
@@ -22,6 +23,21 @@ import java.util.stream.Stream;
 /// @param lines the rules in order, each as the kind followed by comma-separated, URL-encoded fields
 /// @param compresses whether responses are compressed with gzip
 record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, boolean allowsPlainHttp) {
+    /// Limits the dashboard's requests from one address: 100 a second, and 1,000 at once. HAProxy cannot tell who
+    /// has signed in, so the limit leaves room for an office behind one NAT.
+    private static final RouteRule DASHBOARD_RATE = new RouteRule.RateLimit(Duration.ofMillis(10), 1000);
+
+    /// Returns the rules of the dashboard. A refused request does not start the page's process.
+    static RuleLines of(Dashboard dashboard) {
+        List<String> lines = new ArrayList<>();
+        if (!dashboard.allowed().isEmpty()) {
+            lines.add(formatLine("dashboard_allow", dashboard.allowed()));
+        }
+        lines.add(formatRule(DASHBOARD_RATE, Map.of()));
+        lines.add("dashboard");
+        return new RuleLines(lines, false, false, false);
+    }
+
     /// Serializes the rules of a route for HAProxy's Lua script.
     ///
     /// @param guarded the keys (host and path) of other routes with access restrictions; another spelling of such

@@ -2,6 +2,7 @@ package io.panal.proxy.haproxy;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.Certificate;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Route;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
@@ -31,6 +33,7 @@ import java.util.stream.Stream;
 /// @param passwords the lists of htpasswd lines, by the digest of each list
 /// @param nodes the addresses of the swarm's nodes; the value is `named` if a trusted proxy has exactly this
 ///     address, otherwise `unnamed`
+/// @param dashboard the dashboard that this manager serves
 record Sites(
         Map<String, Site> routes,
         Map<String, List<String>> servers,
@@ -39,9 +42,10 @@ record Sites(
         Map<String, String> challenges,
         Map<String, List<String>> passwords,
         Map<String, String> nodes,
-        HttpsSettings settings) {
+        HttpsSettings settings,
+        Optional<Dashboard> dashboard) {
     /// The proxy's desired state when no service has a route.
-    static final Sites NONE = empty(HttpsSettings.NONE);
+    static final Sites NONE = empty(HttpsSettings.NONE, Optional.empty());
 
     /// The name of a placeholder backend without tasks, for routes that must respond with 503.
     private static final String CLOSED_TARGET = "closed";
@@ -55,7 +59,7 @@ record Sites(
     record Site(String target, RuleLines rules) {}
 
     /// Returns a proxy state without routes, with mutable maps for the caller to fill.
-    private static Sites empty(HttpsSettings settings) {
+    private static Sites empty(HttpsSettings settings, Optional<Dashboard> dashboard) {
         return new Sites(
                 new TreeMap<>(),
                 new TreeMap<>(),
@@ -64,7 +68,8 @@ record Sites(
                 new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
-                settings);
+                settings,
+                dashboard);
     }
 
     /// Derives the proxy's desired state from a node's network orders.
@@ -78,10 +83,11 @@ record Sites(
     ///
     /// @param nodes the IP addresses of the swarm's nodes
     static Sites of(List<NetworkOrders.BalancedService> services, NetworkOrders.Https https, List<String> nodes) {
-        if (services.stream().allMatch(service -> service.routes().isEmpty())) {
+        if (https.dashboard().isEmpty()
+                && services.stream().allMatch(service -> service.routes().isEmpty())) {
             return NONE;
         }
-        Sites sites = empty(https.settings());
+        Sites sites = empty(https.settings(), https.dashboard());
         sites.addNodes(nodes);
         Map<String, Id<Service>> ids = new HashMap<>();
         services.forEach(service -> ids.put(service.name(), service.id()));
@@ -97,6 +103,7 @@ record Sites(
         }
         sites.addHostlessPaths(
                 services.stream().flatMap(service -> service.routes().stream()).toList());
+        https.dashboard().ifPresent(sites::addDashboard);
         https.certificates().forEach(served -> sites.certificates.put(served.host(), served.pem()));
         Stream.concat(Stream.of(Certificate.Order.TEST_TOKEN), https.tokens().stream())
                 .forEach(token -> {
@@ -106,6 +113,13 @@ record Sites(
                     sites.challenges.put(token, token + "." + https.thumbprint());
                 });
         return sites;
+    }
+
+    /// Gives all paths of the dashboard's name to the dashboard, also those that a rejected route has closed.
+    private void addDashboard(Dashboard served) {
+        routes.keySet().removeIf(key -> key.startsWith(served.name() + "/"));
+        var site = new Site(DashboardLink.BACKEND, RuleLines.of(served));
+        served.route().keys().forEach(key -> routes.put(key, site));
     }
 
     /// Makes the proxy respond with 503 for a route key (host and path), unless a route already serves the key.
@@ -281,13 +295,13 @@ record Sites(
                     .toList();
             return others.isEmpty() ? all : others;
         });
-        return new Sites(routes, rest, awaited, certificates, challenges, passwords, nodes, settings);
+        return new Sites(routes, rest, awaited, certificates, challenges, passwords, nodes, settings, dashboard);
     }
 
     /// Returns a copy without the TLS certificates of the given host names.
     Sites withoutCertificates(Set<String> hosts) {
         Map<String, String> rest = new TreeMap<>(certificates);
         rest.keySet().removeAll(hosts);
-        return new Sites(routes, servers, awaited, rest, challenges, passwords, nodes, settings);
+        return new Sites(routes, servers, awaited, rest, challenges, passwords, nodes, settings, dashboard);
     }
 }

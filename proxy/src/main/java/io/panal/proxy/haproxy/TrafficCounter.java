@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /// Counts the requests of each route and task by parsing HAProxy's access log. Only the proxy's thread may read
@@ -66,6 +67,8 @@ public final class TrafficCounter {
     private Deadline nextReport = Deadline.after(Duration.ZERO);
     /// The offset in the access log up to which lines have been counted, in bytes.
     private long position;
+    /// The host names that belong to the dashboard, or are closed as a whole.
+    private Set<String> excludedHosts = Set.of();
 
     /// The routed ports on which local tasks did not listen at the last check. Each report repeats all of them.
     private List<TrafficReport.ClosedPort> closedPorts = List.of();
@@ -108,6 +111,11 @@ public final class TrafficCounter {
         prefixes.values()
                 .forEach(ofHost -> ofHost.sort(
                         Comparator.comparingInt(prefix -> -prefix.path().length())));
+    }
+
+    /// Sets the host names whose requests reach no wildcard route, and so must not count as its errors.
+    void excludeHosts(Set<String> hosts) {
+        excludedHosts = hosts;
     }
 
     /// Skips the current content of the access log without counting. Called at the daemon's start and after a
@@ -167,6 +175,9 @@ public final class TrafficCounter {
         }
         String host = line.text(6, 1);
         String path = line.text(7, 1) + "?";
+        if (excludedHosts.contains(host) && findRoute(host, path).isEmpty()) {
+            return;
+        }
         findRoute(host, path)
                 .or(() -> findRoute("*" + host.substring(Math.max(0, host.indexOf('.'))), path))
                 .or(() -> findRoute(Route.ANY_HOST, path))

@@ -174,6 +174,23 @@ function kinds.rate(rule, request)
     return take_token(request.backend .. " " .. rule.name .. " " .. client_of(request), rule[1] / 1e9, tonumber(rule[2]))
 end
 
+-- Under another name it is no guard for IsolationMonitor.java, and so does not change when the node's sites are ready.
+kinds.dashboard_allow = kinds.allow
+
+-- Holds a request until the dashboard's process listens. The question starts that process: see DashboardLink.java.
+function kinds.dashboard()
+    local began = now()
+    repeat
+        local has_asked, admission = pcall(ask, "wake.sock", "request\n", read_line, 5)
+        if admission == "ready" then return end
+        local waited = math.abs(now() - began)
+        -- A daemon that restarts is back within seconds.
+        local may_wait = admission == "wait" and waited < 50 or not (has_asked and admission) and waited < 10
+        if may_wait then core.msleep(math.floor(math.min(1000, 40 + 40 * waited))) end
+    until not may_wait
+    return refusal(503, "This manager cannot serve the dashboard now: `panal doctor` says why.", "retry-after", "5")
+end
+
 function kinds.redirect(rule, request)
     local status = tonumber(rule[2])
     if request.txn.sf:method() ~= "GET" then status = status == 302 and 307 or 308 end

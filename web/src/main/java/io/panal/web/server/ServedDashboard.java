@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /// The HTTP server of the dashboard that a manager serves behind its HAProxy.
@@ -53,6 +54,7 @@ public final class ServedDashboard implements Closeable {
     private final PageFiles pages;
     private final UserWatches watches = new UserWatches();
     private final UserRequests requests = new UserRequests();
+    private final AtomicInteger openRequests = new AtomicInteger();
     /// Limits the open requests to the daemon for browsers that have no accepted session.
     private final Budget anonymousRequests = new Budget(128);
     /// Dispatches the requests below `/api/sign-in`, which need no session.
@@ -91,6 +93,11 @@ public final class ServedDashboard implements Closeable {
                 path, Files.readAttributes(directory, PosixFileAttributes.class).group());
     }
 
+    /// Returns whether any request is being served, also an anonymous one.
+    public boolean hasOpenRequests() {
+        return openRequests.get() > 0;
+    }
+
     /// Returns for how long no signed-in browser has been connected.
     public Duration idleTime() {
         return requests.idleTime();
@@ -99,6 +106,7 @@ public final class ServedDashboard implements Closeable {
     /// Handles every request, and passes the daemon's refusals on with their status.
     private void respond(Exchange exchange) throws IOException {
         exchange.attributeTo(ANONYMOUS);
+        openRequests.incrementAndGet();
         try {
             dispatch(exchange);
         } catch (HttpRefusal refusal) {
@@ -108,6 +116,8 @@ public final class ServedDashboard implements Closeable {
         } catch (IOException failure) {
             // The server would log any other exception, and an anonymous client can cause these by disconnecting.
             throw new HttpRefusal(502, "the manager's daemon did not respond: " + failure.getMessage());
+        } finally {
+            openRequests.decrementAndGet();
         }
     }
 

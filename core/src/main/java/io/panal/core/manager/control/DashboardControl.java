@@ -123,6 +123,7 @@ final class DashboardControl {
                         .equals(Optional.of(secret.spec().name()))
                 || spec.taskTemplate().containerSpec().stream()
                         .flatMap(container -> container.secrets().stream())
-                        .anyMatch(reference -> reference.secretId().equals(secret.id()));
+                        .anyMatch(reference ->
+                                reference.secretId().equals(secret.id().value()));
     }
 }

@@ -78,7 +78,7 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
     }
 
     /// Sends the outcome of a cluster command as status 204 or an HTTP error.
-    private static void respond(Call call, Command command, Response response) throws IOException {
+    static void respond(Call call, Command command, Response response) throws IOException {
         var done = new ApiResult.HttpResult(204, Optional.empty());
         JsonBodies.respond(call, new ApiResult.Submit(command, _ -> done).toHttpResult(response));
     }

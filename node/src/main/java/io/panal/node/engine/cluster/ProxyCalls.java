@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Future;
 
 /// Handles `GET /panal/proxies?requests=N`. Reports for each ready node whether the HTTP proxy serves the routes,
@@ -63,7 +64,7 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
         for (int at = 0; at < nodes.size(); at++) {
             NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
                     ? reports.get(at).resultNow()
-                    : new NodeProxies.Report("its daemon does not respond", List.of(), List.of());
+                    : new NodeProxies.Report("its daemon does not respond", List.of(), List.of(), Optional.empty());
             statuses.add(new NodeProxyStatus(
                     nodes.get(at).hostname(),
                     report.problem().isEmpty()
