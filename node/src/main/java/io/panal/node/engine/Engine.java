@@ -293,7 +293,7 @@ public final class Engine implements Handler, AutoCloseable {
 
     /// Returns the handler of the session socket, on which the served dashboard sends its browsers' requests.
     public Handler sessionHandler() {
-        return createHandler(gate::admitUser, this::dispatch);
+        return createHandler(gate::admitSession, this::dispatch);
     }
 
     /// Returns the listener on which a manager serves the Engine API to users with keys.
