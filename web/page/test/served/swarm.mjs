@@ -3,6 +3,7 @@
 import { strict as assert } from 'node:assert';
 import { once } from 'node:events';
 import { request } from 'node:http';
+import { request as requestWithTls } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { after } from 'node:test';
 import { handsOn, hasNoBarriers, launchBrowser, notePresses } from '../browser.mjs';
@@ -38,6 +39,18 @@ export const createLink = async (user) => (await panal('user link ' + user)).mat
 export function createUser(name, rights) {
     const curl = `curl -sS --unix-socket /run/panal/docker.sock http://panal/panal/users/${name}`;
     return runInside('one', `${curl} -X DELETE; ${curl}/create --fail-with-body --json '${JSON.stringify({ Rights: { Tasks: 100, ...rights } })}'`);
+}
+
+/**
+ * Sends a request to the dashboard of one manager, and returns the status. With a body, it is a POST.
+ *
+ * @param {string} host @param {string} path @param {{ cookie?: { name: string, value: string }, body?: object }} parts
+ * @returns {Promise<number>}
+ */
+export async function sendTo(host, path, { cookie, body }) {
+    const headers = { Host: new URL(swarm.origin).host, Origin: swarm.origin, ...(cookie && { Cookie: `${cookie.name}=${cookie.value}` }) };
+    const [response] = await once(requestWithTls({ host, path, headers, method: body ? 'POST' : 'GET', rejectUnauthorized: false, agent: false }).end(JSON.stringify(body)), 'response');
+    return response.resume().statusCode;
 }
 
 const browser = await launchBrowser(['--ignore-certificate-errors', '--no-proxy-server', `--host-resolver-rules=MAP *.example.test ${swarm.address}`]);

@@ -51,7 +51,7 @@ class ServedDashboardIT {
         return swarm.place().network() + "10";
     }
 
-    /// Serves the dashboard beside the stacks `blog` and `bank`, whose tasks run on the machine that never dies.
+    /// Serves the dashboard beside the stacks `blog` and `bank`, whose tasks run on the machine without the address.
     private static void serveDashboard(ThreeManagers swarm) {
         String service = "service create -q --name %1$s_web --label com.docker.stack.namespace=%1$s"
                 + " --label io.panal.https=%1$s.example.test:80 --constraint node.hostname==one %2$s";
