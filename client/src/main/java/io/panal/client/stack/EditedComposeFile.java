@@ -14,6 +14,7 @@ import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Problem;
 import io.panal.compose.tree.Scalar;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -49,6 +50,9 @@ public record EditedComposeFile(String stack, String text, String variables) {
     /// Limits the size of the expanded project, in characters, because all users share the server's memory. The
     /// limit allows a range of 5,000 ports.
     private static final long EXPANDED_SIZE_MAX = 4_000_000;
+
+    /// Limits the services and jobs, because a planned service needs far more memory than its text.
+    private static final int SERVICES_MAX = 250;
 
     /// An error or warning for the dashboard's editor.
     ///
@@ -118,6 +122,13 @@ public record EditedComposeFile(String stack, String text, String variables) {
 
     /// Converts the parsed project to a stack plan. Rejects a project that needs an image build.
     private PlanResult plan(ReadResult.Read read, RunningStack running) {
+        if (read.project().mappingAt("services").entries().size()
+                        + read.project().mappingAt("jobs").entries().size()
+                > SERVICES_MAX) {
+            String reason = "a stack with more than %d services is too large for the page: use `panal stack deploy`";
+            return failedResult(
+                    List.of(new Problem(read.project().place(), "", reason.formatted(SERVICES_MAX))), List.of());
+        }
         Mapping project = withExistingSecrets(read, running);
         return switch (Stacks.plan(project, this::readVirtualFile, new NoHost(), read.environment())) {
             case Planning.Refused(List<Problem> problems) -> failedResult(problems, read.remarks());

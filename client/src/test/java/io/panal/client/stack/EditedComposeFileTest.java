@@ -61,6 +61,8 @@ class EditedComposeFileTest {
             services: {MANY}                                                         | s#: {image: x, env_file: .env}
             services: {MANY}                                                         | s#: {image: x, environment: [LONG]}
             {services: {a: {image: x}}, configs: {MANY}}                             | c#: {environment: LONG}
+            {x-a: &a [MANY], x-b: &b [*a,*a,*a,*a,*a,*a], x-c: [*b,*b,*b,*b,*b,*b]}  | {a: b}
+            services: {MANY}                                                         | s#: {image: x}, t#: {image: x}
             """)
     void aFileThatWouldGrowBeyondTheServersMemoryIsRefused(String text, String item) {
         String many = IntStream.rangeClosed(1, 200)
@@ -70,6 +72,15 @@ class EditedComposeFileTest {
 
         var planned = new EditedComposeFile("shop", text.replace("MANY", many).replace("TEXT", word), "LONG=" + word)
                 .plan(EMPTY_STACK);
+
+        assertThat(planned.problems()).anyMatch(note -> note.text().contains("too large for the page"));
+    }
+
+    @Test
+    void variablesThatWouldGrowBeyondTheServersMemoryAreRefused() {
+        String variables = "LONG=" + "x".repeat(50_000) + "\nA=$LONG".repeat(100);
+
+        var planned = new EditedComposeFile("shop", "services: {a: {image: x}}", variables).plan(EMPTY_STACK);
 
         assertThat(planned.problems()).anyMatch(note -> note.text().contains("too large for the page"));
     }

@@ -62,11 +62,13 @@ final class EnvironmentFile {
 
     /// Parses the file into `earlier`, overriding the variables of earlier files. Values may refer to the earlier
     /// variables.
-    void addTo(SequencedMap<String, String> earlier) {
+    void addTo(SequencedMap<String, String> earlier, ProjectSizeBudget sizeBudget) {
         variables.putAll(earlier);
-        while (position < text.length() && totalValueLength <= TOTAL_VALUE_LENGTH_MAX) {
+        while (position < text.length()
+                && totalValueLength <= Math.min(TOTAL_VALUE_LENGTH_MAX, sizeBudget.remaining())) {
             parseStatement();
         }
+        sizeBudget.charge(totalValueLength, new Place(file, line, 1));
         if (totalValueLength > TOTAL_VALUE_LENGTH_MAX) {
             reportError("the values have more than %,d characters after variables are replaced"
                     .formatted(TOTAL_VALUE_LENGTH_MAX));

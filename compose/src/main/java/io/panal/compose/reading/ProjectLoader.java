@@ -55,7 +55,7 @@ final class ProjectLoader {
             return known;
         }
         List<Document> read = texts.read(path, referrer, trail)
-                .map(text -> YamlDocuments.parse(path, text, findings))
+                .map(text -> YamlDocuments.parse(path, text, findings, growth.fileValuesMax()))
                 .orElse(List.of());
         documentsByPath.put(path, read);
         return read;
@@ -116,7 +116,7 @@ final class ProjectLoader {
         List<List<String>> resetPaths = new ArrayList<>();
         for (Document document : rawDocuments(path, referrer, KeyPath.of())) {
             Tree replaced = DockerServices.dropComments(
-                    new Substitution(surroundings, findings)
+                    new Substitution(surroundings, findings, growth)
                             .interpolate(DockerServices.rewriteNumbers(document.tree(), surroundings), KeyPath.of()),
                     surroundings);
             if (!growth.tryCharge(replaced)) {

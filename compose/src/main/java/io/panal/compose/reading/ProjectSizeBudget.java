@@ -15,11 +15,13 @@ import java.util.regex.Pattern;
 /// and each word.
 final class ProjectSizeBudget {
     /// The overhead, in characters, that each YAML value adds to the project's estimated size.
-    private static final int COST_PER_VALUE = 16;
+    private static final int COST_PER_VALUE = 48;
     /// The overhead, in characters, that each word of a string adds to the project's estimated size.
     private static final int COST_PER_WORD = 8;
     /// The characters that each port of a port range adds to the project's estimated size.
     private static final int COST_PER_PORT = 8 * COST_PER_VALUE;
+    /// Limits the YAML values of one file, if the project has a size limit.
+    private static final int FILE_VALUES_MAX = 10_000;
     /// Matches a port range such as `8000-8010`, and captures both ends.
     private static final Pattern PORT_RANGE = Pattern.compile("([0-9]{1,5})-0*([0-9]{1,5})");
 
@@ -37,6 +39,16 @@ final class ProjectSizeBudget {
         this.findings = findings;
         this.isLimited = maxSize < Long.MAX_VALUE;
         this.remaining = maxSize;
+    }
+
+    /// Returns the number of YAML values that a file may have, with aliases expanded. Each later step copies them.
+    long fileValuesMax() {
+        return isLimited ? FILE_VALUES_MAX : Long.MAX_VALUE;
+    }
+
+    /// Returns the characters by which the project may still grow.
+    long remaining() {
+        return remaining;
     }
 
     private boolean isExceeded() {

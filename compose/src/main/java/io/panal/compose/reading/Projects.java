@@ -33,7 +33,7 @@ public final class Projects {
     private Projects(Request request, FileSource files, long maxSize) {
         this.sizeBudget = new ProjectSizeBudget(maxSize, findings);
         this.request = request;
-        this.texts = new TextFileReader(files, findings);
+        this.texts = new TextFileReader(files, findings, sizeBudget);
     }
 
     /// Parses a YAML file that is not a compose file, and returns the first document; an empty mapping if there is
@@ -43,7 +43,7 @@ public final class Projects {
     /// @throws IllegalArgumentException with the message and position of the first error
     public static Mapping parseYaml(String file, String text) {
         var findings = new Diagnostics();
-        List<Document> documents = YamlDocuments.parse(file, text, findings);
+        List<Document> documents = YamlDocuments.parse(file, text, findings, Long.MAX_VALUE);
         if (findings.hasProblems()) {
             throw new IllegalArgumentException(findings.problems().getFirst().toString());
         }
@@ -198,7 +198,7 @@ public final class Projects {
 
     /// Returns the last top-level `name` in the compose files, with variables interpolated.
     private Optional<String> nameInFiles(FileSelection selection, ProjectLoader models, Diagnostics variableErrors) {
-        Substitution substitution = new Substitution(selection.surroundings(), variableErrors);
+        Substitution substitution = new Substitution(selection.surroundings(), variableErrors, sizeBudget);
         List<Tree> names = new ArrayList<>();
         for (String file : selection.files()) {
             for (Document document : models.rawDocuments(file, new Place(file, 1, 1), KeyPath.of())) {

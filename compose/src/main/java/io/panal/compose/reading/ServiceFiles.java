@@ -61,8 +61,8 @@ final class ServiceFiles {
                 // Labels do not get values from the environment.
                 texts.read(path.text(), path.place(), trail.at("label_file"))
                         .filter(text -> sizeBudget.tryCharge(Scalar.ofString(path.place(), text)))
-                        .ifPresent(text ->
-                                new EnvironmentFile(path.text(), text, _ -> Optional.empty(), findings).addTo(labels));
+                        .ifPresent(text -> new EnvironmentFile(path.text(), text, _ -> Optional.empty(), findings)
+                                .addTo(labels, sizeBudget));
             }
         }
         Mapping read = withDefaultEntries(
@@ -94,7 +94,7 @@ final class ServiceFiles {
         if (isLiteral || file.text("format").isPresent()) {
             read.ifPresent(raw -> raw.addRawTo(variables));
         } else {
-            read.ifPresent(parser -> parser.addTo(variables));
+            read.ifPresent(parser -> parser.addTo(variables, sizeBudget));
         }
     }
 

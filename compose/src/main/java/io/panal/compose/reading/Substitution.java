@@ -26,8 +26,11 @@ final class Substitution {
     private final Set<String> reportedUnsetVariables = new LinkedHashSet<>();
     /// The number of characters in all values interpolated so far, to enforce the size limit.
     private long totalLength;
+    /// Ends the interpolation as soon as the result is certain to exceed the limit, which the caller then reports.
+    private final ProjectSizeBudget sizeBudget;
 
-    Substitution(ReadContext surroundings, Diagnostics findings) {
+    Substitution(ReadContext surroundings, Diagnostics findings, ProjectSizeBudget sizeBudget) {
+        this.sizeBudget = sizeBudget;
         this.surroundings = surroundings;
         this.findings = findings;
     }
@@ -75,7 +78,7 @@ final class Substitution {
 
     /// Replaces the variables in one value. Reports an invalid expression, and then returns the value unchanged.
     private Scalar interpolate(Scalar scalar, KeyPath trail) {
-        if (totalLength > TOTAL_LENGTH_MAX) {
+        if (totalLength > Math.min(TOTAL_LENGTH_MAX, sizeBudget.remaining())) {
             return scalar;
         }
         Variables.Source source = variableSource(scalar.place(), trail);

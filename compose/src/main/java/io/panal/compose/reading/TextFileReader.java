@@ -17,15 +17,18 @@ final class TextFileReader {
     private final FileSource files;
     /// Collects the read errors for the user.
     private final Diagnostics findings;
+    /// Limits the size of the variables in environment files.
+    private final ProjectSizeBudget sizeBudget;
 
-    TextFileReader(FileSource files, Diagnostics findings) {
+    TextFileReader(FileSource files, Diagnostics findings, ProjectSizeBudget sizeBudget) {
+        this.sizeBudget = sizeBudget;
         this.files = files;
         this.findings = findings;
     }
 
     /// Returns a reader that discards errors, for files that are read again later.
     TextFileReader withoutErrorReporting() {
-        return new TextFileReader(files, new Diagnostics());
+        return new TextFileReader(files, new Diagnostics(), sizeBudget);
     }
 
     /// Returns whether a file exists, even if unreadable or too large.
@@ -47,7 +50,7 @@ final class TextFileReader {
         for (String file : environmentFiles) {
             readAsStored(file, referrer, trail)
                     .flatMap(text -> openEnvironmentFile(new RawFile(file, text, referrer, trail), surroundings))
-                    .ifPresent(read -> read.addTo(variables));
+                    .ifPresent(read -> read.addTo(variables, sizeBudget));
         }
         return surroundings.withDefaultVariables(variables);
     }

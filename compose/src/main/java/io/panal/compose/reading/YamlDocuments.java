@@ -57,8 +57,11 @@ final class YamlDocuments {
     private final Map<String, ParsedNode> anchors = new LinkedHashMap<>();
     /// The nesting depth of the node being parsed.
     private int depth;
+    /// The number of values that the file may still have, with aliases expanded.
+    private long remainingValues;
 
-    private YamlDocuments(String file, String text, Diagnostics findings) {
+    private YamlDocuments(String file, String text, Diagnostics findings, long valuesMax) {
+        this.remainingValues = valuesMax;
         this.file = file;
         this.findings = findings;
         LoadSettings settings = LoadSettings.builder()
@@ -72,9 +75,11 @@ final class YamlDocuments {
 
     /// Parses all YAML documents of a file. For invalid YAML, adds the error to `findings` and returns an empty
     /// list.
-    static List<Document> parse(String file, String text, Diagnostics findings) {
+    ///
+    /// @param valuesMax the limit of values in all documents together, for a server with little memory
+    static List<Document> parse(String file, String text, Diagnostics findings, long valuesMax) {
         try {
-            return new YamlDocuments(file, text, findings).parseDocuments();
+            return new YamlDocuments(file, text, findings, valuesMax).parseDocuments();
         } catch (MarkedYamlEngineException exception) {
             Place place =
                     exception.getProblemMark().map(mark -> place(file, mark)).orElse(new Place(file, 1, 1));
@@ -106,6 +111,14 @@ final class YamlDocuments {
         return documents;
     }
 
+    /// Counts values against the limit of the whole file.
+    private void countValues(Event event, long count) {
+        remainingValues -= count;
+        if (remainingValues < 0) {
+            throw failure(event, "the file is too large for the page: use `panal stack deploy`");
+        }
+    }
+
     /// Parses the YAML node that starts with `event`. Resolves aliases, and enforces the limits on depth and size.
     private ParsedNode parseNode(Event event) {
         if (event instanceof AliasEvent alias) {
@@ -116,8 +129,10 @@ final class YamlDocuments {
                         "there is no anchor `&%s` before this"
                                 .formatted(alias.getAlias().getValue()));
             }
+            countValues(event, anchored.valueCount());
             return anchored;
         }
+        countValues(event, 1);
         if (++depth > NESTING_DEPTH_MAX) {
             throw failure(event, "values are nested deeper than %d levels".formatted(NESTING_DEPTH_MAX));
         }
