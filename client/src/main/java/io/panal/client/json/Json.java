@@ -4,9 +4,14 @@ import io.panal.core.codec.JsonTrees;
 import io.panal.core.codec.JsonWriter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
@@ -23,6 +28,23 @@ public final class Json {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             parser.nextToken();
             return JsonTrees.readValue(parser);
+        } catch (JacksonException unreadable) {
+            throw new IOException(unreadable.getOriginalMessage(), unreadable);
+        }
+    }
+
+    /// Reads a JSON array to the stream's end, and converts each object before it reads the next one.
+    ///
+    /// @throws IOException if the input is not JSON
+    public static <T> List<T> readList(InputStream stream, Function<JsonObject, T> convert) throws IOException {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), stream)) {
+            List<T> elements = new ArrayList<>();
+            boolean isArray = parser.nextToken() == JsonToken.START_ARRAY;
+            while (isArray && parser.nextToken() != JsonToken.END_ARRAY) {
+                elements.add(convert.apply(JsonObject.of(JsonTrees.readValue(parser))));
+            }
+            stream.transferTo(OutputStream.nullOutputStream());
+            return elements;
         } catch (JacksonException unreadable) {
             throw new IOException(unreadable.getOriginalMessage(), unreadable);
         }

@@ -164,8 +164,8 @@ final class ManagerConnection implements AutoCloseable {
         try {
             return new Notification.ListReceived(
                     question,
-                    JsonObject.list(
-                            Json.read(get(connection, question.path()).body().readAllBytes())));
+                    CompactLists.read(
+                            question.part(), get(connection, question.path()).body()));
         } catch (RefusedException refused) {
             if (refused.isNotFound() && question instanceof ListQuery.OfServices some) {
                 return new Notification.ServiceNotFound(some);

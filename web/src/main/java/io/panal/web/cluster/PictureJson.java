@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Converts objects of the Engine API to the JSON objects of the dashboard's [Picture].
 final class PictureJson {
     /// Docker's label with the name of a service's stack.
-    private static final String STACK_LABEL = "com.docker.stack.namespace";
+    static final String STACK_LABEL = "com.docker.stack.namespace";
 
     private PictureJson() {}
 

@@ -9,6 +9,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,9 @@ public final class ServiceDetails {
     public static List<ObjectNode> tasks(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             List<JsonObject> tasks = listOrEmptyIfNotFound(
-                    engine, RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service))));
+                    engine,
+                    PicturePart.TASKS,
+                    RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service))));
             DownNodes down = DownNodes.of(
                     PictureJson.nodes(engine.list(Operation.NODE_LIST)).values());
             return tasks.stream()
@@ -48,7 +51,8 @@ public final class ServiceDetails {
     /// empty list for Docker, which lacks this endpoint.
     public static List<NodeReason> reasons(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            return listOrEmptyIfNotFound(engine, RequestPath.of(Operation.SERVICE_NODES, service)).stream()
+            return listOrEmptyIfNotFound(engine, PicturePart.NODES, RequestPath.of(Operation.SERVICE_NODES, service))
+                    .stream()
                     .map(node -> new NodeReason(node.text("ID"), node.text("Hostname"), node.text("Reason")))
                     .sorted(Comparator.comparing(NodeReason::name, Text.NATURAL))
                     .toList();
@@ -56,9 +60,10 @@ public final class ServiceDetails {
     }
 
     /// Fetches an Engine API list, and treats status 404 as an empty list.
-    private static List<JsonObject> listOrEmptyIfNotFound(EngineClient engine, RequestPath path) throws IOException {
-        try {
-            return engine.list(path);
+    private static List<JsonObject> listOrEmptyIfNotFound(EngineClient engine, PicturePart part, RequestPath path)
+            throws IOException {
+        try (InputStream list = engine.stream(path)) {
+            return CompactLists.read(part, list);
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return List.of();
