@@ -5,6 +5,8 @@ import './home/words.js';
 import './session/words.js';
 import './terminal/words.js';
 import { render } from 'preact';
+import { KeyApproval } from './account/Keys.js';
+import { ProviderReturn } from './account/ProviderReturn.js';
 import { SignedIn } from './account/SignIn.js';
 import { Class } from './class/Class.js';
 import { Dashboard } from './dashboard/Dashboard.js';
@@ -18,6 +20,8 @@ import { SessionPage } from './session/SessionPage.js';
 
 function Here() {
     const at = path.value;
+    if (isServed && at === '/sign-in/oidc') return html`<${ProviderReturn} />`;
+    if (isServed && at === '/login') return html`<${SignedIn}><${KeyApproval} /><//>`;
     if (isServed) return html`<${SignedIn}><${Dashboard} base="/cluster" scope="/api/cluster" /><//>`;
     const key = at.match(/^\/s\/([^/]+)/)?.[1];
     if (key && at.startsWith(`/s/${key}/cluster`)) return html`<${Dashboard} key=${key} base=${`/s/${key}/cluster`} scope=${'/api/sessions/' + key} back=${'/s/' + key} />`;

@@ -11,6 +11,7 @@ import { Icon } from '../parts/Icon.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
+import { Keys } from './Keys.js';
 import { addPasskey, hasPasskeys } from './passkeys.js';
 import { roleOf } from './roles.js';
 import { checkSession, PANAL, session, signOut } from './session.js';
@@ -62,5 +63,6 @@ export function Account({ cluster }) {
     return html`<${Page} title=${current.User} actions=${html`<${Button} icon="power" label=${say('account.signOut')} onClick=${() => attempt(signOut)} />`}>
         <${Answered} answer=${identity}>${(/** @type {any} */ user) => html`<${Facts} of=${listFacts(user.Rights)} />`}<//>
         ${(current.MayAddPasskey || current.Passkeys.length > 0) && html`<${Passkeys} passkeys=${current.Passkeys} mayAdd=${current.MayAddPasskey} />`}
+        <${Keys} keys=${current.Keys} />
     <//>`;
 }

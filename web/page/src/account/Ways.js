@@ -6,6 +6,7 @@ import { Dialog } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 import { hasPasskeys, signInWithPasskey } from './passkeys.js';
+import { visitProvider } from './provider.js';
 import { outage, provider, renewal, session, signIn, statusOf, tokenOfLink } from './session.js';
 
 /** Renders a translation, with the text between backticks as code. @param {string} key @param {Record<string, string>} [values] */
@@ -46,9 +47,10 @@ export const Outage = () => outage.value && html`<p class="stale-notice notice w
 /** Renders the buttons for a passkey and for the identity provider. @param {{ offersPasskey?: boolean }} properties */
 export function Ways({ offersPasskey = true }) {
     const action = useAction('account.passkeyRefused');
+    const mustBeRecent = Boolean(renewal.value) || location.pathname === '/login';
     return html`${action.notice}
     ${hasPasskeys && offersPasskey && html`<${Button} kind="main" icon="lock" busy=${action.isBusy} label=${say('account.withPasskey')} onClick=${() => action.run(signInWithPasskey)} />`}
-    ${provider.value && html`<a class="button" href=${'/api/sign-in/oidc/begin?return=' + encodeURIComponent(location.pathname)}>${say('account.withProvider', { provider: provider.value })}</a>`}`;
+    ${provider.value && html`<${Button} label=${say('account.withProvider', { provider: provider.value })} onClick=${() => action.run(() => visitProvider(mustBeRecent))} />`}`;
 }
 
 /** Renders the dialog that asks for a new sign-in before an action that needs a recent one. */

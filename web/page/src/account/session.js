@@ -8,7 +8,8 @@ const RETRY_MS = 2000;
 
 /**
  * @typedef {{ Id: string, Name: string, CreatedAt: string }} Passkey
- * @typedef {{ User: string, UserId: string, Method: string, SignedInAt: string, ExpiresAt: string, MayAddPasskey: boolean, Passkeys: Passkey[] }} BrowserSession
+ * @typedef {{ Id: string, Name: string, ExpiresAt: string }} Key
+ * @typedef {{ User: string, UserId: string, Method: string, SignedInAt: string, ExpiresAt: string, MayAddPasskey: boolean, IsRecent: boolean, Passkeys: Passkey[], Keys: Key[] }} BrowserSession
  */
 
 /** The session; null if nobody is signed in, and undefined until the server has said which. */

@@ -6,6 +6,7 @@ import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.context.ContextCommands;
 import io.panal.cli.context.InstallCommand;
+import io.panal.cli.context.LoginCommand;
 import io.panal.cli.doctor.DoctorCommand;
 import io.panal.cli.network.NetworkCommands;
 import io.panal.cli.node.NodeCommands;
@@ -47,6 +48,7 @@ final class Commands implements Subcommand.Lookup {
                     "import",
                     "info",
                     "install",
+                    "login",
                     "network",
                     "registry",
                     "version",
@@ -89,6 +91,7 @@ final class Commands implements Subcommand.Lookup {
             case "context" -> ContextCommands.group();
             case "exec" -> ExecCommand.command();
             case "install" -> InstallCommand.command();
+            case "login" -> LoginCommand.command();
             case "doctor" -> DoctorCommand.command();
             case "events" -> EventsCommand.command();
             case "import" -> MigrationCommands.importCommand();

@@ -79,6 +79,7 @@ final class Examples {
             panal stack rollback 7   # the same stack, to its release 7
             panal stack rollback shop 7
             panal stack services   # the stack of this directory's compose file
+            panal login panal.example.com
             panal swarm init --advertise-addr 192.0.2.10
             panal swarm invite --manager
             panal user add luis --view shop >luis.zip

@@ -181,7 +181,7 @@ public final class ContextCommands {
     }
 
     /// Makes a context the current one, and warns of the environment variables that override the choice.
-    private static void select(String name, Session session) throws CommandFailure, IOException {
+    static void select(String name, Session session) throws CommandFailure, IOException {
         var store = new DockerContexts(session.configuration());
         if (!name.equals(DockerContexts.DEFAULT) && !store.has(name)) {
             throw notFound(name);

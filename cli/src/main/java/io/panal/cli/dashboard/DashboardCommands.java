@@ -42,7 +42,7 @@ public final class DashboardCommands implements Subcommand.Lookup {
                                         "panal dashboard serve",
                                         "[OPTIONS] NAME[:PORT]",
                                         "Have the managers serve the dashboard at a name; omitted options keep their values",
-                                        SERVE_OPTIONS,
+                                        SERVE_OPTIONS + OidcOptions.DEFINITIONS,
                                         CommandUsage.Arity.ONE),
                                 DashboardCommands::serve);
                     case "status" ->
@@ -70,12 +70,21 @@ public final class DashboardCommands implements Subcommand.Lookup {
     /// Implements `dashboard serve`: stores the settings and, unless detached, waits until they are in effect.
     private static int serve(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, Object> options = readOptions(arguments);
-        String previousName = session.engine().get(Operation.DASHBOARD_STATUS).text("Settings.Name");
-        session.engine().post(Operation.DASHBOARD_SERVE, options);
+        Map<String, Object> oidc = OidcOptions.read(arguments, session);
+        if (!oidc.isEmpty()) {
+            options.put("Oidc", oidc);
+        }
+        JsonObject previous = session.engine().get(Operation.DASHBOARD_STATUS);
+        String previousName = previous.text("Settings.Name");
+        for (String warning :
+                session.engine().post(Operation.DASHBOARD_SERVE, options).texts("Warnings")) {
+            session.err().println("Warning: " + warning);
+        }
         if (arguments.isOn("detach")) {
             return 0;
         }
         JsonObject status = awaitSettled(session);
+        OidcOptions.warnOfLostRoles(previous, status, session);
         String name = status.text("Settings.Name");
         if (!previousName.isEmpty() && !previousName.equals(name)) {
             session.err().println("Sign-ins and passkeys of %s do not work at the new name.".formatted(previousName));
@@ -156,6 +165,7 @@ public final class DashboardCommands implements Subcommand.Lookup {
         session.out().println("Dashboard:    " + status.text("Url"));
         session.out().println("Clients:      " + (allowed.isEmpty() ? "all" : String.join(", ", allowed)));
         session.out().println("Certificate:  " + (certificate.isEmpty() ? "ordered" : certificate));
+        OidcOptions.print(status, session);
         for (JsonObject manager : status.trees("Managers")) {
             session.out()
                     .println("Manager:      %s (%s): %s"

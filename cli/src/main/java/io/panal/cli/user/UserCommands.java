@@ -1,6 +1,7 @@
 package io.panal.cli.user;
 
 import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.OneByOne;
 import io.panal.cli.command.Session;
@@ -410,6 +411,29 @@ public final class UserCommands {
         }
         session.out().print(LISTING.render(format, rows));
         return 0;
+    }
+
+    /// Parses rights as `user ls` prints them, such as `deploy=shop max-tasks=20`; empty if they are malformed.
+    public static Optional<JsonObject> parseRights(String text) {
+        String definitions = options(false).replaceAll("(?m)^--(address|cert|expires|link) .*\\n", "");
+        var usage = CommandUsage.of("panal user add", "", "", definitions, CommandUsage.Arity.NONE);
+        List<String> words =
+                Stream.of(text.strip().split("\\s+", -1)).map("--"::concat).toList();
+        if (!words.stream().allMatch(word -> word.matches("--(admin|build|.+=.+)"))) {
+            return Optional.empty();
+        }
+        return CommandLine.tryParse(usage, words).map(arguments -> {
+            JsonObject rights = JsonObject.empty().put("Tasks", (long) DEFAULT_TASK_QUOTA);
+            applyRightOptions(arguments, rights);
+            return rights;
+        });
+    }
+
+    /// Formats rights as [#parseRights] reads them.
+    public static String describeRights(JsonObject rights) {
+        return rights.isTrue("Admin")
+                ? "admin"
+                : formatRights(RIGHTS, rights) + (rights.texts("Deploy").isEmpty() ? "" : formatQuotas(rights));
     }
 
     private static String formatQuotas(JsonObject rights) {

@@ -154,6 +154,11 @@ public record DockerContexts(Path configuration) {
         deleteTree(configuration);
     }
 
+    /// Returns the path of a context's client certificate, which may not exist.
+    public Path certificateFile(String name) {
+        return tlsDirectory(name).resolve("docker", "cert.pem");
+    }
+
     private Path metaDirectory(String name) {
         return configuration.resolve("contexts", "meta", Hashes.hex(name));
     }

@@ -93,6 +93,12 @@ public enum Operation {
     SIGN_IN_LINK("POST /panal/sign-in/link", Subject.NONE, Place.HOST, Access.SIGN_IN),
     SIGN_IN_PASSKEY_OPTIONS("POST /panal/sign-in/passkey/options", Subject.NONE, Place.HOST, Access.SIGN_IN),
     SIGN_IN_PASSKEY("POST /panal/sign-in/passkey", Subject.NONE, Place.HOST, Access.SIGN_IN),
+    SIGN_IN_OIDC_BEGIN("POST /panal/sign-in/oidc/begin", Subject.NONE, Place.HOST, Access.SIGN_IN),
+    SIGN_IN_OIDC("POST /panal/sign-in/oidc", Subject.NONE, Place.HOST, Access.SIGN_IN),
+    /// Tells `panal login` whether its key is enrolled.
+    SIGN_IN_KEY("GET /panal/sign-in/key", Subject.NONE, Place.HOST, Access.SIGN_IN),
+    KEY_CREATE("POST /panal/keys", Subject.NONE, Place.HOST, Access.OWN_CREDENTIALS),
+    KEY_REMOVE("DELETE /panal/keys/{name}", Subject.NONE, Place.HOST, Access.OWN_CREDENTIALS),
     SESSION_INSPECT("GET /panal/session", Subject.NONE, Place.HOST, Access.OWN_SESSION),
     SIGN_OUT("DELETE /panal/session", Subject.NONE, Place.HOST, Access.OWN_SESSION),
     PASSKEY_OPTIONS("POST /panal/passkeys/options", Subject.NONE, Place.HOST, Access.OWN_CREDENTIALS),
@@ -329,7 +335,7 @@ public enum Operation {
         return switch (this) {
             case CONTAINER_EXPORT, CONTAINER_COPY_FROM, IMAGE_GET, SWARM_UNLOCK_KEY -> true;
             case SERVICE_CHECK, STACK_CHECK, BUILD_CHECK, BUILD_CONTEXT -> false;
-            case SIGN_IN_PASSKEY_OPTIONS, PASSKEY_OPTIONS -> false;
+            case SIGN_IN_PASSKEY_OPTIONS, SIGN_IN_OIDC_BEGIN, PASSKEY_OPTIONS -> false;
             case CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
             case Operation _ -> !isRead();
         };

@@ -1,6 +1,7 @@
 package io.panal.core.access;
 
 import io.panal.core.model.Deployment;
+import io.panal.core.model.IdentityProvider;
 import io.panal.core.model.Label;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -9,6 +10,7 @@ import io.panal.core.store.View;
 import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Warns an administrator about privileged services in stacks to which non-admin users deploy. These users could
 /// exploit such a service to gain privileges beyond any grant.
@@ -23,8 +25,12 @@ public final class PrivilegedServices {
     /// Returns a privilege escalation warning if a service is privileged, and non-admin users may deploy to its
     /// stack.
     public static Optional<String> warning(ServiceSpec spec, View view) {
-        List<String> deployers = Stacks.deployersOf(Stacks.of(spec.labels()), view)
-                .map(User::name)
+        String stack = Stacks.of(spec.labels());
+        Stream<String> groups = view.identityProvider().stream()
+                .flatMap(provider -> provider.roles().stream())
+                .filter(role -> role.rights().deploy().contains(stack))
+                .map(role -> "group " + role.group());
+        List<String> deployers = Stream.concat(Stacks.deployersOf(stack, view).map(User::name), groups)
                 .limit(NAMES_MAX)
                 .toList();
         return deployers.isEmpty()
@@ -48,6 +54,14 @@ public final class PrivilegedServices {
                 .flatMap(stack -> view.servicesOfStack(stack).stream())
                 .map(Service::spec)
                 .flatMap(spec -> describeEscalationRisk(spec, next.name(), view).stream())
+                .toList();
+    }
+
+    /// Warns about each privileged service in the stacks that a group of the OIDC provider may deploy.
+    public static List<String> warnings(IdentityProvider.GroupRole role, View view) {
+        return role.rights().deploy().stream()
+                .flatMap(stack -> view.servicesOfStack(stack).stream())
+                .flatMap(service -> describeEscalationRisk(service.spec(), "group " + role.group(), view).stream())
                 .toList();
     }
 

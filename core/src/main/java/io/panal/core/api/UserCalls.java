@@ -74,6 +74,12 @@ public final class UserCalls {
     /// Returns the command that replaces a user's rights and key with the request's values.
     static ApiResult update(RequestContext context, String name) {
         User user = require(context, name);
+        if (user.identity().isPresent()) {
+            throw new ApiRefusal(
+                    409,
+                    "user %s has the rights of its groups at the OIDC provider, and keys only by `panal login`: change the roles with `panal dashboard serve NAME --oidc-role`"
+                            .formatted(name));
+        }
         return submitUser(
                 parseUser(context, user.id(), user.meta(), name), Bodies.parseVersion(context.request(), "user"));
     }
@@ -104,6 +110,17 @@ public final class UserCalls {
         User.Rights rights = body.rights().orElseThrow(() -> new ApiRefusal(400, "a user needs Rights"));
         Optional<User> previous = context.view().users().find(id);
         User.Key key = validateKey(body.key().or(() -> previous.map(User::key)).orElse(User.Key.none(User.Key.NEVER)));
+        validateRights(rights);
+        // A client of an earlier release sends no features: a new user gets none, and an existing user keeps the
+        // stored features.
+        List<Grant> features = rights.grants().features().isPresent()
+                ? rights.features()
+                : previous.map(stored -> stored.rights().features()).orElse(List.of());
+        return new User(id, meta, name, rights.withFeatures(features), key, false, previous.flatMap(User::identity));
+    }
+
+    /// Throws a 400 error unless the stacks, grants and quotas of a user or a group are valid.
+    public static void validateRights(User.Rights rights) {
         User.Grants grants = rights.grants();
         Stream.of(rights.view(), rights.deploy())
                 .forEach(names -> requireAllMatch(names, NAME_PATTERN, "name of a stack"));
@@ -127,12 +144,6 @@ public final class UserCalls {
                 grants.features().orElse(List.of()),
                 String.join("|", Grant.words()),
                 "grant: choose from " + String.join(", ", Grant.words()));
-        // A client of an earlier release sends no features: a new user gets none, and an existing user keeps the
-        // stored features.
-        List<Grant> features = grants.features().isPresent()
-                ? rights.features()
-                : previous.map(stored -> stored.rights().features()).orElse(List.of());
-        return new User(id, meta, name, rights.withFeatures(features), key, false, previous.flatMap(User::identity));
     }
 
     /// Validates a requested key. Only a user without a key needs no expiry time.

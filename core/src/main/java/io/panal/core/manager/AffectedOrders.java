@@ -15,6 +15,7 @@ import io.panal.core.model.Issuer;
 import io.panal.core.model.Label;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
+import io.panal.core.model.ProviderSettings;
 import io.panal.core.model.Revision;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.RouteLink;
@@ -196,7 +197,7 @@ final class AffectedOrders {
                             .forEach(service -> markInIngress(service, view));
                 // A config is immutable, and cannot be deleted while in use by a service.
                 case Config _ -> {}
-                case User _, UserCredentials _, UserAuthority _ -> {}
+                case User _, UserCredentials _, ProviderSettings _, UserAuthority _ -> {}
             }
         }
 

@@ -29,6 +29,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
+import io.panal.core.model.ProviderSettings;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
@@ -262,6 +263,7 @@ final class TurnSteps {
                         Issuer _,
                         User _,
                         UserCredentials _,
+                        ProviderSettings _,
                         UserAuthority _ -> {}
             }
         }
@@ -336,7 +338,15 @@ final class TurnSteps {
             // The limit of the task history may have changed.
             case Cluster _ -> view.services().all().forEach(service -> agenda.wake(service.id()));
             case Volume volume -> wakeUsers(List.of(volume), view, agenda);
-            case Secret _, Config _, Guest _, Certificate _, Issuer _, User _, UserCredentials _, UserAuthority _ -> {}
+            case Secret _,
+                    Config _,
+                    Guest _,
+                    Certificate _,
+                    Issuer _,
+                    User _,
+                    UserCredentials _,
+                    ProviderSettings _,
+                    UserAuthority _ -> {}
         }
     }
 

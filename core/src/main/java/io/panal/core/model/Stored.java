@@ -18,6 +18,7 @@ public sealed interface Stored<T extends Stored<T>>
                 User,
                 UserAuthority,
                 UserCredentials,
+                ProviderSettings,
                 Volume {
     /// Returns the id under which the object is stored, unique among objects of the same kind.
     Id<T> id();

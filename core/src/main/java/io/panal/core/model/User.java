@@ -31,7 +31,28 @@ public record User(
     }
 
     /// An account at an OIDC provider, identified by the claims `iss` and `sub`.
-    public record Identity(String issuer, String subject) {}
+    ///
+    /// @param groups those of the account's groups at its last sign-in that have a role
+    public record Identity(String issuer, String subject, List<String> groups) {
+        public Identity {
+            groups = List.copyOf(groups);
+        }
+
+        /// Creates the identity of an account without groups.
+        public Identity(String issuer, String subject) {
+            this(issuer, subject, List.of());
+        }
+
+        /// Returns whether both identities are of one account, whatever its groups.
+        public boolean isSameAccount(Identity other) {
+            return issuer.equals(other.issuer) && subject.equals(other.subject);
+        }
+
+        /// Returns a copy with other groups.
+        public Identity withGroups(List<String> next) {
+            return new Identity(issuer, subject, next);
+        }
+    }
 
     /// The fingerprint and expiry time of a user's client key.
     ///
@@ -175,6 +196,11 @@ public record User(
                 : Optional.of(
                         "the key of user %1$s expired at %2$s: an administrator makes a new one with `panal user update %1$s --new-key`"
                                 .formatted(name, key.expiresAt()));
+    }
+
+    /// Returns a copy that stands for an account at the OIDC provider, with the rights of its groups.
+    public User withAccount(Identity account, Rights groupRights) {
+        return new User(id, meta, name, groupRights, key, isRemoved, Optional.of(account));
     }
 
     /// Returns a copy marked as removed, whose key is rejected.

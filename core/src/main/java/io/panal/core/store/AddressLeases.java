@@ -9,6 +9,7 @@ import io.panal.core.model.Ipv4Addresses;
 import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
+import io.panal.core.model.ProviderSettings;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
@@ -149,6 +150,7 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
                     Issuer _,
                     User _,
                     UserCredentials _,
+                    ProviderSettings _,
                     UserAuthority _ -> List.of();
         };
     }

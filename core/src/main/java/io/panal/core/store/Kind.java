@@ -7,6 +7,7 @@ import io.panal.core.model.Guest;
 import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
+import io.panal.core.model.ProviderSettings;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
@@ -45,6 +46,8 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     public static final Kind<UserAuthority> USER_CA = new Kind<>("user authority", UserAuthority.class);
     /// The kind of the stored links, sessions, passkeys and enrolled keys of a user.
     public static final Kind<UserCredentials> USER_CREDENTIALS = new Kind<>("user credentials", UserCredentials.class);
+    /// The kind of the stored OIDC provider.
+    public static final Kind<ProviderSettings> PROVIDER = new Kind<>("identity provider", ProviderSettings.class);
 
     /// All kinds of objects, in the order of appearance in snapshots.
     public static final List<Kind<?>> ALL = List.of(
@@ -62,6 +65,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             ISSUER,
             USER,
             USER_CREDENTIALS,
+            PROVIDER,
             USER_CA);
 
     /// Returns this kind's index in [#ALL].
@@ -102,6 +106,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             case Issuer _ -> ISSUER;
             case User _ -> USER;
             case UserCredentials _ -> USER_CREDENTIALS;
+            case ProviderSettings _ -> PROVIDER;
             case UserAuthority _ -> USER_CA;
         };
     }

@@ -12,12 +12,14 @@ import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
+import io.panal.core.model.IdentityProvider;
 import io.panal.core.model.Issuer;
 import io.panal.core.model.Meta;
 import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.ProviderSettings;
 import io.panal.core.model.Revision;
 import io.panal.core.model.RouteLink;
 import io.panal.core.model.Secret;
@@ -285,6 +287,11 @@ public final class View {
     public HttpsSettings httpsSettings() {
         return new HttpsSettings(
                 cluster().map(cluster -> cluster.spec().labels()).orElse(Map.of()));
+    }
+
+    /// Returns the OIDC provider whose accounts may sign in; empty without one.
+    public Optional<IdentityProvider> identityProvider() {
+        return table(Kind.PROVIDER).find(ProviderSettings.ID).map(ProviderSettings::provider);
     }
 
     /// Returns the settings of the served dashboard; empty if the managers serve none.

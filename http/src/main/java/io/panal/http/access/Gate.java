@@ -483,8 +483,9 @@ public final class Gate {
                             && now.refusal(Instant.now()).isEmpty())
                     .isPresent();
             // An administrator who changes their own user must still receive the response.
-            boolean isOwnChange =
-                    admitted.rights().admin() && caller.action().startsWith("user.") && caller.hasSubmitted();
+            boolean isOwnChange = admitted.rights().admin()
+                    && caller.action().matches("user\\..*|dashboard\\.serve")
+                    && caller.hasSubmitted();
             // Signing out, or revoking the caller's credential, must be answered too.
             boolean hasLostCredential = !caller.hasSubmitted()
                     && caller.credential

@@ -2,6 +2,7 @@ package io.panal.http.access;
 
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.panal.core.model.Meta;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
 import io.panal.core.store.View;
@@ -68,6 +69,12 @@ public final class UserPort implements AutoCloseable {
         this.state = state;
         this.host = host;
         thread = LastingThreads.virtual("users").start(this::run);
+    }
+
+    /// Generates a CA for the port, whose certificates also cover these hosts.
+    public static UserAuthority createCa(List<String> hosts) throws IOException {
+        var ca = Certificates.createCa("Panal managers");
+        return new UserAuthority(UserAuthority.ID, Meta.UNSTAMPED, Pem.text(ca.chain()), Pem.text(ca.key()), hosts);
     }
 
     /// Wakes the background thread after a change of the cluster state, to reconcile the port and revalidate open

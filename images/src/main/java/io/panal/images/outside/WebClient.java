@@ -1,6 +1,8 @@
 package io.panal.images.outside;
 
 import io.panal.kernel.crypto.TlsContexts;
+import io.panal.kernel.time.Deadline;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -123,6 +125,17 @@ public final class WebClient implements AutoCloseable {
             throw proxyAuthenticationFailure(proxy.get());
         }
         return response;
+    }
+
+    /// Sends a request with this host's CAs, and blocks until the whole response is in memory.
+    ///
+    /// @throws IOException if the body has more than `bytesMax`, or is incomplete at the deadline
+    public HttpResponse<InputStream> sendBuffered(HttpRequest request, int bytesMax, Deadline deadline)
+            throws IOException, InterruptedException {
+        HttpResponse.BodyHandler<InputStream> wholeBody = _ -> HttpResponse.BodySubscribers.mapping(
+                HttpResponse.BodySubscribers.limiting(HttpResponse.BodySubscribers.ofByteArray(), bytesMax),
+                ByteArrayInputStream::new);
+        return send(request, Trust.SYSTEM, wholeBody, deadline::isOver);
     }
 
     /// Returns the `Location` of a redirect response, which may be relative; empty for any other response.

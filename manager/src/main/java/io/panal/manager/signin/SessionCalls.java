@@ -9,6 +9,7 @@ import io.panal.core.model.Credential.BrowserSession;
 import io.panal.core.model.Credential.Link;
 import io.panal.core.model.Credential.Passkey;
 import io.panal.core.model.Dashboard;
+import io.panal.core.model.IdentityProvider;
 import io.panal.core.model.User;
 import io.panal.core.model.UserCredentials;
 import io.panal.core.store.View;
@@ -62,11 +63,19 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
                 .on("GET", "/panal/users/{name}/credentials", this::listCredentials)
                 .on("POST", "/panal/users/{name}/revoke", this::revoke);
         new PasskeyCalls(sessions, anonymous).routes(router);
+        new KeyCalls(sessions, anonymous).routes(router);
     }
 
     private void listWays(Call call) throws IOException {
-        Dashboard _ = Sessions.requireDashboard(anonymous.fetchView());
-        Sessions.respond(call, Map.of("Provider", ""));
+        View view = anonymous.fetchView();
+        Dashboard _ = Sessions.requireDashboard(view);
+        Sessions.respond(
+                call,
+                Map.of(
+                        "Provider",
+                        view.identityProvider()
+                                .map(IdentityProvider::displayName)
+                                .orElse("")));
     }
 
     private void redeemLink(Call call) throws IOException {
@@ -87,19 +96,29 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
         Sessions.respond(
                 call,
                 Map.of(
-                        "User", user.name(),
-                        "UserId", user.id().value(),
-                        "Method", session.method().word(),
-                        "SignedInAt", session.createdAt(),
-                        "ExpiresAt", session.expiresAt(),
-                        "IsRecent", session.isRecent(Instant.now()),
+                        "User",
+                        user.name(),
+                        "UserId",
+                        user.id().value(),
+                        "Method",
+                        session.method().word(),
+                        "SignedInAt",
+                        session.createdAt(),
+                        "ExpiresAt",
+                        session.expiresAt(),
+                        "IsRecent",
+                        session.isRecent(Instant.now()),
                         "MayAddPasskey",
-                                CredentialControl.refusalToEnrol(user, session, credentials, Passkey.class)
-                                        .isEmpty(),
+                        CredentialControl.refusalToEnrol(user, session, credentials, Passkey.class)
+                                .isEmpty(),
+                        "Keys",
+                        credentials.withoutExpired(Instant.now()).ofType(Credential.EnrolledKey.class).stream()
+                                .map(Summary::of)
+                                .toList(),
                         "Passkeys",
-                                credentials.ofType(Passkey.class).stream()
-                                        .map(Summary::of)
-                                        .toList()));
+                        credentials.ofType(Passkey.class).stream()
+                                .map(Summary::of)
+                                .toList()));
     }
 
     private void signOut(Call call) throws IOException {

@@ -90,7 +90,17 @@ public final class Sessions {
                     "user %s has made too many links, sessions or keys: try again in a minute".formatted(user.name()));
         }
         Caller.current().recordSubmission(new ChangedFields(user.name(), "", ids));
-        var command = new Command.ChangeCredentials(user.id(), change);
+        return submit(new Command.ChangeCredentials(user.id(), change), isSignIn);
+    }
+
+    /// Has the leader execute a command that prepares a credential, and returns a state that contains the result.
+    ///
+    /// @throws HttpRefusal 503 without a leader, or the leader's refusal
+    public View submit(Command command) throws IOException {
+        return submit(command, false);
+    }
+
+    private View submit(Command command, boolean isSignIn) throws IOException {
         Response response = leader.submit(command);
         ApiResult.HttpResult result = new ApiResult.Submit(
                         command, _ -> new ApiResult.HttpResult(200, Optional.empty()))

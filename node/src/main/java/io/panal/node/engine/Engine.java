@@ -24,6 +24,7 @@ import io.panal.http.access.Caller;
 import io.panal.http.access.Gate;
 import io.panal.http.access.UserPort;
 import io.panal.images.client.RegistryClient;
+import io.panal.manager.oidc.OidcCalls;
 import io.panal.manager.signin.SessionCalls;
 import io.panal.manager.signin.Sessions;
 import io.panal.network.dataplane.NodeListeners;
@@ -255,6 +256,7 @@ public final class Engine implements Handler, AutoCloseable {
         new AccessCalls(parts.swarm(), parts.engines(), users, audit).routes(router);
         var sessions = new Sessions(parts.swarm(), parts.swarm()::submit);
         new SessionCalls(sessions, gate.anonymousBudget()).routes(router);
+        new OidcCalls(sessions, gate.anonymousBudget()).routes(router);
         router.on("GET", "/panal/api", call -> JsonBodies.respondJson(call, 200, router.routes()));
         containers = shared.containers();
         shared.watch().start(containers, shared.networks().local());

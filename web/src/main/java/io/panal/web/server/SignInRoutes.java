@@ -1,7 +1,10 @@
 package io.panal.web.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.RefusedException;
+import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.http.Call;
 import io.panal.http.Exchange;
@@ -10,6 +13,7 @@ import io.panal.http.Router;
 import io.panal.web.http.HostCookie;
 import io.panal.web.http.JsonRecords;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -20,6 +24,8 @@ import java.util.Optional;
 record SignInRoutes(SessionSocket socket) implements RouteGroup {
     /// Limits the body from a client that has not signed in. A passkey's response has about 1 KiB.
     private static final int BODY_BYTES_MAX = 8 << 10;
+    /// The cookie that binds a sign-in at the OIDC provider to the browser that has begun it.
+    private static final HostCookie OIDC_ATTEMPT = new HostCookie("panal-oidc", "Lax");
 
     @Override
     public void register(Router router) {
@@ -27,6 +33,9 @@ record SignInRoutes(SessionSocket socket) implements RouteGroup {
                 .on("POST", "/api/sign-in/passkey/options", this::relay)
                 .on("POST", "/api/sign-in/passkey", this::signIn)
                 .on("POST", "/api/sign-in/link", this::signIn)
+                .on("POST", "/api/sign-in/oidc/begin", this::beginOidc)
+                .on("POST", "/api/sign-in/oidc", this::finishOidc)
+                .on("GET", "/api/sign-in/key", this::reportEnrolment)
                 .on("DELETE", "/api/sign-in", this::signOut);
     }
 
@@ -38,17 +47,62 @@ record SignInRoutes(SessionSocket socket) implements RouteGroup {
     /// Sends the request to the daemon's route of the same name, without a token.
     private JsonObject forward(Call call) throws IOException {
         Exchange exchange = call.exchange();
+        String target = "/panal" + call.path().substring("/api".length());
+        return SessionSocket.send(socket.anonymous(exchange), exchange.method(), target, readBody(exchange));
+    }
+
+    private static byte[] readBody(Exchange exchange) throws IOException {
         byte[] body = exchange.body().readNBytes(BODY_BYTES_MAX + 1);
         if (body.length > BODY_BYTES_MAX) {
             throw new HttpRefusal(413, "a request to sign in has at most %d bytes".formatted(BODY_BYTES_MAX));
         }
-        String target = "/panal" + call.path().substring("/api".length());
-        return SessionSocket.send(socket.anonymous(exchange), exchange.method(), target, body);
+        return body;
     }
 
-    /// Starts a session, and ends the browser's previous session, which nobody could sign out any more.
+    /// Responds with the provider's URL, and keeps the attempt's secret in a cookie.
+    private void beginOidc(Call call) throws IOException {
+        JsonObject attempt = forward(call);
+        OIDC_ATTEMPT.write(call.exchange(), attempt.text("Secret"), Duration.ofSeconds(attempt.number("Seconds")));
+        JsonRecords.respond(call.exchange(), 200, Map.of("Url", attempt.text("Url")));
+    }
+
+    /// Sends the provider's response to the daemon, with the secret of the browser's cookie.
+    private void finishOidc(Call call) throws IOException {
+        Exchange exchange = call.exchange();
+        byte[] body = readBody(exchange);
+        JsonObject response;
+        try {
+            response = JsonObject.of(Json.read(body))
+                    .put("Secret", OIDC_ATTEMPT.read(exchange).orElse(""));
+        } catch (IOException _) {
+            throw new HttpRefusal(400, "the body is not valid JSON");
+        }
+        adoptSession(
+                call,
+                SessionSocket.send(
+                        socket.anonymous(exchange),
+                        "POST",
+                        "/panal/sign-in/oidc",
+                        Json.compact(response.map()).getBytes(UTF_8)));
+    }
+
+    /// Tells `panal login` whether its key is enrolled.
+    private void reportEnrolment(Call call) throws IOException {
+        String target = "/panal/sign-in/key?fingerprint="
+                + URLEncoder.encode(call.query().text("fingerprint"), UTF_8);
+        JsonRecords.respond(
+                call.exchange(),
+                200,
+                SessionSocket.send(socket.anonymous(call.exchange()), "GET", target)
+                        .map());
+    }
+
     private void signIn(Call call) throws IOException {
-        JsonObject session = forward(call);
+        adoptSession(call, forward(call));
+    }
+
+    /// Gives the browser its new session, and ends its previous session, which nobody could sign out any more.
+    private void adoptSession(Call call, JsonObject session) throws IOException {
         writeCookie(call.exchange(), session);
         call.exchange().setDisconnectListener(() -> {});
         JsonRecords.respond(call.exchange(), 200, Map.of("User", session.text("User")));

@@ -10,6 +10,7 @@ import io.panal.core.model.Dashboard;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.IdentityProvider;
 import io.panal.core.model.Issuer;
 import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Network;
@@ -290,7 +291,24 @@ public sealed interface Command {
 
     /// Stores the settings of the served dashboard, or ends the serving if they are empty.
     @Since("0.4.0")
-    record SetDashboard(Optional<Dashboard> dashboard) implements Command {}
+    record SetDashboard(Optional<Dashboard> dashboard, Optional<ProviderChange> oidc) implements Command {
+        /// Creates a command that leaves the OIDC provider as it is.
+        public SetDashboard(Optional<Dashboard> dashboard) {
+            this(dashboard, Optional.empty());
+        }
+    }
+
+    /// A change of the OIDC provider's settings.
+    ///
+    /// @param provider the new settings; empty removes the provider with its users
+    /// @param readmitted the names of removed users whose accounts may sign in again
+    record ProviderChange(Optional<IdentityProvider> provider, List<String> readmitted) {}
+
+    /// Creates, updates or deletes the user of an account whose groups the OIDC provider has just confirmed.
+    ///
+    /// @param preferredName the name from which a new user's name is derived
+    @Since("0.4.0")
+    record SyncAccount(User.Identity identity, String preferredName) implements Command {}
 
     /// Stores the issuer that provides the TLS certificates of HTTPS routes.
     record CreateIssuer(Issuer issuer) implements Command {}

@@ -43,6 +43,7 @@ public final class CommandRetries {
                     Command.UpdateNode _,
                     Command.PutUser _,
                     Command.ChangeCredentials _,
+                    Command.SyncAccount _,
                     Command.PutUserAuthority _,
                     Command.RemoveNode _ -> true;
             case Command.OfUser userCommand -> isIdempotent(userCommand.command());
@@ -148,6 +149,7 @@ public final class CommandRetries {
             case Command.HostGuest _,
                     Command.ChangeVolume _,
                     Command.ChangeCredentials _,
+                    Command.SyncAccount _,
                     Command.PutUserAuthority _,
                     Command.RebalanceServices _,
                     Command.DropGuests _,

@@ -84,6 +84,7 @@ public final class Control {
             case Command.DropGuests drop -> GuestControl.detach(drop, turn);
             case Command.ChangeVolume change -> VolumeControl.apply(change, turn, unclaimed);
             case Command.ChangeCredentials change -> CredentialControl.apply(change, turn);
+            case Command.SyncAccount sync -> ProviderControl.sync(sync, turn);
             case Command.PutUser put -> UserControl.put(put, turn);
             case Command.PutUserAuthority put -> UserControl.put(put, turn);
             case Command.RollBackStack back ->

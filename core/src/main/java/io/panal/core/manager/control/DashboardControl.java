@@ -20,6 +20,14 @@ final class DashboardControl {
 
     /// Validates and stores the settings. Repeating the command changes nothing.
     static Response set(Command.SetDashboard command, Turn turn) {
+        Response response = store(command, turn);
+        return (response instanceof Response.Done && command.oidc().isPresent())
+                ? ProviderControl.change(command.oidc().get(), turn)
+                : response;
+    }
+
+    /// Validates and stores all settings but those of the OIDC provider.
+    private static Response store(Command.SetDashboard command, Turn turn) {
         View view = turn.view();
         Cluster cluster = view.cluster().orElseThrow();
         Optional<Dashboard> next = command.dashboard()

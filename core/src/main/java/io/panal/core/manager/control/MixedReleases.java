@@ -36,7 +36,7 @@ public final class MixedReleases {
     /// @return empty if all nodes can read the value
     public static Optional<Response> checkSupported(Object command, View view) {
         // A swarm with credentials has been upgraded. An older worker that joins later must not prevent a revocation.
-        if (command instanceof Command.ChangeCredentials
+        if ((command instanceof Command.ChangeCredentials || command instanceof Command.SyncAccount)
                 && (!view.signInEpoch().isEmpty()
                         || view.table(Kind.USER_CREDENTIALS).size() > 0)) {
             return Optional.empty();

@@ -23,7 +23,7 @@ final class UserControl {
     private UserControl() {}
 
     /// Creates or replaces a user, unless the version is stale or the name or key is taken. Also deletes up to 10
-    /// removed users whose keys have expired, or who had none.
+    /// removed local users whose keys have expired, or who had none.
     static Response put(Command.PutUser command, Turn turn) {
         User user = command.user();
         View view = turn.view();
@@ -66,6 +66,7 @@ final class UserControl {
         }
         view.users().all().stream()
                 .filter(other -> other.isRemoved()
+                        && other.identity().isEmpty()
                         && (!other.hasKey() || other.key().expiresAt().isBefore(turn.wallTime())))
                 .limit(10)
                 .forEach(other -> turn.delete(Kind.USER, other.id()));

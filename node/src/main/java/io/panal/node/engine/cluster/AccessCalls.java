@@ -9,10 +9,9 @@ import io.panal.core.api.Query;
 import io.panal.core.api.UserCalls;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
-import io.panal.core.model.Meta;
+import io.panal.core.model.Credential;
 import io.panal.core.model.Node;
 import io.panal.core.model.User;
-import io.panal.core.model.UserAuthority;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
@@ -22,8 +21,6 @@ import io.panal.http.access.AuditLine;
 import io.panal.http.access.AuditLog;
 import io.panal.http.access.Caller;
 import io.panal.http.access.UserPort;
-import io.panal.kernel.crypto.Certificates;
-import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.system.ParallelQueries;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.Times;
@@ -39,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the endpoints for the caller's identity, the users' API port and CA, and the managers' audit logs.
 /// Docker has no such endpoints.
@@ -76,8 +74,20 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 call,
                 200,
                 caller.user()
-                        .<Object>map(UserCalls::toJson)
+                        .<Object>map(user -> describe(user, caller))
                         .orElseGet(() -> Map.of("Name", caller.name(), "Rights", Map.of("Admin", true))));
+    }
+
+    /// Serializes the calling user, with the key of `panal login` if the request has come with that key.
+    private static ObjectNode describe(User user, Caller caller) {
+        ObjectNode json = UserCalls.toJson(user);
+        caller.keyFingerprint()
+                .flatMap(fingerprint -> caller.view()
+                        .orElseThrow()
+                        .credentialsOf(user.id())
+                        .find(Credential.EnrolledKey.class, fingerprint))
+                .ifPresent(key -> json.set("Key", Codec.JSON.tree(new User.Key(key.lookupKey(), key.expiresAt()))));
+        return json;
     }
 
     /// Enables the managers' TLS port for remote users. The `host` parameter adds a name under which clients reach
@@ -123,11 +133,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
     ///
     /// @param replaced the certificate to replace in a rotation; see [Command.PutUserAuthority]
     private ApiResult.HttpResult submitUserCa(List<String> hosts, Optional<String> replaced) throws IOException {
-        var made = Certificates.createCa("Panal managers");
-        var command = new Command.PutUserAuthority(
-                new UserAuthority(
-                        UserAuthority.ID, Meta.UNSTAMPED, Pem.text(made.chain()), Pem.text(made.key()), hosts),
-                replaced);
+        var command = new Command.PutUserAuthority(UserPort.createCa(hosts), replaced);
         return new ApiResult.Submit(command, _ -> new ApiResult.HttpResult(200, Optional.empty()))
                 .toHttpResult(swarm.submit(command));
     }

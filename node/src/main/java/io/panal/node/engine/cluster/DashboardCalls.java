@@ -2,10 +2,13 @@ package io.panal.node.engine.cluster;
 
 import io.panal.core.Hashes;
 import io.panal.core.api.ApiResult;
+import io.panal.core.api.ChangedFields;
+import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Dashboard;
+import io.panal.core.model.IdentityProvider;
 import io.panal.core.model.Node;
 import io.panal.core.route.CertificatePlan;
 import io.panal.core.route.RouteStatus;
@@ -13,7 +16,9 @@ import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.http.access.Caller;
 import io.panal.kernel.system.ParallelQueries;
+import io.panal.manager.oidc.ProviderOptions;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
@@ -25,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 
@@ -37,15 +43,20 @@ public record DashboardCalls(Swarm swarm, NodeProxies proxies) {
     ///
     /// @param address the name, optionally with a port
     public record Options(
-            String address, Optional<List<String>> allowed, Optional<String> certificate, Optional<Duration> idle) {}
+            String address,
+            Optional<List<String>> allowed,
+            Optional<String> certificate,
+            Optional<Duration> idle,
+            Optional<ProviderOptions> oidc) {}
 
-    /// The response of `GET`. Without a dashboard, only `managers` has a value.
+    /// The response of `GET`. Without a dashboard, only `managers` and `oidc` have values.
     ///
     /// @param problem the reason why the certificate is missing or is not renewed; empty normally
     /// @param warning the description of a risk, with its remedy; empty normally
     private record Status(
             String url,
             Optional<Dashboard> settings,
+            Optional<IdentityProvider> oidc,
             String issuer,
             String problem,
             String warning,
@@ -83,13 +94,23 @@ public record DashboardCalls(Swarm swarm, NodeProxies proxies) {
     }
 
     /// Validates and stores the settings.
-    private void serve(Call call) throws IOException {
+    private void serve(Call call) throws IOException, InterruptedException {
         Options options = JsonBodies.read(call, Options.class);
         View view = swarm.view();
         Dashboard dashboard = merge(options, view.dashboard());
-        var command = new Command.SetDashboard(Optional.of(dashboard));
+        Optional<Command.ProviderChange> oidc = options.oidc().isEmpty()
+                ? Optional.empty()
+                : Optional.of(options.oidc().get().toChange(dashboard, view));
+        var command = new Command.SetDashboard(Optional.of(dashboard), oidc);
+        Caller.current()
+                .recordSubmission(
+                        new ChangedFields(dashboard.name(), "", oidc.isEmpty() ? List.of() : List.of("Oidc")));
         Optional<Response> refusal = DashboardCertificates.validate(dashboard, view);
-        AddressCalls.respond(call, command, refusal.isPresent() ? refusal.get() : swarm.submit(command));
+        var submission = new ApiResult.Submit(
+                command,
+                done -> new ApiResult.HttpResult(
+                        200, Optional.of(Codec.JSON.tree(Map.of("Warnings", done.warnings())))));
+        JsonBodies.respond(call, submission.toHttpResult(refusal.isPresent() ? refusal.get() : swarm.submit(command)));
     }
 
     /// Returns the stored settings with the requested changes. A certificate stays only with its name.
@@ -143,6 +164,7 @@ public record DashboardCalls(Swarm swarm, NodeProxies proxies) {
                 new Status(
                         settings.map(Dashboard::origin).orElse(""),
                         settings,
+                        view.identityProvider().map(IdentityProvider::withoutSecret),
                         route.map(RouteStatus::issuer).orElse(""),
                         route.flatMap(status -> status.findProblem(Instant.now()))
                                 .orElse(""),
