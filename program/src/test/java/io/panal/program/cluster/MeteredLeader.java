@@ -78,12 +78,14 @@ final class MeteredLeader {
     private final Map<Id<Node>, LastOrders> sessions = new TreeMap<>();
     private final Map<Long, Response> responses = new TreeMap<>();
     private Manager manager;
-    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    private Instant heartbeatAt = now;
+    private Instant now;
+    private Instant heartbeatAt;
     private String cause = "";
     private long ids;
 
-    MeteredLeader() {
+    MeteredLeader() { this(Instant.parse("2026-01-01T00:00:00Z")); }
+
+MeteredLeader(Instant start) { now = start; heartbeatAt = start;
         startLeader();
         var ca = new Cluster.RootCa(
                 "", "", new Cluster.JoinTokens("w", "m"), new Node.TlsInfo("", "", ""), Optional.empty(), "");
@@ -223,7 +225,7 @@ final class MeteredLeader {
                 });
     }
 
-    private Response submit(Command command) {
+    Response submit(Command command) {
         long request = ++ids;
         processEvent(new ManagerEvent.Asked(request, command));
         Instant deadline = now.plusSeconds(20);

@@ -202,7 +202,9 @@ class UsersIT {
                     : Operation.Subject.NONE;
             int refusal = expectedRejectionStatus(
                     user, Operation.of(route).map(Operation::access).orElse(Access.ADMIN), subject);
-            boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");
+            // The request names another user, for whom only an administrator gets a link.
+if (refusal == 0 && route.endsWith("/link") && !user.equals("boss")) { refusal = 403; }
+boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");
             if (wouldAct && !route.contains("{")) {
                 continue;
             }
@@ -247,7 +249,8 @@ class UsersIT {
             case SECRET, CONFIG -> !user.equals("ana");
             case SERVICE, TASK, CONTAINER, NETWORK, VOLUME -> user.equals("otto");
         };
-        if (right == Access.Right.ANYBODY || user.equals("boss")) {
+        if (access == Access.SIGN_IN) { return 404; }
+if (right == Access.Right.ANYBODY || user.equals("boss")) {
             return 0;
         }
         if (user.isEmpty()) {
