@@ -129,6 +129,7 @@ nav:
           - reference/alerts.md
           - reference/dashboard.md
           - reference/roles.md
+          - reference/sign-in.md
           - reference/api-rights.md
           - reference/external-ca.md
           - reference/migration.md
