@@ -84,7 +84,11 @@ final class Examples {
             panal swarm invite --manager
             panal user add luis --view shop >luis.zip
             panal user add ana --deploy shop --names shop.example.com >ana.zip
+            panal user add eva --view shop --link
+            panal user credentials eva
+            panal user link eva --expires 8h
             panal user ls
+            panal user revoke eva --all
             panal user rm luis
             panal user update ana --ports 8080
             panal volume backup shop_db

@@ -77,7 +77,9 @@ public final class AuditCommand {
 
     /// Formats an audit log entry as a tab-separated table row that is safe to print.
     private static String row(JsonObject line) {
-if (!line.text("Method").isEmpty()) { line.put("From", "%s (%s)".formatted(line.text("From"), line.text("Method"))); }
+        if (!line.text("Method").isEmpty()) {
+            line.put("From", "%s (%s)".formatted(line.text("From"), line.text("Method")));
+        }
         line.put("Time", line.text("Time").replaceFirst("\\.[0-9]+", ""))
                 .put(
                         "Fields",

@@ -1,6 +1,7 @@
 package io.panal.core.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.panal.core.Hashes;
 import io.panal.core.codec.Release;
 import io.panal.core.manager.control.Command;
@@ -10,9 +11,8 @@ import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Credential;
 import io.panal.core.model.Dashboard;
-import io.panal.core.model.Id;
-import io.panal.core.model.Node;
 import io.panal.core.model.UserCredentials.Challenge;
+import io.panal.core.store.Batch;
 import io.panal.core.store.Kind;
 import io.panal.core.store.Snapshot;
 import java.time.Duration;
@@ -70,11 +70,14 @@ class CredentialsTest {
     }
 
     private Command addPasskey(String session, String id) {
-        return change(new CredentialChange.AddPasskey(session, new Credential.Passkey(id, id, cluster.now, "", 0), challenge(id)));
+        return change(new CredentialChange.AddPasskey(
+                session, new Credential.Passkey(id, id, cluster.now, "", 0), challenge(id)));
     }
 
     private Command addKey(String session, String fingerprint) {
-        return change(new CredentialChange.AddKey(session, new Credential.EnrolledKey(fingerprint, "laptop", cluster.now, cluster.now.plus(Duration.ofHours(1)))));
+        return change(new CredentialChange.AddKey(
+                session,
+                new Credential.EnrolledKey(fingerprint, "laptop", cluster.now, cluster.now.plus(Duration.ofHours(1)))));
     }
 
     private Command createWithoutKey(String name) {
@@ -83,7 +86,13 @@ class CredentialsTest {
 
     /// Returns what ana can use now, at a manager that has loaded a snapshot.
     private List<String> listValid() {
-        return Snapshot.read(Snapshot.write(cluster.view)).credentialsOf(swarm.user("ana").id()).withoutExpired(cluster.now).all().stream().map(Credential::lookupKey).toList();
+        return Snapshot.read(Snapshot.write(cluster.view))
+                .credentialsOf(swarm.user("ana").id())
+                .withoutExpired(cluster.now)
+                .all()
+                .stream()
+                .map(Credential::lookupKey)
+                .toList();
     }
 
     @Test
@@ -93,7 +102,8 @@ class CredentialsTest {
         Command first = open("first", new Proof.OfLink("link"));
 
         assertThat(cluster.submitConcurrently(List.of(first, open("second", new Proof.OfLink("link")))))
-                .extracting(response -> response instanceof Response.Done).containsExactly(true, false);
+                .extracting(response -> response instanceof Response.Done)
+                .containsExactly(true, false);
         cluster.changeLeader();
         accept(first);
 
@@ -106,13 +116,18 @@ class CredentialsTest {
     void whatHasExpiredIsRefusedAndCollectedByAnotherUsersChange() {
         signIn("session");
         accept(addLink("late", Optional.empty()));
-        assertThat(cluster.view.findValidCredential(Credential.class, "session", cluster.now.plus(Duration.ofHours(11)))).isPresent();
-        assertThat(cluster.view.findValidCredential(Credential.class, "session", cluster.now.plus(Duration.ofHours(12)))).isEmpty();
+        assertThat(cluster.view.findValidCredential(
+                        Credential.class, "session", cluster.now.plus(Duration.ofHours(11))))
+                .isPresent();
+        assertThat(cluster.view.findValidCredential(
+                        Credential.class, "session", cluster.now.plus(Duration.ofHours(12))))
+                .isEmpty();
         cluster.advance(Duration.ofMinutes(11));
 
         deny(open("other", new Proof.OfLink("late")), "has expired");
         accept(createWithoutKey("bo"));
-        accept(new Command.ChangeCredentials(swarm.user("bo").id(), new CredentialChange.AddLink("new", Duration.ofHours(1), Optional.empty())));
+        accept(new Command.ChangeCredentials(
+                swarm.user("bo").id(), new CredentialChange.AddLink("new", Duration.ofHours(1), Optional.empty())));
 
         assertThat(cluster.view.userWithCredential("late")).isEmpty();
         assertThat(listValid()).containsExactly("session");
@@ -138,7 +153,8 @@ class CredentialsTest {
         accept(addPasskey("session", "phone"));
         accept(addLink("link", Optional.empty()));
         Command delayed = open("delayed", new Proof.OfPasskey("phone", 0, challenge("nonce")));
-        accept(new Command.SetDashboard(Optional.of(Dashboard.at("panal.internal").withOptions(List.of("192.0.2.0/24"), "", Dashboard.DEFAULT_IDLE))));
+        accept(new Command.SetDashboard(Optional.of(
+                Dashboard.at("panal.internal").withOptions(List.of("192.0.2.0/24"), "", Dashboard.DEFAULT_IDLE))));
         assertThat(listValid()).hasSize(3);
 
         switch (event) {
@@ -168,7 +184,9 @@ class CredentialsTest {
             accept(swarm.removeCommand("/panal/users/ana"));
             accept(createWithoutKey("ana"));
         } else {
-            accept(swarm.command("POST /panal/users/ana/update?version=" + swarm.user("ana").meta().version().index(),
+            accept(swarm.command(
+                    "POST /panal/users/ana/update?version="
+                            + swarm.user("ana").meta().version().index(),
                     "{'Rights':{},'Key':{'Fingerprint':'%064x','ExpiresAt':'2999-01-01T00:00:00Z'}}".formatted(1)));
         }
 
@@ -185,7 +203,8 @@ class CredentialsTest {
 
         deny(addPasskey("derived", "phone"), "adds no passkey or key");
         deny(addKey("derived", Hashes.hex("next")), "adds no passkey or key");
-        assertThat(cluster.view.findValidCredential(Credential.class, "derived", cluster.now.plus(Duration.ofHours(1)))).isEmpty();
+        assertThat(cluster.view.findValidCredential(Credential.class, "derived", cluster.now.plus(Duration.ofHours(1))))
+                .isEmpty();
         accept(change(new CredentialChange.Revoke(List.of(LAPTOP.substring(0, 12)), Optional.empty())));
         assertThat(listValid()).containsExactly("first");
     }
@@ -202,9 +221,13 @@ class CredentialsTest {
 
     @Test
     void anOlderNodePreventsUsersWithoutKeysButNoRevocation() {
-        accept(new Command.AdmitNode(new Id<>("old"), Node.Role.WORKER, "192.168.0.9", Optional.empty()));
+        accept(createWithoutKey("cy"));
+        var mixed = cluster.view.after(new Batch(cluster.now, List.of(MixedReleasesTest.node("old", "0.3.0"))));
 
-        assertThat(MixedReleases.checkSupported(createWithoutKey("bo"), cluster.view)).isPresent();
-        assertThat(MixedReleases.checkSupported(change(new CredentialChange.RevokeAll()), cluster.view)).isEmpty();
+        assertThat(MixedReleases.checkSupported(createWithoutKey("bo"), mixed)).isPresent();
+        assertThat(MixedReleases.checkSupported(swarm.removeCommand("/panal/users/cy"), mixed))
+                .isEmpty();
+        assertThat(MixedReleases.checkSupported(change(new CredentialChange.RevokeAll()), mixed))
+                .isEmpty();
     }
 }

@@ -1,9 +1,9 @@
 package io.panal.http.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

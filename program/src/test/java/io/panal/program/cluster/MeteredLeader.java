@@ -83,9 +83,13 @@ final class MeteredLeader {
     private String cause = "";
     private long ids;
 
-    MeteredLeader() { this(Instant.parse("2026-01-01T00:00:00Z")); }
+    MeteredLeader() {
+        this(Instant.parse("2026-01-01T00:00:00Z"));
+    }
 
-MeteredLeader(Instant start) { now = start; heartbeatAt = start;
+    MeteredLeader(Instant start) {
+        now = start;
+        heartbeatAt = start;
         startLeader();
         var ca = new Cluster.RootCa(
                 "", "", new Cluster.JoinTokens("w", "m"), new Node.TlsInfo("", "", ""), Optional.empty(), "");

@@ -2,6 +2,7 @@ package io.panal.program.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.panal.core.codec.Codec;
 import io.panal.http.ParsedResponse;
 import java.io.IOException;
@@ -39,12 +40,13 @@ record SessionClient(Path socket, String address, String token) {
         void awaitEnd() throws IOException {
             try (channel) {
                 assertThat(CompletableFuture.runAsync(() -> {
-                    try {
-                        byte[] _ = Channels.newInputStream(channel).readAllBytes();
-                    } catch (IOException failed) {
-                        throw new UncheckedIOException(failed);
-                    }
-                })).succeedsWithin(Duration.ofMinutes(1));
+                            try {
+                                byte[] _ = Channels.newInputStream(channel).readAllBytes();
+                            } catch (IOException failed) {
+                                throw new UncheckedIOException(failed);
+                            }
+                        }))
+                        .succeedsWithin(Duration.ofMinutes(1));
             }
         }
     }
@@ -62,7 +64,8 @@ record SessionClient(Path socket, String address, String token) {
     }
 
     SessionClient withSession(Reply signIn) {
-        return new SessionClient(socket, address, signIn.requireJson().path("Token").asString());
+        return new SessionClient(
+                socket, address, signIn.requireJson().path("Token").asString());
     }
 
     Reply redeem(String link) {
@@ -80,7 +83,8 @@ record SessionClient(Path socket, String address, String token) {
     Reply send(String request, String body) {
         try {
             OpenStream stream = open(request, "Connection: close", body);
-            try (var _ = stream.channel(); var response = stream.response()) {
+            try (var _ = stream.channel();
+                    var response = stream.response()) {
                 return new Reply(response.status(), new String(response.readAllBytes(), UTF_8));
             }
         } catch (IOException failed) {
@@ -91,12 +95,25 @@ record SessionClient(Path socket, String address, String token) {
     /// Sends a request such as `GET /events` with further header lines, and reads the head of the response.
     OpenStream open(String request, String headers, String body) throws IOException {
         var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
-        String head = String.join("\r\n", request + " HTTP/1.1", "Host: panal", "X-Forwarded-For: " + address, "Content-Type: application/json",
-                "Content-Length: " + body.getBytes(UTF_8).length, headers, token.isEmpty() ? "" : "Authorization: Bearer %s\r\n".formatted(token));
+        String head = String.join(
+                "\r\n",
+                request + " HTTP/1.1",
+                "Host: panal",
+                "X-Forwarded-For: " + address,
+                "Content-Type: application/json",
+                "Content-Length: " + body.getBytes(UTF_8).length,
+                headers,
+                token.isEmpty() ? "" : "Authorization: Bearer %s\r\n".formatted(token));
         Channels.newOutputStream(channel).write((head + "\r\n" + body).getBytes(UTF_8));
-        return new OpenStream(channel, new ParsedResponse(() -> {
-            var buffer = ByteBuffer.allocate(8192);
-            return channel.read(buffer) < 0 ? Optional.empty() : Optional.of(Arrays.copyOf(buffer.array(), buffer.position()));
-        }, request.substring(0, request.indexOf(' '))));
+        return new OpenStream(
+                channel,
+                new ParsedResponse(
+                        () -> {
+                            var buffer = ByteBuffer.allocate(8192);
+                            return channel.read(buffer) < 0
+                                    ? Optional.empty()
+                                    : Optional.of(Arrays.copyOf(buffer.array(), buffer.position()));
+                        },
+                        request.substring(0, request.indexOf(' '))));
     }
 }

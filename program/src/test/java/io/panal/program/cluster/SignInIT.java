@@ -2,9 +2,7 @@ package io.panal.program.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Order;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,8 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /// Tests links, passkeys and sessions at the session sockets of two real managers, with a task on a worker.
@@ -33,7 +34,7 @@ class SignInIT {
         panal("node demote three").requireSuccess();
         assertThat(panal("user add early --view shop --link").err()).contains("`panal dashboard serve NAME`");
         assertThat(panal("user ls -q").requireSuccess()).isEmpty();
-        panal("dashboard serve panal.internal").requireSuccess();
+        place.runInside("one", "panal dashboard serve -d panal.internal").requireSuccess();
         one = openSessionSocket("one");
         two = openSessionSocket("two");
     }
@@ -47,7 +48,10 @@ class SignInIT {
     private SessionClient openSessionSocket(String machine) {
         Path socket = place.socket(machine).resolveSibling("dashboard/sockets/session.sock");
         Eventually.untilAsserted(() -> {
-            place.runInside(machine, "curl -sk -m 20 --resolve panal.internal:443:%s https://panal.internal/".formatted(place.address(machine)));
+            place.runInside(
+                    machine,
+                    "curl -sk -m 20 --resolve panal.internal:443:%s https://panal.internal/"
+                            .formatted(place.address(machine)));
             assertThat(socket).exists();
         });
         return new SessionClient(socket);
@@ -82,39 +86,56 @@ class SignInIT {
     @Test
     @Timeout(300)
     void aShellOnAWorkerSurvivesAnotherSignInAndEndsWithItsUser() throws IOException {
-        SessionClient ana = one.signIn(panal("user add ana --deploy shop --link").requireSuccess()).withSocket(two.socket());
+        SessionClient ana = one.signIn(
+                        panal("user add ana --deploy shop --link").requireSuccess())
+                .withSocket(two.socket());
         ana.send("POST /services/create", """
                 {"Name": "shop_web", "Labels": {"com.docker.stack.namespace": "shop"}, "TaskTemplate": {
                  "ContainerSpec": {"Image": "%s", "Command": ["sleep", "9999"]},
                  "Placement": {"Constraints": ["node.role==worker"]}}}
                 """.formatted(swarm.image())).requireJson();
         swarm.awaitReplicas("one", "1/1");
-        String task = panal("service ps --no-trunc --format {{.Name}}.{{.ID}} shop_web").requireSuccess();
+        String task = panal("service ps --no-trunc --format {{.Name}}.{{.ID}} shop_web")
+                .requireSuccess();
         String exec = ana.send("POST /containers/%s/exec".formatted(task), """
-                {"Cmd": ["sh"], "AttachStdin": true, "AttachStdout": true}""").requireJson().path("Id").asString();
+                {"Cmd": ["sh"], "AttachStdin": true, "AttachStdout": true}""")
+                .requireJson()
+                .path("Id")
+                .asString();
         var shell = ana.open("POST /exec/%s/start".formatted(exec), "Connection: Upgrade\r\nUpgrade: tcp", "{}");
 
         SessionClient phone = two.signIn(panal("user link ana").requireSuccess());
         var events = openEvents(phone);
-        assertThat(phone.withSocket(one.socket()).send("DELETE /panal/session").status()).isEqualTo(204);
+        assertThat(phone.withSocket(one.socket()).send("DELETE /panal/session").status())
+                .isEqualTo(204);
         events.awaitEnd();
         shell.write("grep CapBnd /proc/1/status\n");
-        assertThat(new String(shell.response().readNBytes(32), UTF_8)).as("a deployer's capabilities, without NET_RAW").contains("00000000a80405fb");
-        assertThat(ana.send("GET /panal/whoami").requireJson().path("Name").asString()).isEqualTo("ana");
+        assertThat(new String(shell.response().readNBytes(32), UTF_8))
+                .as("a deployer's capabilities, without NET_RAW")
+                .contains("00000000a80405fb");
+        assertThat(ana.send("GET /panal/whoami").requireJson().path("Name").asString())
+                .isEqualTo("ana");
         assertThat(ana.send("GET /panal/users").status()).isEqualTo(403);
 
         panal("user rm ana").requireSuccess();
         shell.awaitEnd();
         panal("user add ana --admin --link").requireSuccess();
         assertThat(ana.send("GET /panal/whoami").status()).isEqualTo(401);
-        assertThat(panal("audit --user ana").requireSuccess()).containsPattern("192.0.2.7 \\(link\\) +container.exec").contains("sign-in", "sign-out");
+        assertThat(panal("audit --user ana").requireSuccess())
+                .containsPattern("192.0.2.7 \\(link\\) +container.exec")
+                .contains("sign-in", "sign-out");
     }
 
     @Test
     void aPasskeyWorksAcrossManagersUntilAnAdministratorRevokesIt() throws Exception {
-        SessionClient laptop = two.signIn(panal("user add vera --view shop --link").requireSuccess());
+        SessionClient laptop =
+                two.signIn(panal("user add vera --view shop --link").requireSuccess());
         var authenticator = new SoftwareAuthenticator();
-        String id = laptop.withSocket(one.socket()).send("POST /panal/passkeys?name=phone", authenticator.create(laptop)).requireJson().path("Id").asString();
+        String id = laptop.withSocket(one.socket())
+                .send("POST /panal/passkeys?name=phone", authenticator.create(laptop))
+                .requireJson()
+                .path("Id")
+                .asString();
         String assertion = authenticator.sign(one);
         var events = openEvents(two.withSession(two.send("POST /panal/sign-in/passkey", assertion)));
         assertThat(one.send("POST /panal/sign-in/passkey", assertion).status()).isEqualTo(401);
@@ -123,13 +144,16 @@ class SignInIT {
         assertThat(panal("user revoke vera " + id).requireSuccess().lines()).hasSize(2);
 
         events.awaitEnd();
-        assertThat(one.send("POST /panal/sign-in/passkey", authenticator.sign(two)).status()).isEqualTo(401);
+        assertThat(one.send("POST /panal/sign-in/passkey", authenticator.sign(two))
+                        .status())
+                .isEqualTo(401);
         laptop.send("GET /panal/session").requireJson();
     }
 
     @Test
     void anOpenStreamEndsWhenItsUserExpires() throws IOException {
-        SessionClient guest = two.signIn(panal("user add guest --view shop --link").requireSuccess());
+        SessionClient guest =
+                two.signIn(panal("user add guest --view shop --link").requireSuccess());
         panal("user update guest --expires 15s").requireSuccess();
 
         openEvents(guest).awaitEnd();

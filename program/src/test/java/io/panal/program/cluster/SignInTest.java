@@ -2,6 +2,7 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.panal.core.Hashes;
 import io.panal.core.access.Operation;
 import io.panal.core.codec.Codec;
@@ -85,11 +86,21 @@ class SignInTest implements Gate.State {
         var gate = new Gate(this, audit);
         var router = new Router(Router::notFound);
         new SessionCalls(new Sessions(this, this::submit), gate.anonymousBudget()).routes(router);
-        router.on("GET", "/swarm", call -> Sessions.respond(call, Caller.filterResponse(leader.send(Optional.empty(), "GET", "/swarm", "").body()).orElseThrow()));
+        router.on(
+                "GET",
+                "/swarm",
+                call -> Sessions.respond(
+                        call,
+                        Caller.filterResponse(leader.send(Optional.empty(), "GET", "/swarm", "")
+                                        .body())
+                                .orElseThrow()));
         // The other routes only report that the gate has admitted the request.
         router.on("POST", "/volumes/prune", call -> call.exchange().respondEmpty(204));
         for (Operation operation : Operation.values()) {
-            router.on(operation.method(), operation.pattern(), call -> call.exchange().respondEmpty(204));
+            router.on(
+                    operation.method(),
+                    operation.pattern(),
+                    call -> call.exchange().respondEmpty(204));
         }
         anonymous = listen(directory.resolve("session"), router, gate::admitSession);
         root = listen(directory.resolve("root"), router, gate::admitAdministrator);
@@ -97,7 +108,11 @@ class SignInTest implements Gate.State {
 
     private SessionClient listen(Path socket, Router router, Router.Interceptor admission) throws IOException {
         servers.add(new HttpServer(exchange -> router.handle(exchange, admission), ClientLimits.standard(), Map.of()));
-        servers.getLast().listenUnix(socket, Files.readAttributes(socket.getParent(), PosixFileAttributes.class).group());
+        servers.getLast()
+                .listenUnix(
+                        socket,
+                        Files.readAttributes(socket.getParent(), PosixFileAttributes.class)
+                                .group());
         return new SessionClient(socket);
     }
 
@@ -109,7 +124,10 @@ class SignInTest implements Gate.State {
     }
 
     private String createLink(String user) {
-        return root.send("POST /panal/users/%s/link?expires=3600".formatted(user)).requireJson().path("Url").asString();
+        return root.send("POST /panal/users/%s/link?expires=3600".formatted(user))
+                .requireJson()
+                .path("Url")
+                .asString();
     }
 
     private SessionClient signInRecently(String user) {
@@ -125,7 +143,9 @@ class SignInTest implements Gate.State {
 
     private static List<Integer> sendTogether(int count, IntFunction<SessionClient.Reply> request) {
         try (var threads = Executors.newFixedThreadPool(50)) {
-            var replies = IntStream.range(0, count).mapToObj(number -> CompletableFuture.supplyAsync(() -> request.apply(number), threads)).toList();
+            var replies = IntStream.range(0, count)
+                    .mapToObj(number -> CompletableFuture.supplyAsync(() -> request.apply(number), threads))
+                    .toList();
             return replies.stream().map(reply -> reply.join().status()).toList();
         }
     }
@@ -135,11 +155,17 @@ class SignInTest implements Gate.State {
         for (Operation operation : Operation.values()) {
             String request = operation.method() + " " + operation.path("vera");
             boolean isSignIn = operation.access() == Access.SIGN_IN;
-            assertThat((isSignIn ? root : anonymous).send(request).status()).as(request).isEqualTo(isSignIn ? 404 : 401);
+            assertThat((isSignIn ? root : anonymous).send(request).status())
+                    .as(request)
+                    .isEqualTo(isSignIn ? 404 : 401);
         }
-        var withLinkAsSession = new SessionClient(anonymous.socket(), "", createLink("boss").replaceFirst(".*=", ""));
+        var withLinkAsSession =
+                new SessionClient(anonymous.socket(), "", createLink("boss").replaceFirst(".*=", ""));
         assertThat(withLinkAsSession.send("GET /info").status()).isEqualTo(401);
-        assertThat(anonymous.redeem(anonymous.signIn(createLink("boss")).token()).status()).isEqualTo(401);
+        assertThat(anonymous
+                        .redeem(anonymous.signIn(createLink("boss")).token())
+                        .status())
+                .isEqualTo(401);
     }
 
     @Test
@@ -158,8 +184,12 @@ class SignInTest implements Gate.State {
         followerView = withSession;
         assertThat(browser.send("GET /info").status()).isEqualTo(401);
         assertThat(audit.read(line -> line.action().startsWith("sign-"), 10))
-                .extracting(line -> String.join(" ", line.user(), line.from(), line.action(), line.method(), line.result()))
-                .containsExactly("vera 192.0.2.7 sign-in link ok", "unknown 192.0.2.7 sign-in link denied", "vera 192.0.2.7 sign-out link ok");
+                .extracting(
+                        line -> String.join(" ", line.user(), line.from(), line.action(), line.method(), line.result()))
+                .containsExactly(
+                        "vera 192.0.2.7 sign-in link ok",
+                        "unknown 192.0.2.7 sign-in link denied",
+                        "vera 192.0.2.7 sign-out link ok");
     }
 
     @Test
@@ -168,7 +198,16 @@ class SignInTest implements Gate.State {
         SessionClient staleViewer = anonymous.signIn(createLink("vera"));
         SessionClient recent = signInRecently("boss");
 
-        for (String request : List.of("DELETE /panal/users/vera", "POST /panal/users/vera/link", "POST /panal/passkeys/options", "GET /swarm/unlockkey", "POST /volumes/prune", "DELETE /panal/volumes/db", "POST /panal/volumes/db/restore", "POST /panal/volumes/db/takeover", "POST /panal/volumes/db/forget")) {
+        for (String request : List.of(
+                "DELETE /panal/users/vera",
+                "POST /panal/users/vera/link",
+                "POST /panal/passkeys/options",
+                "GET /swarm/unlockkey",
+                "POST /volumes/prune",
+                "DELETE /panal/volumes/db",
+                "POST /panal/volumes/db/restore",
+                "POST /panal/volumes/db/takeover",
+                "POST /panal/volumes/db/forget")) {
             assertThat(stale.send(request).status()).as(request).isEqualTo(428);
             recent.send(request).requireJson();
         }
@@ -186,13 +225,14 @@ class SignInTest implements Gate.State {
         int commandsBefore = commands;
 
         assertThat(sendTogether(400, number -> {
-            var guesser = new SessionClient(anonymous.socket(), "2001:db8::" + number, "guess");
-            return switch (number % 3) {
-                case 0 -> guesser.redeem("guess");
-                case 1 -> guesser.send("POST /services/create");
-                default -> guesser.send("POST /panal/sign-in/passkey/options");
-            };
-        })).containsOnly(200, 401, 429);
+                    var guesser = new SessionClient(anonymous.socket(), "2001:db8::" + number, "guess");
+                    return switch (number % 3) {
+                        case 0 -> guesser.redeem("guess");
+                        case 1 -> guesser.send("POST /services/create");
+                        default -> guesser.send("POST /panal/sign-in/passkey/options");
+                    };
+                }))
+                .containsOnly(200, 401, 429);
 
         assertThat(commands).isEqualTo(commandsBefore);
         assertThat(audit.read(line -> line.user().equals("unknown"), 400)).hasSizeBetween(10, 21);
@@ -206,8 +246,12 @@ class SignInTest implements Gate.State {
         SessionClient browser = anonymous.signIn(createLink("vera"));
         hasLeader = false;
 
-        assertThat(List.of(browser.send("GET /panal/session"), anonymous.send("GET /panal/sign-in"), anonymous.redeem("guess")))
-                .extracting(SessionClient.Reply::status).containsOnly(503);
+        assertThat(List.of(
+                        browser.send("GET /panal/session"),
+                        anonymous.send("GET /panal/sign-in"),
+                        anonymous.redeem("guess")))
+                .extracting(SessionClient.Reply::status)
+                .containsOnly(503);
         assertThat(audit.read(line -> line.user().equals("unknown"), 10)).isEmpty();
     }
 
@@ -215,18 +259,31 @@ class SignInTest implements Gate.State {
     void anAssertionWorksOnceAndItsSessionEndsWithThePasskey() throws Exception {
         SoftwareAuthenticator phone = addPasskey(signInRecently("vera"));
         String assertion = phone.sign(anonymous);
-        assertThat(sendTogether(8, _ -> anonymous.send("POST /panal/sign-in/passkey", assertion))).containsOnly(200, 401).containsOnlyOnce(200);
-        SessionClient lost = anonymous.withSession(anonymous.send("POST /panal/sign-in/passkey", phone.sign(anonymous)));
-        SessionClient browser = anonymous.withSession(anonymous.send("POST /panal/sign-in/passkey", phone.sign(anonymous)));
-        String id = browser.send("GET /panal/session").requireJson().at("/Passkeys/0/Id").asString();
+        assertThat(sendTogether(8, _ -> anonymous.send("POST /panal/sign-in/passkey", assertion)))
+                .containsOnly(200, 401)
+                .containsOnlyOnce(200);
+        SessionClient lost =
+                anonymous.withSession(anonymous.send("POST /panal/sign-in/passkey", phone.sign(anonymous)));
+        SessionClient browser =
+                anonymous.withSession(anonymous.send("POST /panal/sign-in/passkey", phone.sign(anonymous)));
+        String id = browser.send("GET /panal/session")
+                .requireJson()
+                .at("/Passkeys/0/Id")
+                .asString();
 
-        assertThat(signInRecently("boss").send("DELETE /panal/passkeys/" + id).status()).isEqualTo(404);
+        assertThat(signInRecently("boss").send("DELETE /panal/passkeys/" + id).status())
+                .isEqualTo(404);
         browser.send("DELETE /panal/passkeys/" + id).requireJson();
 
         assertThat(lost.send("GET /info").status()).isEqualTo(401);
         assertThat(browser.send("GET /info").status()).isEqualTo(204);
-        assertThat(anonymous.send("POST /panal/sign-in/passkey", phone.sign(anonymous)).status()).isEqualTo(401);
-        assertThat(root.send("GET /panal/users/vera/credentials").text()).contains("session").doesNotContain(Hashes.hex(browser.token()).substring(0, 12));
+        assertThat(anonymous
+                        .send("POST /panal/sign-in/passkey", phone.sign(anonymous))
+                        .status())
+                .isEqualTo(401);
+        assertThat(root.send("GET /panal/users/vera/credentials").text())
+                .contains("session")
+                .doesNotContain(Hashes.hex(browser.token()).substring(0, 12));
     }
 
     @ParameterizedTest
@@ -245,7 +302,10 @@ class SignInTest implements Gate.State {
             default -> phone.idHex = "";
         }
 
-        assertThat(anonymous.send("POST /panal/sign-in/passkey", phone.sign(anonymous)).status()).isEqualTo(401);
+        assertThat(anonymous
+                        .send("POST /panal/sign-in/passkey", phone.sign(anonymous))
+                        .status())
+                .isEqualTo(401);
         assertThat(commands).isEqualTo(commandsBefore);
     }
 
@@ -254,11 +314,14 @@ class SignInTest implements Gate.State {
         SessionClient boss = signInRecently("boss");
         SessionClient vera = signInRecently("vera");
         var copy = new SoftwareAuthenticator();
-        assertThat(boss.send("POST /panal/passkeys", copy.create(vera)).status()).isEqualTo(400);
+        assertThat(boss.send("POST /panal/passkeys", copy.create(vera)).status())
+                .isEqualTo(400);
         copy.idHex = addPasskey(boss).idHex;
-        assertThat(vera.send("POST /panal/passkeys", copy.create(vera)).status()).isEqualTo(409);
+        assertThat(vera.send("POST /panal/passkeys", copy.create(vera)).status())
+                .isEqualTo(409);
         copy.flags = 1;
-        assertThat(vera.send("POST /panal/passkeys", copy.create(vera)).status()).isEqualTo(400);
+        assertThat(vera.send("POST /panal/passkeys", copy.create(vera)).status())
+                .isEqualTo(400);
         assertThat(vera.send("POST /panal/users/boss/link").status()).isEqualTo(403);
         assertThat(vera.send("POST /panal/users/vera/link").status()).isEqualTo(403);
     }
@@ -283,7 +346,8 @@ class SignInTest implements Gate.State {
         Instant end = Challenges.verify(challenge, "test", view(), start).expiresAt();
 
         for (String late : List.of(challenge, challenge.replace(".1300.", ".1900."))) {
-            assertThatThrownBy(() -> Challenges.verify(late, "test", view(), end)).hasMessageContaining("expired");
+            assertThatThrownBy(() -> Challenges.verify(late, "test", view(), end))
+                    .hasMessageContaining("expired");
         }
     }
 
@@ -293,13 +357,21 @@ class SignInTest implements Gate.State {
         String assertion = addPasskey(vera).sign(anonymous);
         String registration = new SoftwareAuthenticator().create(vera);
 
-        for (String body : List.of("", "null", "{\"Token\":[1]}", "[".repeat(8000), " ".repeat(9000),
+        for (String body : List.of(
+                "",
+                "null",
+                "{\"Token\":[1]}",
+                "[".repeat(8000),
+                " ".repeat(9000),
                 assertion.replace("\"id\":\"", "\"id\":\"\\u0000"),
                 assertion.replace("\"authenticatorData\":\"", "\"authenticatorData\":\"AAAA"),
                 assertion.replace("\"signature\":\"", "\"signature\":\"AAAA"),
-                registration.replace("\"attestationObject\":\"", "\"attestationObject\":\"oWFh" + "gYGB".repeat(1500)))) {
+                registration.replace(
+                        "\"attestationObject\":\"", "\"attestationObject\":\"oWFh" + "gYGB".repeat(1500)))) {
             for (String route : List.of("sign-in/link", "sign-in/passkey", "passkeys")) {
-                assertThat(vera.send("POST /panal/" + route, body).status()).as(route + body).isIn(400, 401, 413);
+                assertThat(vera.send("POST /panal/" + route, body).status())
+                        .as(route + body)
+                        .isIn(400, 401, 413);
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.panal.program.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import io.panal.core.Hashes;
 import io.panal.core.codec.Codec;
 import java.security.GeneralSecurityException;
@@ -41,10 +40,16 @@ final class SoftwareAuthenticator {
         userHandle = options.at("/user/id").asString();
         ECPoint point = ((ECPublicKey) keys.getPublic()).getW();
         String coseKey = "a5010203262001215820%064x225820%064x".formatted(point.getAffineX(), point.getAffineY());
-        String data = formatData(flags | 0x40) + "00".repeat(16) + "%04x".formatted(idHex.length() / 2) + idHex + coseKey;
+        String data =
+                formatData(flags | 0x40) + "00".repeat(16) + "%04x".formatted(idHex.length() / 2) + idHex + coseKey;
         // The CBOR of {"fmt": "none", "attStmt": {}, "authData": data}.
-        String attestation = "a363666d74646e6f6e656761747453746d74a068617574684461746159%04x%s".formatted(data.length() / 2, data);
-        return wrap(Map.of("attestationObject", encodeHex(attestation), "clientDataJSON", encode(createClientData("webauthn.create", options))));
+        String attestation =
+                "a363666d74646e6f6e656761747453746d74a068617574684461746159%04x%s".formatted(data.length() / 2, data);
+        return wrap(Map.of(
+                "attestationObject",
+                encodeHex(attestation),
+                "clientDataJSON",
+                encode(createClientData("webauthn.create", options))));
     }
 
     /// Fetches the options for signing in, and returns the `AuthenticationResponseJSON`.
@@ -58,7 +63,15 @@ final class SoftwareAuthenticator {
         signature.initSign(keys.getPrivate());
         signature.update(HexFormat.of().parseHex(formatData(flags)));
         signature.update(Hashes.sha256().digest(clientData));
-        return wrap(Map.of("authenticatorData", encodeHex(formatData(flags)), "clientDataJSON", encode(clientData), "signature", encode(signature.sign()), "userHandle", userHandle));
+        return wrap(Map.of(
+                "authenticatorData",
+                encodeHex(formatData(flags)),
+                "clientDataJSON",
+                encode(clientData),
+                "signature",
+                encode(signature.sign()),
+                "userHandle",
+                userHandle));
     }
 
     private String formatData(int allFlags) {
@@ -66,11 +79,21 @@ final class SoftwareAuthenticator {
     }
 
     private byte[] createClientData(String type, JsonNode options) {
-        return Codec.JSON.write(Map.of("type", type, "challenge", options.path("challenge").asString(), "origin", origin, "crossOrigin", isInForeignFrame));
+        return Codec.JSON.write(Map.of(
+                "type",
+                type,
+                "challenge",
+                options.path("challenge").asString(),
+                "origin",
+                origin,
+                "crossOrigin",
+                isInForeignFrame));
     }
 
     private String wrap(Map<String, String> response) {
-        return Codec.JSON.tree(Map.of("id", encodeHex(idHex), "type", "public-key", "response", response)).toString();
+        return Codec.JSON
+                .tree(Map.of("id", encodeHex(idHex), "type", "public-key", "response", response))
+                .toString();
     }
 
     private static String encodeHex(String hex) {

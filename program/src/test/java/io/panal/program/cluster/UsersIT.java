@@ -203,8 +203,10 @@ class UsersIT {
             int refusal = expectedRejectionStatus(
                     user, Operation.of(route).map(Operation::access).orElse(Access.ADMIN), subject);
             // The request names another user, for whom only an administrator gets a link.
-if (refusal == 0 && route.endsWith("/link") && !user.equals("boss")) { refusal = 403; }
-boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");
+            if (refusal == 0 && route.endsWith("/link") && !user.equals("boss")) {
+                refusal = 403;
+            }
+            boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");
             if (wouldAct && !route.contains("{")) {
                 continue;
             }
@@ -249,8 +251,10 @@ boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|crea
             case SECRET, CONFIG -> !user.equals("ana");
             case SERVICE, TASK, CONTAINER, NETWORK, VOLUME -> user.equals("otto");
         };
-        if (access == Access.SIGN_IN) { return 404; }
-if (right == Access.Right.ANYBODY || user.equals("boss")) {
+        if (access == Access.SIGN_IN) {
+            return 404;
+        }
+        if (right == Access.Right.ANYBODY || user.equals("boss")) {
             return 0;
         }
         if (user.isEmpty()) {

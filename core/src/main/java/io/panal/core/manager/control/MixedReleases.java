@@ -41,9 +41,12 @@ public final class MixedReleases {
                         || view.table(Kind.USER_CREDENTIALS).size() > 0)) {
             return Optional.empty();
         }
-        boolean isKeyless = command instanceof Command.PutUser put
-                && !put.user().hasKey()
-                && !put.user().isRemoved();
+        // A removal stores no field that the user's record did not have.
+        if (command instanceof Command.PutUser removal && removal.user().isRemoved()) {
+            return Optional.empty();
+        }
+        boolean isKeyless =
+                command instanceof Command.PutUser put && !put.user().hasKey();
         return (isKeyless ? Optional.of(KEYLESS_USERS_RELEASE) : Optional.<String>empty())
                 .or(() -> limitsCopyNodes(command) ? Optional.of(CopyNodes.RELEASE) : Release.neededBy(command))
                 .or(() -> findServiceSpec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
