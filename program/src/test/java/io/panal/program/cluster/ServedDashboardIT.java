@@ -48,6 +48,14 @@ class ServedDashboardIT {
         }
     }
 
+    /// Runs a command at manager `one`. The client in this process lacks `panal dashboard`.
+    private static String runPanal(MachineFixture place, String... words) {
+        ProcessResult result = words[0].equals("dashboard")
+                ? place.runInside("one", "panal '" + String.join("' '", words) + "'")
+                : place.panal("one", words);
+        return result.requireSuccess();
+    }
+
     private static String movingAddress(ThreeManagers swarm) {
         return swarm.place().network() + "10";
     }
@@ -61,7 +69,7 @@ class ServedDashboardIT {
                 "dashboard serve " + NAME,
                 service.formatted("blog", swarm.image()),
                 service.formatted("bank", swarm.image()))) {
-            swarm.place().panal("one", line.split(" ")).requireSuccess();
+            runPanal(swarm.place(), line.split(" "));
         }
         for (String name : List.of(NAME, "blog.example.test")) {
             Eventually.untilAsserted(() -> Commands.run(
@@ -95,7 +103,7 @@ class ServedDashboardIT {
         String[] words = JsonRecords.read(exchange, String[].class);
         try {
             Object response = switch (exchange.path()) {
-                case "/panal" -> place.panal("one", words).requireSuccess();
+                case "/panal" -> runPanal(place, words);
                 case "/machine" -> place.machine(words).requireSuccess();
                 case "/shell" -> place.runInside(words[0], words[1]).requireSuccess();
                 default ->
