@@ -57,6 +57,7 @@ nav:
           - guides/upgrade.md
       - Monitoring:
           - guides/dashboard.md
+          - guides/serve-the-dashboard.md
           - guides/alerts.md
           - guides/prometheus.md
       - Security:
@@ -128,6 +129,7 @@ nav:
           - reference/firewalls.md
           - reference/alerts.md
           - reference/dashboard.md
+          - reference/served-dashboard.md
           - reference/roles.md
           - reference/sign-in.md
           - reference/api-rights.md

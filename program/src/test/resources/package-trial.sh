@@ -42,6 +42,13 @@ answers || fail "the published port is lost"
 [ -x /usr/sbin/haproxy ] || fail "the package does not bring HAProxy"
 ! pgrep -x haproxy && ! systemctl is-enabled --quiet haproxy || fail "the distribution's haproxy.service is on"
 
+step "serves its dashboard"
+panal dashboard serve panal.test >serve.log 2>&1 || fail "$(cat serve.log)"
+for path in / /api/sign-in; do
+    curl -fsSk --noproxy '*' --resolve panal.test:443:127.0.0.1 "https://panal.test$path" >/dev/null || fail "no $path"
+done
+panal dashboard stop >/dev/null
+
 step "stopped"
 systemctl stop panal
 ! docker -H unix:///run/panal/docker.sock version >/dev/null 2>&1 || fail "a client starts the daemon again"

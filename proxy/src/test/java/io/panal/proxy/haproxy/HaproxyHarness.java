@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.codec.Codec;
+import io.panal.core.model.Dashboard;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
@@ -51,6 +52,7 @@ abstract class HaproxyHarness {
     TraefikFiles traefikFiles = TraefikFiles.NONE;
     List<String> taskAddresses = List.of("127.0.0.1");
     List<String> nodes = List.of();
+    Optional<Dashboard> dashboard = Optional.empty();
     /// The services whose last task is being replaced.
     Set<String> replaced = Set.of();
 
@@ -152,7 +154,8 @@ abstract class HaproxyHarness {
                                 new NetworkOrders.ServedCertificate(Route.DEFAULT_CERTIFICATE_HOST, pem)),
                         List.of(),
                         List.of("own"),
-                        new HttpsSettings(settings)),
+                        new HttpsSettings(settings),
+                        dashboard),
                 nodes));
     }
 
