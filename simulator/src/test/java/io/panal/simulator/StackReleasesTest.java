@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
 import io.panal.core.model.Problem;
+import io.panal.core.model.RemedyAction;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.StackHistory;
 import java.io.IOException;
@@ -86,6 +87,7 @@ class StackReleasesTest {
         swarm.world().advance(Duration.ofMinutes(3));
 
         assertThat(problems().getFirst().cause()).contains("release 2 of stack shop was rolled back", "exit (3)");
+        assertThat(problems().getFirst().actions()).containsExactly(RemedyAction.ROLL_BACK_STACK);
         applyRemedy();
 
         assertThat(swarm.view().serviceNamed("shop_more")).isEmpty();
@@ -98,6 +100,7 @@ class StackReleasesTest {
         deploy(WEB.formatted("web", "1"), 0);
         deploy(WEB.formatted("bad", "1"), 1);
         assertThat(problems().getFirst().cure()).contains("keep the restored one");
+        assertThat(problems().getFirst().actions()).containsExactly(RemedyAction.KEEP_SERVICE);
         deploy(WEB.formatted("web", "1"), 0);
 
         assertThat(problems()).isEmpty();

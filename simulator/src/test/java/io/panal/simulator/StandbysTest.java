@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.model.RemedyAction;
 import io.panal.core.model.Standby;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
@@ -105,6 +107,18 @@ class StandbysTest {
             assertThat(problem.follows()).isEmpty();
         });
         assertThat(problems()).contains("WARNING the standby");
+    }
+
+    @Test
+    void aFailoverIsOfferedOnlyWhileTheStandbyCouldStart() {
+        deploy(MANUAL);
+        SimulatedMachine second = standby();
+        swarm.crash(user.ownerOf("rows"));
+        advanceSeconds(60);
+        assertThat(user.problems()).flatMap(Problem::actions).containsExactly(RemedyAction.FAIL_OVER_VOLUME);
+
+        panal(0, "node update --availability pause " + name(second));
+        assertThat(user.problems()).isNotEmpty().flatMap(Problem::actions).isEmpty();
     }
 
     @Test

@@ -231,7 +231,8 @@ public record Visibility(User user, User.Rights rights, View view) {
                         type + "/" + object.path("ID").asString("") + "/"
                                 + problem.path("Kind").asString(""))
                 .put("Cause", name + " has a problem")
-                .put("Cure", "ask an administrator to run `panal doctor`");
+                .put("Cure", "ask an administrator to run `panal doctor`")
+                .remove("Actions");
         return !problem.path("Severity").asString("").equals("note");
     }
 

@@ -41,6 +41,7 @@ final class StackCalls {
     /// @param by the user who deployed the release
     /// @param images the image of each service, by service name
     /// @param changed the services that were added, changed or removed since the preceding release
+    /// @param differing the services that a return to this release would add, change or remove
     /// @param open whether the leader still polls the release
     /// @param abandoned whether somebody has rolled the stack back from the release
     /// @param service the name of the service that the cause is about; empty if there is none
@@ -53,6 +54,7 @@ final class StackCalls {
             String cause,
             Map<String, String> images,
             List<String> changed,
+            List<String> differing,
             boolean open,
             boolean abandoned,
             String service,
@@ -90,6 +92,11 @@ final class StackCalls {
         Map<String, String> images = new TreeMap<>();
         specs.forEach((name, spec) ->
                 images.put(name, Printable.line(spec.taskTemplate().image(), 400)));
+        Map<String, ServiceSpec> current = new TreeMap<>();
+        history.view()
+                .servicesOfStack(history.stack())
+                .forEach(service ->
+                        current.put(service.spec().name(), service.spec().withScaledCount(1)));
         Outcome outcome = release.judgement();
         return new ReleaseJson(
                 release.number(),
@@ -99,15 +106,21 @@ final class StackCalls {
                 outcome.verdict().word(),
                 outcome.service().isEmpty() ? "" : outcome.service() + ": " + outcome.cause(),
                 images,
-                Stream.concat(specs.keySet().stream(), previous.keySet().stream())
-                        .distinct()
-                        .filter(name -> !Objects.equals(specs.get(name), previous.get(name)))
-                        .toList(),
+                listDifferences(specs, previous),
+                listDifferences(specs, current),
                 outcome.isOpen(),
                 history.isAbandoned(release),
                 outcome.service(),
                 outcome.symptom(),
                 release.origin().source());
+    }
+
+    /// Returns the names of the services that only one side has, or whose specs differ.
+    private static List<String> listDifferences(Map<String, ServiceSpec> one, Map<String, ServiceSpec> other) {
+        return Stream.concat(one.keySet().stream(), other.keySet().stream())
+                .distinct()
+                .filter(name -> !Objects.equals(one.get(name), other.get(name)))
+                .toList();
     }
 
     /// Asks the leader to restore the requested deployment of a stack, or by default an earlier successful

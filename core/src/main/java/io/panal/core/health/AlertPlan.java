@@ -90,9 +90,11 @@ public final class AlertPlan {
     /// Returns the most urgent message that is due, if any. The caller must report the outcome to [#onDelivered]
     /// or [#onDeliveryFailed] before the next call.
     public Optional<AlertMessage> next(Receiver receiver, List<Problem> problems, Duration now) {
+        // Sent alerts are stored, also while the swarm has managers that know no actions.
         List<Problem> real = problems.stream()
                 .filter(problem -> problem.severity() != Severity.NOTE
                         && !problem.object().id().equals(receiver.secret().id().value()))
+                .map(Problem::withoutActions)
                 .toList();
         List<Problem> causes = limitWarnings(rootCauses(real));
         updateSeenTimes(real, causes, now);

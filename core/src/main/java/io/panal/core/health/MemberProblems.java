@@ -8,6 +8,7 @@ import io.panal.core.manager.scheduler.Members;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Label;
 import io.panal.core.model.Problem;
+import io.panal.core.model.RemedyAction;
 import io.panal.core.model.Service;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeWaits;
@@ -118,7 +119,8 @@ final class MemberProblems {
                 ? Condition.note(Condition.Kind.SERVICES, cause, remedy)
                 : Condition.warning(Condition.Kind.SERVICES, cause, remedy);
         return Optional.of(Problem.of(
-                Problem.Subject.of(service),
-                condition.withSubject("majority").withSince(observation.toWallClock(since))));
+                        Problem.Subject.of(service),
+                        condition.withSubject("majority").withSince(observation.toWallClock(since)))
+                .withActions(RemedyAction.REBALANCE_SERVICE));
     }
 }

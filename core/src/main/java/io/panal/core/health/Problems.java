@@ -7,9 +7,12 @@ import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Dashboard;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
+import io.panal.core.model.RemedyAction;
 import io.panal.core.model.Service;
 import io.panal.core.model.SwarmBackupState;
+import io.panal.core.route.CertificateSource;
 import io.panal.core.route.RouteStatus;
+import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import io.panal.core.volume.StateBackupSchedule;
 import java.time.Duration;
@@ -176,17 +179,20 @@ public final class Problems {
                 .flatMap(node -> node.conditions().stream())
                 .filter(NodeProblems::isOfRoute)
                 .forEach(condition -> closedPorts.putIfAbsent(condition.subject(), condition));
+        Map<String, CertificateSource> sources = Routes.hosts(observation.view());
         for (RouteStatus route : RouteStatus.all(observation.view())) {
             Service service = observation.view().serviceNamed(route.service()).orElseThrow();
             String name = route.name().isEmpty() ? "no route" : route.name();
             var object = new Problem.Subject("route", service.id().value(), name);
+            boolean isRenewable = !route.name().isEmpty() && !route.isUserSupplied();
             String remedy = "\"Route errors\" in the manual has a remedy for each reason"
-                    + (route.name().isEmpty() || route.isUserSupplied()
-                            ? ""
-                            : "; for a certificate, `panal route renew %s` then skips the wait".formatted(name));
+                    + (isRenewable
+                            ? "; for a certificate, `panal route renew %s` then skips the wait".formatted(name)
+                            : "");
+            boolean hasIssuer = !(sources.get(name.split("/", 2)[0]) instanceof CertificateSource.None);
             boolean isServed = route.end().filter(observation.now()::isBefore).isPresent();
             route.findProblem(observation.now())
-                    .ifPresent(reason -> found.add(Problem.of(
+                    .map(reason -> Problem.of(
                             object,
                             new Condition(
                                     Kind.ROUTES,
@@ -194,7 +200,10 @@ public final class Problems {
                                     isServed ? Severity.WARNING : Severity.CRITICAL,
                                     observation.toWallClock(service.meta().updatedAt()),
                                     "%s (service %s): %s".formatted(name, route.service(), reason),
-                                    remedy))));
+                                    remedy)))
+                    .map(problem ->
+                            (isRenewable && hasIssuer) ? problem.withActions(RemedyAction.RENEW_CERTIFICATE) : problem)
+                    .ifPresent(found::add);
             Optional.ofNullable(closedPorts.get(route.name()))
                     .ifPresent(closed -> found.add(Problem.of(object, closed)));
         }
@@ -242,6 +251,8 @@ public final class Problems {
         return found.stream()
                 .map(condition ->
                         Problem.of(Problem.Subject.SWARM, condition.withSince(observation.toWallClock(changed))))
+                .map(problem ->
+                        problem.kind() == Kind.BACKUP ? problem.withActions(RemedyAction.BACK_UP_SWARM) : problem)
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import io.panal.core.model.Condition;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Label;
 import io.panal.core.model.Problem;
+import io.panal.core.model.RemedyAction;
 import io.panal.core.model.Service;
 import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.StackRelease;
@@ -48,10 +49,11 @@ final class ReleaseProblems {
                 .orElse("");
         String subject = release.map(bad -> "release %d of stack %s".formatted(bad.number(), history.stack()))
                 .orElse("its update");
-        String remedy = release.isPresent()
-                        && history.defaultRollbackTarget()
-                                .filter(target -> !history.hasSpecsOf(target))
-                                .isPresent()
+        boolean canReturnStack = release.isPresent()
+                && history.defaultRollbackTarget()
+                        .filter(target -> !history.hasSpecsOf(target))
+                        .isPresent();
+        String remedy = canReturnStack
                 ? "deploy a corrected version, or return the whole stack with `panal stack rollback %s`"
                         .formatted(history.stack())
                 : "deploy a corrected version, or keep the restored one with `panal service update %s`".formatted(name);
@@ -59,12 +61,13 @@ final class ReleaseProblems {
                 .flatMap(Service.UpdateStatus::startedAt)
                 .orElse(service.meta().updatedAt());
         return Problem.of(
-                Problem.Subject.of(service),
-                Condition.warning(
-                                Condition.Kind.SERVICES,
-                                "service %s: %s was rolled back%s".formatted(name, subject, reason),
-                                remedy)
-                        .withSubject("rollback")
-                        .withSince(observation.toWallClock(since)));
+                        Problem.Subject.of(service),
+                        Condition.warning(
+                                        Condition.Kind.SERVICES,
+                                        "service %s: %s was rolled back%s".formatted(name, subject, reason),
+                                        remedy)
+                                .withSubject("rollback")
+                                .withSince(observation.toWallClock(since)))
+                .withActions(canReturnStack ? RemedyAction.ROLL_BACK_STACK : RemedyAction.KEEP_SERVICE);
     }
 }

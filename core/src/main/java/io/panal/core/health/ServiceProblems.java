@@ -11,6 +11,7 @@ import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
+import io.panal.core.model.RemedyAction;
 import io.panal.core.model.Scaling;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -167,7 +168,8 @@ final class ServiceProblems {
                 service,
                 startedAt.orElseThrow(),
                 "its last run has not ended, so none has started since the one that was due at " + skipped.get(),
-                "`docker service update --force %s` ends it and starts another; give its command a time limit");
+                "`docker service update --force %s` ends it and starts another; give its command a time limit",
+                RemedyAction.RESTART_SERVICE);
     }
 
     /// Diagnoses one replica from the slot's current and past tasks. Sorts the list, current task first.
@@ -210,7 +212,7 @@ final class ServiceProblems {
                         hasFailed ? "failed" : "lost its node",
                         hasFailed ? ": " + last.status().err() : "");
         String remedy = "remove that cause, and run `docker service update --force %s`";
-        return serviceProblem(service, last.meta().updatedAt(), cause, remedy)
+        return serviceProblem(service, last.meta().updatedAt(), cause, remedy, RemedyAction.RESTART_SERVICE)
                 .map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
 
@@ -243,7 +245,8 @@ final class ServiceProblems {
         String remedy = lacksImage
                 ? "correct the image's name; or repair the registry or your login to it, and run `docker service update --force --with-registry-auth %s`"
                 : "remove that cause, and run `docker service update --force %s`";
-        return serviceProblem(service, rejections.getLast().status().timestamp(), cause, remedy)
+        return serviceProblem(
+                        service, rejections.getLast().status().timestamp(), cause, remedy, RemedyAction.RESTART_SERVICE)
                 .map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
 
@@ -260,7 +263,8 @@ final class ServiceProblems {
                         since,
                         "its update waits until %s has pulled the image"
                                 .formatted(nodeOf(old).map(Node::hostname).orElse("")),
-                        "check that node's connection to the registry, or run `docker service rollback %s`"));
+                        "check that node's connection to the registry, or run `docker service rollback %s`",
+                        RemedyAction.ROLL_BACK_SERVICE));
     }
 
     /// Reports a crash loop, an OOM kill or a long-pending restart in a slot. A loop is over once the current task
@@ -485,7 +489,10 @@ final class ServiceProblems {
                                 service,
                                 service.meta().updatedAt(),
                                 status.message(),
-                                "`docker service ps --no-trunc %1$s` says why; update it again, or run `docker service rollback %1$s`"));
+                                "`docker service ps --no-trunc %1$s` says why; update it again, or run `docker service rollback %1$s`"))
+                .map(problem -> service.previousSpec().isPresent()
+                        ? problem.withActions(RemedyAction.ROLL_BACK_SERVICE)
+                        : problem);
     }
 
     /// Reports an autoscaled service whose load needs more than the maximum number of replicas.
@@ -593,17 +600,19 @@ final class ServiceProblems {
     /// Builds a service's problem: a warning if a task still runs steadily, and otherwise critical.
     ///
     /// @param remedyFormat a format string whose argument is the service's name
-    private Optional<Problem> serviceProblem(Service service, Instant stamp, String cause, String remedyFormat) {
+    private Optional<Problem> serviceProblem(
+            Service service, Instant stamp, String cause, String remedyFormat, RemedyAction... actions) {
         String name = service.spec().name();
         Severity severity = Outages.hasSteadyTask(service, observation) ? Severity.WARNING : Severity.CRITICAL;
         return Optional.of(Problem.of(
-                Problem.Subject.of(service),
-                new Condition(
-                        Kind.SERVICES,
-                        "",
-                        severity,
-                        observation.toWallClock(stamp),
-                        "service %s: %s".formatted(name, cause),
-                        remedyFormat.formatted(name))));
+                        Problem.Subject.of(service),
+                        new Condition(
+                                Kind.SERVICES,
+                                "",
+                                severity,
+                                observation.toWallClock(stamp),
+                                "service %s: %s".formatted(name, cause),
+                                remedyFormat.formatted(name)))
+                .withActions(actions));
     }
 }

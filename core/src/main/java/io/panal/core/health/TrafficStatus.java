@@ -4,6 +4,7 @@ import io.panal.core.access.Stacks;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Problem;
+import io.panal.core.model.RemedyAction;
 import io.panal.core.model.RequestCounts;
 import io.panal.core.model.Service;
 import io.panal.core.model.StackRecord.StackRelease;
@@ -105,8 +106,9 @@ public record TrafficStatus(
         String name = service.spec().name();
         // A forced update replaces the spec to which a rollback would return.
         String rollback = "if its last update is the cause, run `docker service rollback %1$s`; otherwise ";
+        boolean mayRollbackHelp = mayRollbackHelp(service, observation.view());
         String remedy = "read `docker service logs --tail 20 %1$s`, and check what the service depends on; "
-                + (mayRollbackHelp(service, observation.view()) ? rollback : "")
+                + (mayRollbackHelp ? rollback : "")
                 + "`docker service update --force %1$s` restarts it";
         var condition = new Condition(
                 Condition.Kind.ROUTES,
@@ -115,10 +117,13 @@ public record TrafficStatus(
                 observation.toWallClock(failure.since()),
                 "%s (service %s): %s".formatted(route, name, failure.describe()),
                 remedy.formatted(name));
-        return Problem.of(new Problem.Subject("route", service.id().value(), route), condition)
+        Problem problem = Problem.of(new Problem.Subject("route", service.id().value(), route), condition)
                 .withRootCause(
                         Outages.hasReadyTask(service, observation.view())
                                 ? ""
                                 : service.id().value());
+        return mayRollbackHelp
+                ? problem.withActions(RemedyAction.ROLL_BACK_SERVICE, RemedyAction.RESTART_SERVICE)
+                : problem.withActions(RemedyAction.RESTART_SERVICE);
     }
 }

@@ -1,16 +1,19 @@
 package io.panal.core.health;
 
+import io.panal.core.manager.volumes.Failovers;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
+import io.panal.core.model.RemedyAction;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.schedule.Cron;
 import io.panal.core.volume.BackupDependency;
+import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
@@ -52,8 +55,7 @@ final class VolumeProblems {
 
     /// Returns this volume's problems. An unexpected outage of the volume's node is marked as the root cause.
     private Stream<Problem> findAll() {
-        var object = new Problem.Subject("volume", volume.id().value(), volume.name());
-        Optional<Condition> flaw = volume.backups().lastGood().flatMap(this::findRetentionProblem);
+        Optional<Problem> flaw = volume.backups().lastGood().flatMap(this::findRetentionProblem);
         return Stream.of(
                         findUnavailability(),
                         findTransferProblem(),
@@ -61,7 +63,7 @@ final class VolumeProblems {
                         flaw,
                         findFailedVerification().or(this::findOverdueVerification))
                 .flatMap(Optional::stream)
-                .map(what -> Problem.of(object, what).withRootCause(owner.filter(NodeProblems::isUnexpectedlyDown)));
+                .map(problem -> problem.withRootCause(owner.filter(NodeProblems::isUnexpectedlyDown)));
     }
 
     /// Reports that a volume is unusable, because the data is missing or the volume's node is removed, down,
@@ -69,15 +71,16 @@ final class VolumeProblems {
     ///
     /// The report suggests a restore only for data that is known to be lost, because a restore loses all writes
     /// since the backup.
-    private Optional<Condition> findUnavailability() {
+    private Optional<Problem> findUnavailability() {
         if (volume.owner().isEmpty() || volume.transfer().isPresent()) {
             return Optional.empty();
         }
         if (owner.isEmpty()) {
-            return unusableCondition("is on %s, which was removed from the swarm", dataLossRemedy());
+            return unusableProblem(
+                    "is on %s, which was removed from the swarm", dataLossRemedy(), findDataLossAction());
         }
         if (owner.get().isDown()) {
-            return unusableCondition(
+            return unusableProblem(
                     VolumeClaims.tasksMounting(volume, observation.view()).stream()
                                     .anyMatch(task -> task.isDesired() && task.hasExtendedLease())
                             ? "is on %s, whose daemon is stopped: its tasks run on for three minutes, and no standby gets their writes"
@@ -87,21 +90,24 @@ final class VolumeProblems {
                             .or(() -> BackupDependency.obstacleToRestore(volume, observation.view())
                                     .map("start the node: %s"::formatted))
                             .orElse(
-                                    "start the node; if it is lost for good, see \"Recover from a lost node\" in the manual"));
+                                    "start the node; if it is lost for good, see \"Recover from a lost node\" in the manual"),
+                    findFailoverAction());
         }
         if (VolumeWaits.findDiskFault(volume, observation.view()).isPresent()
                 && (volume.standby().isPresent() || owner.get().diskFault().isPresent())) {
-            return unusableCondition(
+            return unusableProblem(
                     "is on %s, whose disk takes no writes",
                     "repair the disk; or "
                             + StandbyProblems.failoverRemedy(volume, observation)
                                     .orElse("`panal volume move %s NODE` moves it, if it can be read"
-                                            .formatted(volume.name())));
+                                            .formatted(volume.name())),
+                    findFailoverAction()
+                            .or(() -> hasStandbyCopy() ? Optional.empty() : Optional.of(RemedyAction.MOVE_VOLUME)));
         }
         if (volume.condition().state() == Volume.State.MISSING) {
-            return unusableCondition(
+            return unusableProblem(
                     "is missing on %s, or has become empty",
-                    "mount its disk or bring its directory back; otherwise " + dataLossRemedy());
+                    "mount its disk or bring its directory back; otherwise " + dataLossRemedy(), findDataLossAction());
         }
         boolean isStuck = owner.get().spec().availability() == Node.Availability.DRAIN
                 && !VolumeClaims.users(volume.name(), observation.view()).isEmpty();
@@ -117,7 +123,9 @@ final class VolumeProblems {
                 ? "make the node active again; if it goes for good, run `panal volume move %s NODE`"
                 : "run `panal volume move %s NODE`";
         return isStuck
-                ? unusableCondition("is on %s, which is drained", remedy.formatted(volume.name()))
+                ? unusableProblem(
+                        "is on %s, which is drained",
+                        remedy.formatted(volume.name()), Optional.of(RemedyAction.MOVE_VOLUME))
                 : Optional.empty();
     }
 
@@ -125,6 +133,31 @@ final class VolumeProblems {
     /// the data.
     private String dataLossRemedy() {
         return StandbyProblems.failoverRemedy(volume, observation).orElseGet(this::remedyWithoutStandby);
+    }
+
+    /// Returns the action of [#dataLossRemedy]. Giving the data up is never an action.
+    private Optional<RemedyAction> findDataLossAction() {
+        if (hasStandbyCopy()) {
+            return findFailoverAction();
+        }
+        boolean isRestorable = volume.backups().lastGood().isPresent()
+                && BackupDependency.obstacleToRestore(volume, observation.view())
+                        .isEmpty();
+        return isRestorable ? Optional.of(RemedyAction.RESTORE_VOLUME) : Optional.empty();
+    }
+
+    private boolean hasStandbyCopy() {
+        return StandbyGroup.of(volume, observation.view())
+                .flatMap(StandbyGroup::copy)
+                .isPresent();
+    }
+
+    /// Returns the failover if the volume has a standby that could start now.
+    private Optional<RemedyAction> findFailoverAction() {
+        return StandbyGroup.of(volume, observation.view())
+                .filter(group -> group.copy().isPresent()
+                        && Failovers.obstacle(group, observation.view()).isEmpty())
+                .map(_ -> RemedyAction.FAIL_OVER_VOLUME);
     }
 
     /// Returns advice for a lost volume without a replica: restore the last backup, or give up the data.
@@ -141,16 +174,18 @@ final class VolumeProblems {
                         .formatted(volume.name()));
     }
 
-    /// Builds the condition for a volume that tasks cannot use.
+    /// Builds the problem for a volume that tasks cannot use.
     ///
     /// @param causeFormat a format string whose argument is the hostname of the volume's node
-    private Optional<Condition> unusableCondition(String causeFormat, String remedy) {
+    private Optional<Problem> unusableProblem(String causeFormat, String remedy, Optional<RemedyAction> action) {
         Instant stamp = owner.isPresent() && volume.condition().state() != Volume.State.MISSING
                 ? owner.get().meta().updatedAt()
                 : volume.meta().updatedAt();
         String cause = "volume %s %s"
                 .formatted(volume.name(), causeFormat.formatted(volume.home().hostname()));
-        return Optional.of(new Condition(Kind.VOLUMES, "", severity(), observation.toWallClock(stamp), cause, remedy));
+        Problem problem =
+                toProblem(new Condition(Kind.VOLUMES, "", severity(), observation.toWallClock(stamp), cause, remedy));
+        return Optional.of(action.map(problem::withActions).orElse(problem));
     }
 
     /// Rates how severe an unusable volume is, by the impact on the services' clients. A volume that no service
@@ -166,20 +201,21 @@ final class VolumeProblems {
     }
 
     /// Warns about a move or restore of the volume that has stalled or recently failed.
-    private Optional<Condition> findTransferProblem() {
+    private Optional<Problem> findTransferProblem() {
         String name = volume.name();
         if (volume.transfer().isPresent()) {
             return volume.transfer()
                     .filter(transfer -> !transfer.progress().isDone()
                             && observation.hasLasted(volume.meta().updatedAt(), STALL_TIMEOUT))
                     .map(transfer -> warning(
-                            "transfer",
-                            volume.meta().updatedAt(),
-                            "%s, and has made no progress in %s"
-                                    .formatted(
-                                            VolumeWaits.describeTransfer(volume, observation.view()),
-                                            transfer.phase().name().toLowerCase(Locale.ROOT)),
-                            "wait, or end it with `panal volume cancel %s`".formatted(name)));
+                                    "transfer",
+                                    volume.meta().updatedAt(),
+                                    "%s, and has made no progress in %s"
+                                            .formatted(
+                                                    VolumeWaits.describeTransfer(volume, observation.view()),
+                                                    transfer.phase().name().toLowerCase(Locale.ROOT)),
+                                    "wait, or end it with `panal volume cancel %s`".formatted(name))
+                            .withActions(RemedyAction.CANCEL_TRANSFER));
         }
         return volume.transfers()
                 .last()
@@ -192,7 +228,7 @@ final class VolumeProblems {
     }
 
     /// Warns if the volume's last backup has failed, or the next backup is overdue.
-    private Optional<Condition> findBackupProblem() {
+    private Optional<Problem> findBackupProblem() {
         Optional<Volume.Outcome> failed = volume.backups().last().filter(last -> !last.isGood());
         Optional<Instant> overdue = volume.backups()
                 .settledUntil()
@@ -212,7 +248,8 @@ final class VolumeProblems {
                         "the last backup of volume %s failed, and %s: %s".formatted(name, good, last.error()),
                         "remove that cause, and " + again))
                 .or(() -> overdue.map(due ->
-                        warning("backup", due, "the backup of volume %s is overdue: %s".formatted(name, good), again)));
+                        warning("backup", due, "the backup of volume %s is overdue: %s".formatted(name, good), again)))
+                .map(problem -> problem.withActions(RemedyAction.BACK_UP_VOLUME));
     }
 
     /// Returns the time since which a backup or verification is overdue, if at all. A hung run counts as overdue
@@ -229,14 +266,15 @@ final class VolumeProblems {
 
     /// Returns a warning if the last successful backup is suspiciously small or has a warning, which prevents the
     /// deletion of older snapshots.
-    private Optional<Condition> findRetentionProblem(Volume.Outcome good) {
+    private Optional<Problem> findRetentionProblem(Volume.Outcome good) {
         String backup = "the last backup of volume " + volume.name();
         Optional<Volume.Size> small = good.size().filter(Volume.Size::isSuspiciouslySmall);
         if (small.isEmpty()) {
             String cause = backup + " is saved, but " + good.warning();
             return good.warning().isEmpty()
                     ? Optional.empty()
-                    : Optional.of(warning("retention", good.at(), cause, "remove that cause, and make a new backup"));
+                    : Optional.of(warning("retention", good.at(), cause, "remove that cause, and make a new backup")
+                            .withActions(RemedyAction.BACK_UP_VOLUME));
         }
         String cause = "%s has %d bytes".formatted(backup, small.get().bytes());
         String remedy = "check that its service keeps its data where the volume is mounted";
@@ -251,40 +289,47 @@ final class VolumeProblems {
     }
 
     /// Warns if the scheduled test restore of the volume's backup is overdue.
-    private Optional<Condition> findOverdueVerification() {
+    private Optional<Problem> findOverdueVerification() {
         Optional<Cron> schedule = VolumeSettings.of(volume).verification();
         return volume.backups()
                 .checks()
                 .flatMap(Volume.Checks::settledUntil)
                 .flatMap(until -> findOverdueSince(schedule.flatMap(cron -> cron.next(until)), true))
                 .map(due -> warning(
-                        "check",
-                        due,
-                        "the check of the backup of volume %s is overdue".formatted(volume.name()),
-                        "run `panal volume verify %s`".formatted(volume.name())));
+                                "check",
+                                due,
+                                "the check of the backup of volume %s is overdue".formatted(volume.name()),
+                                "run `panal volume verify %s`".formatted(volume.name()))
+                        .withActions(RemedyAction.VERIFY_VOLUME));
     }
 
     /// Warns if the last test restore of the volume's backup has failed.
-    private Optional<Condition> findFailedVerification() {
+    private Optional<Problem> findFailedVerification() {
         return volume.backups()
                 .checks()
                 .flatMap(Volume.Checks::last)
                 .filter(Volume.Outcome::isFailed)
                 .map(last -> warning(
-                        "check",
-                        last.at(),
-                        "the backup of volume %s has failed its check: %s".formatted(volume.name(), last.error()),
-                        "remove that cause, or make a new backup if the data is at fault, and run `panal volume verify %s`"
-                                .formatted(volume.name())));
+                                "check",
+                                last.at(),
+                                "the backup of volume %s has failed its check: %s"
+                                        .formatted(volume.name(), last.error()),
+                                "remove that cause, or make a new backup if the data is at fault, and run `panal volume verify %s`"
+                                        .formatted(volume.name()))
+                        .withActions(RemedyAction.BACK_UP_VOLUME, RemedyAction.VERIFY_VOLUME));
     }
 
     /// Creates a warning about the volume.
     ///
     /// @param stamp the time at which the problem began
-    private Condition warning(String subject, Instant stamp, String cause, String remedy) {
-        return Condition.warning(Kind.VOLUMES, cause, remedy)
+    private Problem warning(String subject, Instant stamp, String cause, String remedy) {
+        return toProblem(Condition.warning(Kind.VOLUMES, cause, remedy)
                 .withSubject(subject)
-                .withSince(observation.toWallClock(stamp));
+                .withSince(observation.toWallClock(stamp)));
+    }
+
+    private Problem toProblem(Condition condition) {
+        return Problem.of(new Problem.Subject("volume", volume.id().value(), volume.name()), condition);
     }
 
     /// Converts a timestamp of the cluster state to wall clock time in whole seconds, for messages.

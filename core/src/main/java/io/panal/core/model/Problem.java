@@ -1,11 +1,13 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.core.codec.Since;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.text.Printable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -17,6 +19,7 @@ import java.util.Optional;
 /// @param cure the remedy for the user, with any command between backticks
 /// @param follows the id of the node or service whose problem is the root cause; empty if there is none
 /// @param refersToTasks whether the remedy only points to `panal service why`
+/// @param actions the steps of the remedy that a program can take, in the order of `cure`
 public record Problem(
         String id,
         Kind kind,
@@ -26,7 +29,10 @@ public record Problem(
         String cause,
         String cure,
         String follows,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks,
+
+        @Since("0.4.0") @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<RemedyAction> actions) {
     /// The object that a problem affects.
     ///
     /// @param type the kind of object: `swarm`, `node`, `service`, `volume`, `route`, `address` or `alert`
@@ -59,6 +65,7 @@ public record Problem(
         Objects.requireNonNull(severity, "a problem needs a severity");
         Objects.requireNonNull(object, "a problem needs an object");
         Objects.requireNonNull(since, "a problem needs a time");
+        actions = List.copyOf(actions);
     }
 
     /// Converts a fault of an object, such as a node, to an entry in the swarm's problem list. The entry's stable
@@ -74,7 +81,8 @@ public record Problem(
                 condition.cause(),
                 condition.cure(),
                 "",
-                false);
+                false,
+                List.of());
     }
 
     /// Creates the problem for a condition that a node has reported, and prefixes the cause with the node's name.
@@ -86,17 +94,17 @@ public record Problem(
     public Problem truncate(int charactersMax) {
         String briefCause = Printable.line(cause, charactersMax);
         String briefRemedy = Printable.line(cure, charactersMax);
-        return new Problem(id, kind, severity, object, since, briefCause, briefRemedy, follows, refersToTasks);
+        return new Problem(id, kind, severity, object, since, briefCause, briefRemedy, follows, refersToTasks, actions);
     }
 
     /// Returns a copy with another description of the fault.
     public Problem withCause(String other) {
-        return new Problem(id, kind, severity, object, since, other, cure, follows, refersToTasks);
+        return new Problem(id, kind, severity, object, since, other, cure, follows, refersToTasks, actions);
     }
 
     /// Returns a copy marked as having no specific remedy: the advice only refers the user to `panal service why`.
     public Problem withTaskReferral() {
-        return new Problem(id, kind, severity, object, since, cause, cure, follows, true);
+        return new Problem(id, kind, severity, object, since, cause, cure, follows, true, actions);
     }
 
     /// Returns a copy marked as a consequence of a node's problem; an empty `node` clears the mark.
@@ -106,11 +114,21 @@ public record Problem(
 
     /// Returns a copy marked as a consequence of the problem of the node or service with this id.
     public Problem withRootCause(String objectId) {
-        return new Problem(id, kind, severity, object, since, cause, cure, objectId, refersToTasks);
+        return new Problem(id, kind, severity, object, since, cause, cure, objectId, refersToTasks, actions);
+    }
+
+    /// Returns a copy whose remedy has exactly these actions.
+    public Problem withActions(RemedyAction... steps) {
+        return new Problem(id, kind, severity, object, since, cause, cure, follows, refersToTasks, List.of(steps));
+    }
+
+    /// Returns a copy without actions.
+    public Problem withoutActions() {
+        return withActions();
     }
 
     /// Returns a copy with another severity and the same id.
     public Problem withSeverity(Severity other) {
-        return new Problem(id, kind, other, object, since, cause, cure, follows, refersToTasks);
+        return new Problem(id, kind, other, object, since, cause, cure, follows, refersToTasks, actions);
     }
 }

@@ -9,6 +9,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
+import io.panal.core.model.RemedyAction;
 import io.panal.core.model.Secret;
 import io.panal.core.model.SentAlerts;
 import java.nio.charset.StandardCharsets;
@@ -69,6 +70,13 @@ class AlertPlanTest {
             });
         }
         return arrived;
+    }
+
+    @Test
+    void aStoredAlertHasNoActionsWhichAnOlderManagerWouldLack() {
+        alertsDuring(40, SERVICE_PENDING.withActions(RemedyAction.RESTART_SERVICE));
+
+        assertThat(plan.state().problems()).containsExactly(SERVICE_PENDING);
     }
 
     @Test
