@@ -1,6 +1,6 @@
 // Decides which actions the pages offer. Only the engine enforces permissions.
 
-/** @typedef {{ user?: string, admin: boolean, deploy: string[] }} Granted */
+/** @typedef {{ user?: string, admin: boolean, deploy: string[], features?: string[] }} Granted */
 /** @typedef {ReturnType<typeof rightsOf>} Rights */
 
 /** @type {Granted} */
@@ -9,11 +9,13 @@ export const EVERYTHING = { admin: true, deploy: [] };
 export const NOTHING = { admin: false, deploy: [] };
 
 /** Derives the pages' permission checks from a user's grants. @param {Granted} granted */
-export const rightsOf = ({ admin, deploy }) => ({
+export const rightsOf = ({ admin, deploy, features = [] }) => ({
     admin,
     /** Whether the user may deploy to at least one stack. */
     change: admin || deploy.length > 0,
     deploys: (/** @type {string | undefined} */ stack) => admin || deploy.includes(stack ?? ''),
+    /** Whether the user has a grant, such as `takeover`. */
+    has: (/** @type {string} */ feature) => admin || features.includes(feature),
     /** The deployer's own stack to which a name belongs. */
     stackOf: (/** @type {string} */ name) => deploy.toSorted().findLast((stack) => !admin && name.startsWith(stack + '_')),
     /** The suggested prefix for the names of a deployer's new objects. */

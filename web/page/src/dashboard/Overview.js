@@ -44,7 +44,7 @@ function Troubles({ cluster }) {
     const { picture, live } = cluster;
     const { value, failure } = cluster.problems;
     const troubleCards = () => troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at));
-    const cards = value?.lists ? problemCards(cluster, value.problems, FIRST_TROUBLES) : value ? troubleCards() : [];
+    const cards = value?.lists ? problemCards(cluster, value.problems, FIRST_TROUBLES, true) : value ? troubleCards() : [];
     if (cards.length) {
         const hidden = isWhole.value ? 0 : cards.length - FIRST_TROUBLES;
         return html`<${Section} title=${say('dashboard.needsYou')} note=${cards.length}>
@@ -115,11 +115,11 @@ export function Overview({ cluster }) {
     return html`<${Page} title=${title}>
         <${Troubles} cluster=${cluster} />
         <${Counts} cluster=${cluster} />
-        <${Usage} cluster=${cluster} of=${{ kind: 'cluster' }} />
         <div class="halves">
             <${Section} title=${say('dashboard.section.stacks')}><${Stacks} cluster=${cluster} /><//>
             <${Section} title=${say('picture.timeLine')}><${Events} cluster=${cluster} /><//>
         </div>
+        <${Usage} cluster=${cluster} of=${{ kind: 'cluster' }} />
         <${Decisions} cluster=${cluster} />
     <//>`;
 }

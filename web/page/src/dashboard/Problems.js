@@ -4,15 +4,17 @@ import { Icon } from '../parts/Icon.js';
 import { sentence } from '../parts/sentence.js';
 import { say } from '../words.js';
 import { useAnswer } from './answers.js';
-import { ServiceTrouble, TroubleCard } from './Trouble.js';
+import { findStack, Remedies } from './Remedies.js';
+import { NewestOutput, ServiceTrouble, TroubleCard } from './Trouble.js';
 import { isCritical, looksTroubled, urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
-/** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string }} Problem */
+/** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string, refersToTasks: boolean, actions: string[] }} Problem */
 
 /** The polling interval. A problem can arise merely because time passes, without any event. */
 const EVERY_MS = 3000;
 const EFFECTS = 12;
+const STACK_LINKS_MAX = 3;
 
 /**
  * Polls the leader's list of problems. `lists` is false if the engine has no such list.
@@ -42,6 +44,16 @@ const effectList = (cluster, effects) =>
         ${effects.length > EFFECTS && html`<span class="soft">+${effects.length - EFFECTS}</span>`}
     </p>`;
 
+/** Renders a remedy, unless it only refers to what a service's card shows anyway. @param {Problem} problem */
+const renderAdvice = ({ cure, refersToTasks }) => cure && !refersToTasks && sentence(cure);
+
+/** Renders the output behind failing requests or an undone update. @param {Cluster} cluster @param {Problem} problem */
+function renderOutput(cluster, { type, object, actions }) {
+    const service = cluster.picture.services.get(object);
+    const hasOutput = type === 'route' ? actions.includes('RESTART_SERVICE') : service?.update.startsWith('rollback');
+    return service && hasOutput && html`<${NewestOutput} cluster=${cluster} service=${service} state=${type === 'route' ? 'running' : 'failed'} />`;
+}
+
 /**
  * Returns a card for each root cause and its effects, critical problems first. A service's card includes the last output of a
  * failed task.
@@ -49,8 +61,9 @@ const effectList = (cluster, effects) =>
  * @param {Cluster} cluster
  * @param {Problem[]} problems
  * @param {number} detailed the number of leading cards that may request task output
+ * @param {boolean} [linksStacks] whether each card leads to the page of its stack
  */
-export function problemCards(cluster, problems, detailed) {
+export function problemCards(cluster, problems, detailed, linksStacks) {
     const serviceOf = (/** @type {Problem} */ problem) => (problem.type === 'service' ? cluster.picture.services.get(problem.object) : undefined);
     const rank = (/** @type {ClusterService | undefined} */ service) => (service ? urgencyOf(service) : -1);
     const listed = new Set(problems.map(({ id }) => id));
@@ -59,11 +72,17 @@ export function problemCards(cluster, problems, detailed) {
         .sort((one, other) => kindOf(one).localeCompare(kindOf(other)) || rank(serviceOf(one)) - rank(serviceOf(other)))
         .map((problem, at) => {
             const service = serviceOf(problem);
-            const effects = effectList(cluster, problems.filter(({ follows }) => follows === problem.id));
-            if (service && looksTroubled(service)) return html`<${ServiceTrouble} key=${problem.id} cluster=${cluster} service=${service} severity=${kindOf(problem)} isBrief=${at >= detailed}>${effects}<//>`;
+            const effects = problems.filter(({ follows }) => follows === problem.id);
+            const stacks = new Set(linksStacks ? [problem, ...effects].map((affected) => findStack(cluster, affected)).filter(Boolean) : []);
+            const footer = html`<${Remedies} cluster=${cluster} problem=${problem} />
+                ${effectList(cluster, effects)}
+                ${effects.filter(({ actions }) => actions.includes('FAIL_OVER_VOLUME')).map((effect) => html`<${Remedies} key=${effect.id} cluster=${cluster} problem=${effect} isNamed />`)}
+                ${stacks.size > 0 && html`<div class="remedies">${[...stacks].slice(0, STACK_LINKS_MAX).map((name) => html`<a class="button" href=${cluster.link('stacks', name)}>${say('dashboard.openStack', { name })}</a>`)}</div>`}`;
+            if (service && looksTroubled(service) && problem === problems.find((first) => serviceOf(first) === service)) return html`<${ServiceTrouble} key=${problem.id} cluster=${cluster} service=${service} severity=${kindOf(problem)} isBrief=${at >= detailed}>${renderAdvice(problem)}${footer}<//>`;
             return html`<${TroubleCard} key=${problem.id} kind=${kindOf(problem)} name=${problem.name || 'Swarm'} link=${linkOf(cluster, problem)} at=${problem.since}>
                 ${problem.cause ? [problem.cause, problem.cure].filter(Boolean).map(sentence) : html`<p>${say('dashboard.askAdministrator')}</p>`}
-                ${effects}
+                ${at < detailed && renderOutput(cluster, problem)}
+                ${footer}
             <//>`;
         });
 }
@@ -76,6 +95,8 @@ export function problemCards(cluster, problems, detailed) {
  * @param {boolean} [isOnItsPage]
  */
 export function serviceCard(cluster, service, isOnItsPage) {
-    if (looksTroubled(service)) return html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} severity=${isCritical(cluster.problems.value, service) ? 'bad' : undefined} isOnItsPage=${isOnItsPage} />`;
+    const problem = cluster.problems.value?.problems.find(({ type, object }) => type === 'service' && object === service.id);
+    const remedy = problem && html`${renderAdvice(problem)}<${Remedies} cluster=${cluster} problem=${problem} />`;
+    if (looksTroubled(service)) return html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} severity=${isCritical(cluster.problems.value, service) ? 'bad' : undefined} isOnItsPage=${isOnItsPage}>${remedy}<//>`;
     return problemCards(cluster, cluster.problems.value?.problems.filter(({ object }) => object === service.id) ?? [], 0);
 }

@@ -5,6 +5,7 @@ import { Icon } from '../parts/Icon.js';
 import { reasonOf } from '../picture/reasons.js';
 import { conditionOf } from '../picture/states.js';
 import { say } from '../words.js';
+import { useAnswer } from './answers.js';
 import { Ago } from './formats.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
@@ -62,4 +63,16 @@ export function ServiceTrouble({ cluster, service, isOnItsPage, isBrief, severit
         ${failures?.task && failures.exit !== null && !isBrief && html`<${LastOutput} scope=${cluster.scope} task=${failures.task} lines=${LINES} />`}
         ${children}
     <//>`;
+}
+
+/**
+ * Renders the last lines of a service's newest task in a state. That explains a problem of a service whose tasks run.
+ *
+ * @param {{ cluster: Cluster, service: ClusterService, state: 'running' | 'failed' }} props
+ */
+export function NewestOutput({ cluster, service, state }) {
+    /** @type {ClusterTask[]} */
+    const tasks = useAnswer(`${cluster.scope}/services/${service.id}/tasks`, [service.updatedAt, service.running]).value ?? [];
+    const task = tasks.find((candidate) => candidate.state === state);
+    return task && html`<${LastOutput} scope=${cluster.scope} task=${task.id} lines=${LINES} />`;
 }

@@ -29,12 +29,20 @@ const FORMATS = Object.fromEntries(
 export function Ago({ at }) {
     const time = Date.parse(at);
     if (!time) return null;
+    return html`<time datetime=${at} title=${FORMATS[language.value].date.format(time)}>${formatRelative(time)}</time>`;
+}
+
+/** Formats a time with its age, such as `Jan 2, 2027, 14:02:10 (3 hr. ago)`. @param {string} at RFC 3339 */
+export const formatMoment = (at) => `${FORMATS[language.value].date.format(Date.parse(at))} (${formatRelative(Date.parse(at))})`;
+
+/** @param {number} time milliseconds since 1970 */
+function formatRelative(time) {
     const seconds = (time - Math.max(now.value, Date.now())) / 1000;
     const [unit, length] = UNITS.find(([, unitSeconds]) => Math.abs(seconds) >= unitSeconds) ?? ['second', 1];
-    const { relative, date } = FORMATS[language.value];
+    const { relative } = FORMATS[language.value];
     // The server's clock may be a little ahead of this one.
     const count = Math.abs(seconds) < 5 ? -Math.abs(Math.trunc(seconds)) : Math.trunc(seconds / length);
-    return html`<time datetime=${at} title=${date.format(time)}>${relative.format(count, unit)}</time>`;
+    return relative.format(count, unit);
 }
 
 /** Formats a number in the user's language, with at most one decimal. @param {number} value */

@@ -88,4 +88,15 @@ addWords({
     'dashboard.ready': ['Ready', 'Listo'],
     'dashboard.role': ['Role', 'Rol'],
     'dashboard.size': ['{cores} CPU, {memory}', '{cores} CPU, {memory}'],
+
+    'dashboard.openStack': ['Open the stack {name}', 'Abrir el stack {name}'],
+    'dashboard.returnStack': ['Return the whole stack', 'Revertir todo el stack'],
+    'dashboard.keepService': ['Keep the restored version', 'Conservar la versión restaurada'],
+    'dashboard.rebalance': ['Rebalance', 'Reequilibrar'],
+    'dashboard.rebalanceAsk': ['Rebalance {name}?', '¿Reequilibrar {name}?'],
+    'dashboard.rebalanceWhat': ['These tasks are replaced on another node, and their volumes move with them.', 'Estas tareas se sustituyen en otro nodo, y sus volúmenes se mueven con ellas.'],
+    'dashboard.nothingMoves': ['No other node can take one of its tasks.', 'Ningún otro nodo puede aceptar una de sus tareas.'],
+    'dashboard.renew': ['Order the certificate now', 'Pedir el certificado ahora'],
+    'dashboard.renewing': ['The swarm tries again. The problem stays until the certificate arrives.', 'El swarm lo intenta de nuevo. El problema sigue hasta que llegue el certificado.'],
+    'dashboard.swarmSaved': ['The state of the swarm is saved', 'El estado del swarm está guardado'],
 });

@@ -28,7 +28,7 @@ async function promptAndRun(title, field, deed) {
  * @param {() => Promise<unknown>} deed
  * @param {unknown} [details]
  */
-async function confirmAndRun(key, name, deed, details) {
+export async function confirmAndRun(key, name, deed, details) {
     if (await question({ title: say(key + 'Ask', { name }), text: say(key + 'What', { name }), details, action: say(key), danger: true })) await attempt(deed);
 }
 

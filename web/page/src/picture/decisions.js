@@ -38,10 +38,10 @@ const SPANISH_ACTIONS = {
 /**
  * Returns the decisions of the last week, oldest first.
  *
- * @param {string} scope @param {Picture | null} picture
+ * @param {string} scope @param {Picture | null} picture @param {string} [stack] selects the decisions about one stack
  * @returns {import('../dashboard/answers.js').Answer<Decision[]>}
  */
-export const useDecisions = (scope, picture) => useAnswer(picture?.reachable && picture.nodes.size ? scope + '/decisions' : null, [], POLL_INTERVAL_MS);
+export const useDecisions = (scope, picture, stack = '') => useAnswer(picture?.reachable && picture.nodes.size ? `${scope}/decisions?stack=${encodeURIComponent(stack)}` : null, [], POLL_INTERVAL_MS);
 
 /** Formats a decision's action in the user's language, with the number of repetitions. @param {Decision} decision */
 export const formatAction = ({ Action, Count }) => localize({ en: Action, es: SPANISH_ACTIONS[Action] }) + (Count > 1 ? ' ×' + Count : '');

@@ -20,10 +20,10 @@ import { say } from '../words.js';
  * @param {number} everyMs
  * @returns {import('../dashboard/answers.js').Answer<All>}
  */
-const useRoutes = ({ scope, picture }, everyMs) => useAnswer(picture.nodes.size ? scope + '/routes' : null, [picture.services.size], everyMs);
+export const useRoutes = ({ scope, picture }, everyMs) => useAnswer(picture.nodes.size ? scope + '/routes' : null, [picture.services.size], everyMs);
 
-/** @param {Route} route */
-const nameOf = (route) => (route.name ? 'https://' + route.name : say('routes.refused'));
+/** Returns a route's URL. @param {Route} route */
+export const nameOf = (route) => (route.name ? 'https://' + route.name : say('routes.refused'));
 
 /** @param {Cluster} cluster @param {All['nodes']} nodes */
 const nodeTroubles = (cluster, nodes) => nodes.map((node) => ({ key: `proxy/${node.name}`, kind: 'bad', name: node.name, link: cluster.link('routes'), text: reasonOf(node.trouble) }));
@@ -39,8 +39,8 @@ export function useRoutesOf(cluster, service) {
     return ofService.length > 0 && ofService.map((route) => html`<div key=${route.name}>${nameOf(route)} ${stateOf(route)}</div>`);
 }
 
-/** @param {Route} route */
-function stateOf(route) {
+/** Renders a route's status badge, with the reason of a problem. @param {Route} route */
+export function stateOf(route) {
     if (route.trouble) return html`<span class="mark bad">${say('routes.failing')}</span> ${reasonOf(route.trouble)}`;
     if (!route.end) return html`<span class="mark busy">${say('routes.ordering')}</span>`;
     if (route.asleep) return html`<span class="mark good">${say('condition.asleep')}</span>`;

@@ -1,51 +1,57 @@
 // The recorded deployments of a stack, the newest first.
-import { useAnswer } from '../dashboard/answers.js';
+import { useSignal } from '@preact/signals';
 import { Ago } from '../dashboard/formats.js';
 import { Section } from '../dashboard/Page.js';
-import { Table } from '../dashboard/Table.js';
+import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
+import { attempt } from '../parts/toasts.js';
 import { say } from '../words.js';
+import { renderImage, renderSource, returnToRelease } from './rollback.js';
 
-/** @typedef {{ Number: number, CreatedAt: string, By: string, ReturnsTo: number, Verdict: string, Cause: string, Images: Record<string, string>, Changed: string[], Abandoned?: boolean, Source?: { Commit?: string, Subject?: string, Dirty?: boolean, Message?: string } }} Release */
+/** @typedef {import('./rollback.js').Release} Release */
 
-const CHANGES = 5;
+const CHANGES_MAX = 5;
+const FIRST_RELEASES = 3;
 
 /** @type {Record<string, string>} */
 const KINDS = { succeeded: 'good', deploying: 'busy', failed: 'bad', 'rolled back': 'bad' };
 
 /** @param {Release} release */
-const verdict = ({ Verdict, Cause, Abandoned }) =>
-    html`<span class=${'mark ' + (KINDS[Verdict] ?? '')}>${say('stacks.verdict.' + Verdict.replace(' b', 'B'))}</span>${Cause && html`<div class="release-line soft">${Cause}</div>`}${Abandoned && html`<div class="soft">${say('stacks.abandoned')}</div>`}`;
-
-/** @param {Release} release */
-function changes({ Changed, Images, ReturnsTo, Source }) {
-    /** @param {string} name */
-    const image = (name) => (Images[name] ? html`<code title=${Images[name]}>${Images[name].replace(/@sha256:(\w{8})\w+/, '@$1')}</code>` : say('stacks.serviceRemoved'));
-    return html`${ReturnsTo > 0 && html`<div>${say('stacks.returnsTo', { number: ReturnsTo })}</div>`}
-        ${Source?.Message && html`<div class="release-line">${Source.Message}</div>`}
-        ${Source?.Commit && html`<div class="release-line"><code title=${Source.Commit}>${Source.Commit.slice(0, 7)}</code> ${Source.Subject}</div>`}
-        ${Source?.Dirty && html`<div class="soft">${say('stacks.dirty')}</div>`}
-        ${Changed.slice(0, CHANGES).map((name) => html`<div class="release-line">${name} ${image(name)}</div>`)}
-        ${Changed.length > CHANGES && html`<div class="soft">${say('stacks.moreChanges', { count: Changed.length - CHANGES })}</div>`}
-        ${!Changed.length && html`<span class="soft">${say('stacks.noChange')}</span>`}`;
-}
+const renderChanges = ({ Changed, Images }) =>
+    html`${Changed.slice(0, CHANGES_MAX).map((name) => html`<div>${name} ${Images[name] ? renderImage(Images[name]) : say('stacks.serviceRemoved')}</div>`)}
+    ${Changed.length > CHANGES_MAX && say('stacks.moreChanges', { count: Changed.length - CHANGES_MAX })}
+    ${!Changed.length && say('stacks.noChange')}`;
 
 /**
- * Polls and renders a stack's releases, with outcome, changed images, author and time.
+ * Renders a stack's releases with verdict, author, commit and changed images. A deployer can return to each one that differs from
+ * what runs.
  *
- * @param {{ scope: string, name: string }} given
+ * @param {{ cluster: import('../dashboard/Dashboard.js').Cluster, name: string, releases: Release[] }} props
  */
-export function Releases({ scope, name }) {
-    const rows = useAnswer(`${scope}/releases/${encodeURIComponent(name)}`, [], 2000).value?.Releases;
-    if (!rows) return null;
-    /** @type {import('../dashboard/Table.js').Column<Release>[]} */
-    const columns = [
-        { label: say('stacks.release'), cell: (release) => release.Number },
-        { label: say('stacks.verdict'), words: (release) => release.Cause, cell: verdict },
-        { label: say('stacks.changes'), words: (release) => release.Changed.map((service) => `${service} ${release.Images[service] ?? ''}`).concat(Object.values(release.Source ?? {}).map(String)).join(' '), cell: changes },
-        { label: say('stacks.by'), isMinor: true, words: (release) => release.By, cell: (release) => release.By },
-        { label: say('stacks.when'), isNumber: true, isMinor: true, cell: (release) => html`<${Ago} at=${release.CreatedAt} />` },
-    ];
-    const title = say('stacks.releases');
-    return html`<${Section} title=${title}><${Table} label=${title} rows=${rows} columns=${columns} keyOf=${(/** @type {Release} */ release) => String(release.Number)} empty="" /><//>`;
+export function Releases({ cluster, name, releases }) {
+    const isWhole = useSignal(false);
+    if (!releases.length) return null;
+    const visible = isWhole.value ? releases : releases.slice(0, FIRST_RELEASES);
+    /** @param {Release} release */
+    function renderRelease(release) {
+        const number = release.Number;
+        const mayReturn = cluster.rights.deploys(name) && release.Differing?.length !== 0;
+        return html`<li key=${number}>
+            <div class="grow">
+                <div class="several">
+                    <b>${say('stacks.release', { number })}</b>
+                    <span class=${'mark ' + (KINDS[release.Verdict] ?? '')}>${say('stacks.verdict.' + release.Verdict.replace(' b', 'B'))}</span>
+                    <span class="soft">${release.By && release.By + ', '}<${Ago} at=${release.CreatedAt} /></span>
+                </div>
+                ${release.ReturnsTo > 0 && html`<div>${say('stacks.returnsTo', { number: release.ReturnsTo })}</div>`}
+                ${renderSource(release)}
+                <div class="soft"><div>${release.Cause}</div>${release.Abandoned && html`<div>${say('stacks.abandoned')}</div>`}${renderChanges(release)}</div>
+            </div>
+            ${mayReturn && html`<${Button} label=${say('stacks.return')} aria-label=${say('stacks.returnTo', { number })} onClick=${() => attempt(() => returnToRelease(cluster, name, number))} />`}
+        </li>`;
+    }
+    return html`<${Section} title=${say('stacks.releases')}>
+        <ul class="lines card releases">${visible.map(renderRelease)}</ul>
+        ${visible.length < releases.length && html`<p><${Button} label=${say('dashboard.showMore', { count: releases.length - visible.length })} onClick=${() => (isWhole.value = true)} /></p>`}
+    <//>`;
 }

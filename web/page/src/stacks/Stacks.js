@@ -1,11 +1,9 @@
 // The list of stacks, and the page of a single stack.
 import './words.js';
-import { Missing, Page, Section } from '../dashboard/Page.js';
-import { useAnswer } from '../dashboard/answers.js';
+import { Missing, Page } from '../dashboard/Page.js';
 import { Ago } from '../dashboard/formats.js';
-import { markOf, ServiceTable } from '../dashboard/Services.js';
+import { markOf } from '../dashboard/Services.js';
 import { byName, Table } from '../dashboard/Table.js';
-import { serviceCard } from '../dashboard/Problems.js';
 import { looksTroubled, urgencyOf } from '../dashboard/troubles.js';
 import { Logs } from '../logs/Logs.js';
 import { Button } from '../parts/Button.js';
@@ -13,21 +11,19 @@ import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { attempt, showToast } from '../parts/toasts.js';
+import { engineOf } from '../picture/engine.js';
 import { conditionOf } from '../picture/states.js';
 import { navigate } from '../route.js';
 import { ask } from '../server.js';
-import { Usage, useUsageColumns } from '../usage/Usage.js';
+import { useUsageColumns } from '../usage/Usage.js';
 import { say } from '../words.js';
-import { Deployment } from './Deployment.js';
-import { Releases } from './Releases.js';
 import { NewStack, StackFile } from './StackFile.js';
+import { Summary } from './Summary.js';
 
 /**
  * @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster
  * @typedef {{ name: string, services: ClusterService[] }} Stack
  */
-
-const TROUBLES = 4;
 
 /**
  * Returns the CSS class and text of a stack's status badge, which the worst service determines.
@@ -91,25 +87,18 @@ export function Stacks({ cluster }) {
 }
 
 /** @param {{ cluster: Cluster, stack: Stack }} given */
-function Summary({ cluster, stack: { name, services } }) {
-    const { value: progress } = useAnswer(cluster.rights.deploys(name) ? `${cluster.scope}/stacks/${encodeURIComponent(name)}/deployment` : null, [], 1000);
-    const isDeployed = progress && progress.state !== 'none';
-    const troubled = services.filter(cluster.isTroubled).sort((one, other) => urgencyOf(one) - urgencyOf(other));
-    return html`${isDeployed && html`<${Deployment} progress=${progress} isWellNow=${services.length > 0 && !troubled.length && !services.some(looksTroubled)} />`}
-        ${troubled.length > 0 && html`<div class="troubles">${troubled.slice(0, TROUBLES).map((service) => serviceCard(cluster, service))}</div>`}
-        ${services.length > 0
-            ? html`<${Section} title=${say('picture.services')}><${ServiceTable} cluster=${cluster} services=${services} /><//>
-                  <${Releases} scope=${cluster.scope} name=${name} />
-                  <${Usage} cluster=${cluster} of=${{ kind: 'stack', id: name }} />`
-            : !isDeployed && html`<${Missing} text=${say('stacks.noServices', { name })} />`}`;
-}
-
-/** @param {{ cluster: Cluster, stack: Stack }} given */
 const StackLogs = ({ cluster, stack: { name } }) => html`<${Logs} scope=${cluster.scope} picture=${cluster.picture} of=${{ kind: 'stack', id: name, name }} />`;
 
 /** @param {Cluster} cluster @param {string} name */
-async function remove({ scope, link }, name) {
-    if (!(await question({ title: say('stacks.removeAsk', { name }), text: say('stacks.removeWhat'), action: say('stacks.remove'), danger: true }))) return;
+async function remove({ scope, link, picture }, name) {
+    const services = [...picture.services.values()].filter((service) => service.stack === name).map((service) => service.name);
+    const filters = encodeURIComponent(JSON.stringify({ label: ['com.docker.stack.namespace=' + name] }));
+    /** @type {{ Spec: { Name: string } }[] | undefined} */
+    const secrets = await attempt(() => ask('GET', `${engineOf(scope)}/secrets?filters=${filters}`));
+    if (!secrets) return;
+    const details = html`${services.length > 0 && html`<p class="notice warn">${say('stacks.removeServices', { names: services.join(', ') })}</p>`}
+        ${secrets.length > 0 && html`<p class="notice warn">${say('stacks.removeSecrets', { names: secrets.map((secret) => secret.Spec.Name).join(', ') })}</p>`}`;
+    if (!(await question({ title: say('stacks.removeAsk', { name }), text: say('stacks.removeWhat'), details, action: say('stacks.remove'), danger: true }))) return;
     const done = await attempt(() => ask('DELETE', `${scope}/stacks/${encodeURIComponent(name)}`));
     if (!done) return;
     showToast(say(done.output.includes('Keeping data') ? 'stacks.removedKeeping' : 'stacks.removed', { name }), 'good');

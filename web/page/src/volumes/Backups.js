@@ -1,16 +1,16 @@
 // The backup section of a volume's page: schedule, latest results and the repository's snapshots.
+import { useSignal } from '@preact/signals';
 import { useAnswer } from '../dashboard/answers.js';
-import { Ago, size } from '../dashboard/formats.js';
+import { Ago, formatMoment, size } from '../dashboard/formats.js';
 import { Answered, Facts, Section } from '../dashboard/Page.js';
 import { Table } from '../dashboard/Table.js';
 import { Button } from '../parts/Button.js';
-import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
 import { engineOf } from '../picture/engine.js';
 import { reasonOf } from '../picture/reasons.js';
-import { ask } from '../server.js';
 import { say } from '../words.js';
+import { restore } from './actions.js';
 
 /** @typedef {{ cluster: import('../dashboard/Dashboard.js').Cluster, volume: import('./states.js').Volume }} Given */
 /** @typedef {{ ID: string, Time: string, Hostname: string, Method: string, SizeBytes?: number }} Snapshot */
@@ -29,20 +29,22 @@ export const outcomeOf = (outcome) => outcome && html`<${Ago} at=${outcome.at} /
  */
 function Snapshots({ cluster, volume }) {
     const response = useAnswer(`${engineOf(cluster.scope)}/panal/volumes/${volume.name}/snapshots`, [volume.backups.last?.at, volume.node]);
+    const restoring = useSignal('');
     /** @param {Snapshot} snapshot */
-    async function restore({ ID, Time }) {
-        const dialog = { title: say('volumes.restoreTitle', { name: volume.name }), text: say('volumes.restoreWhat', { time: new Date(Time).toLocaleString() }), action: say('volumes.restore') };
-        if (await question(dialog)) await attempt(() => ask('POST', `${engineOf(cluster.scope)}/panal/volumes/${volume.name}/restore?snapshot=${encodeURIComponent(ID)}`));
+    async function restoreSnapshot(snapshot) {
+        restoring.value = snapshot.ID;
+        await attempt(() => restore(cluster, volume, snapshot));
+        restoring.value = '';
     }
     /** @type {import('../dashboard/Table.js').Column<Snapshot>[]} */
     const columns = [
-        { label: say('volumes.snapshot'), value: (snapshot) => snapshot.ID, cell: (snapshot) => html`<code>${snapshot.ID.slice(0, 8)}</code>` },
-        { label: say('volumes.made'), value: (snapshot) => Date.parse(snapshot.Time), cell: (snapshot) => html`<${Ago} at=${snapshot.Time} />` },
+        { label: say('volumes.snapshot'), isMinor: true, value: (snapshot) => snapshot.ID, cell: (snapshot) => html`<code>${snapshot.ID.slice(0, 8)}</code>` },
+        { label: say('volumes.made'), value: (snapshot) => Date.parse(snapshot.Time), cell: (snapshot) => formatMoment(snapshot.Time) },
         { label: say('volumes.node'), isMinor: true, value: (snapshot) => snapshot.Hostname },
         { label: say('volumes.method'), isMinor: true, value: (snapshot) => snapshot.Method, cell: (snapshot) => html`<code>${snapshot.Method}</code>` },
         { label: say('volumes.size'), isNumber: true, value: (snapshot) => snapshot.SizeBytes ?? 0, cell: (snapshot) => (snapshot.SizeBytes === undefined ? '–' : size(snapshot.SizeBytes)) },
     ];
-    if (cluster.rights.admin && !volume.moves.current) columns.push({ label: say('volumes.action'), value: () => '', cell: (snapshot) => html`<${Button} label=${say('volumes.restore')} onClick=${() => restore(snapshot)} />` });
+    if (cluster.rights.admin && !volume.moves.current) columns.push({ label: say('volumes.action'), value: () => '', cell: (snapshot) => html`<${Button} label=${say('volumes.restore')} busy=${restoring.value === snapshot.ID} onClick=${() => restoreSnapshot(snapshot)} />` });
     /** @param {{ Snapshots: Snapshot[] }} found */
     const table = ({ Snapshots: all }) => html`
         <${Table} label=${say('volumes.snapshots')} rows=${all.toSorted((one, other) => Date.parse(other.Time) - Date.parse(one.Time))} columns=${columns} keyOf=${(/** @type {Snapshot} */ snapshot) => snapshot.ID} empty=${say('volumes.noSnapshots')} />
@@ -71,5 +73,6 @@ export function Backups({ cluster, volume }) {
             ${lastCheck?.result === 'failed' && lastCheck.text && html`<p class="notice warn">${reasonOf(lastCheck.text)}</p>`}
             <${Facts} of=${facts} />
         <//>
+        ${lastGood && cluster.isLimited && html`<p class="notice">${say('volumes.adminRestores')} <code>panal volume restore ${volume.name}</code></p>`}
         ${repository && lastGood && !cluster.isLimited && html`<${Snapshots} cluster=${cluster} volume=${volume} />`}`;
 }

@@ -1,15 +1,13 @@
 // The page of a volume: node, services, moves and backups.
+import { useEffect } from 'preact/hooks';
 import { Ago, size } from '../dashboard/formats.js';
 import { Answered, Facts, Missing, Page } from '../dashboard/Page.js';
-import { byName } from '../dashboard/Table.js';
 import { Button } from '../parts/Button.js';
-import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
-import { engineOf } from '../picture/engine.js';
 import { reasonOf } from '../picture/reasons.js';
-import { ask } from '../server.js';
 import { say } from '../words.js';
+import { begin, failOver, lastRestore, listMoveTargets, move } from './actions.js';
 import { Backups, outcomeOf } from './Backups.js';
 import { describeTroubles, useVolumes } from './troubles.js';
 import { instancesOf, findMountingServices, nodeLink, serviceLinks, standbyOf, VolumeMark, VolumeTable } from './Volumes.js';
@@ -19,24 +17,13 @@ import { instancesOf, findMountingServices, nodeLink, serviceLinks, standbyOf, V
 
 /** @param {{ cluster: Cluster, volume: Volume, onBegun: () => void }} given */
 function VolumeActions({ cluster, volume, onBegun }) {
-    const { name, moves, backups, standby } = volume;
-    const request = (/** @type {string} */ what) => attempt(() => ask('POST', `${engineOf(cluster.scope)}/panal/volumes/${name}/${what}`)).then(onBegun);
-    const targets = [...cluster.picture.nodes.values()].filter((node) => node.id !== volume.node && node.state === 'ready' && node.availability === 'active').sort(byName);
-    async function move() {
-        /** @type {[string, string][]} */
-        const options = targets.map((node) => [node.id, node.name]);
-        const formValues = await question({ title: say('volumes.moveTitle', { name }), text: say('volumes.moveWhat'), action: say('volumes.move'), fields: [{ name: 'node', label: say('volumes.node'), options }] });
-        if (formValues) await request('move?node=' + formValues.node);
-    }
-    async function takeOver() {
-        const text = say('volumes.takeOverWhat', { standby: standby?.hostname ?? '', node: volume.hostname, time: new Date(standby?.copiedAt ?? '').toLocaleString() });
-        if (await question({ title: say('volumes.takeOverTitle', { name }), text, action: say('volumes.takeOver'), danger: true })) await request('takeover?version=' + standby?.takeoverEpoch);
-    }
-    if (standby?.takeoverEpoch) return html`<${Button} icon="right" label=${say('volumes.takeOver')} onClick=${takeOver} />`;
+    const { moves, backups, standby } = volume;
+    const request = (/** @type {string} */ action) => attempt(() => begin(cluster, volume, action)).then(onBegun);
+    if (standby?.takeoverEpoch && cluster.rights.has('takeover')) return html`<${Button} icon="right" label=${say('volumes.takeOver')} onClick=${() => attempt(() => failOver(cluster, volume)).then(onBegun)} />`;
     if (moves.current || backups.isRunning) return html`<${Button} label=${say('volumes.cancel.' + (moves.current?.kind ?? 'backup'))} onClick=${() => request('cancel')} />`;
     if (volume.state !== 'ready') return null;
     return html`${backups.repository && html`<${Button} icon="save" label=${say('volumes.backUp')} onClick=${() => request('backup')} />`}
-    ${targets.length > 0 && html`<${Button} icon="right" label=${say('volumes.move')} onClick=${move} />`}`;
+    ${cluster.rights.has('move') && listMoveTargets(cluster, volume).length > 0 && html`<${Button} icon="right" label=${say('volumes.move')} onClick=${() => attempt(() => move(cluster, volume)).then(onBegun)} />`}`;
 }
 
 /** @param {{ cluster: Cluster, volume: Volume }} given */
@@ -53,11 +40,14 @@ function Pinned({ cluster, volume }) {
         [say('volumes.atDrain'), say(atDrain ? 'volumes.drainMoves' : 'volumes.drainStays')],
         [say('volumes.lastMove'), outcomeOf(last)],
     ];
+    const { link, changedSecrets } = lastRestore.value;
     const phase = current && say('volumes.phase.' + (['copying', 'stopping'].includes(current.phase) ? current.phase : 'finishing'));
     const amount = current?.total ? ' ' + say('dashboard.someOf', { some: size(Math.min(current.done, current.total)), all: size(current.total) }) : '';
     return html`${describeTroubles(cluster, volume).map(({ key, kind, text }) => html`<p key=${key} class=${'notice ' + kind}>${text}</p>`)}
         ${volume.notice && html`<p class="notice warn">${reasonOf(volume.notice)}</p>`}
         ${current && html`<p class="notice busy" role="status">${say('volumes.under.' + current.kind, { node: current.hostname })} ${phase}${amount}</p>`}
+        ${volume.backups.isRunning && html`<p class="notice busy" role="status">${say('volumes.under.backup')}</p>`}
+        ${link === cluster.link('volumes', volume.name) && changedSecrets.length > 0 && html`<p class="notice warn" role="alert">${say('volumes.changedSecrets', { names: changedSecrets.join(', ') })}</p>`}
         <${Facts} of=${facts} />
         <${Backups} cluster=${cluster} volume=${volume} />`;
 }
@@ -69,6 +59,7 @@ function Pinned({ cluster, volume }) {
  */
 export function VolumePage({ cluster, name }) {
     const response = useVolumes(cluster, 2000);
+    useEffect(() => void response.again(), [lastRestore.value]);
     const volume = response.value?.volumes.find((candidate) => candidate.name === name);
     /** @param {{ volumes: Volume[] }} known */
     function content({ volumes }) {

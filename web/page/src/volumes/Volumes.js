@@ -42,8 +42,8 @@ export const nodeLink = (cluster, { node, hostname }) => (cluster.picture.nodes.
 export const standbyOf = (cluster, { standby }) =>
     standby && html`<span class="several">${nodeLink(cluster, standby)} ${standby.copiedAt ? html`<${Ago} at=${standby.copiedAt} />` : html`<span class="soft">${say('volumes.noCopy')}</span>`}</span>`;
 
-/** @param {Cluster} cluster @param {string} name */
-const volumeLink = (cluster, name) => html`<a class="name" href=${cluster.link('volumes', name)}>${name}</a>`;
+/** Renders the link to a volume's page. @param {Cluster} cluster @param {string} name */
+export const volumeLink = (cluster, name) => html`<a class="name" href=${cluster.link('volumes', name)}>${name}</a>`;
 
 /**
  * Returns the services that mount a volume.

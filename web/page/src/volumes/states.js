@@ -6,7 +6,7 @@
  *   name: string, stack: string, node: string, hostname: string, state: string, notice: string, size: number, createdAt: string, services: string[],
  *   moves: { atDrain: boolean, current: { kind: string, hostname: string, phase: string, done: number, total: number } | null, last: Outcome | null },
  *   backups: { repository: string, schedule: string, keep: string, isRunning: boolean, nextAt: string, dueAt: string, last: Outcome | null, lastGood: Outcome | null, lastCheck: Outcome | null, lastGoodCheck: Outcome | null },
- *   standby: { node: string, hostname: string, copiedAt: string, lossSeconds: number, intervalSeconds: number, isAutomatic: boolean, isFit: boolean, takeoverEpoch: number, trouble: string } | null,
+ *   standby: { node: string, hostname: string, copiedAt: string, lossSeconds: number, intervalSeconds: number, isAutomatic: boolean, isFit: boolean, takeoverEpoch: number, trouble: string, volumes: string[], isStopPlanned: boolean } | null,
  * }} Volume
  */
 /** @typedef {{ what: string, kind: 'bad' | 'warn', reason: string }} Trouble */

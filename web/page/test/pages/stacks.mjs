@@ -103,10 +103,11 @@ test('a stack that does not run is not called deployed, and is removed with its 
     await shows('The deployment failed');
     await page.locator('.deployment .failure', { hasText: /stacks_web.*non-zero exit \(3\)/ }).waitFor();
     await follow('Summary');
-    const releases = page.getByRole('group', { name: 'Releases' }).locator('tbody tr');
+    const releases = page.locator('.releases li');
     await releases.first().filter({ hasText: /failed.*non-zero exit \(3\).*stacks_extra removed/s }).waitFor();
     await releases.last().filter({ hasText: /succeeded.*stacks_web busybox/s }).waitFor();
     await click('Remove');
+    await page.getByRole('dialog').getByText(/secrets is lost.*stacks_key/).waitFor();
     await confirm('Remove');
     await page.waitForURL('**/cluster/stacks');
     assert.equal((await browser.ask('GET', api + '/stacks/stacks/file')).origin, 'none');

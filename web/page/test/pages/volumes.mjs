@@ -38,13 +38,16 @@ describe('volumes', () => {
         await sees('only by hand');
     });
 
-    test('a failed backup is told, also in the overview', async () => {
+    test('a failed backup is told, also in the overview, whose button tries again', async () => {
         await dumpWith('echo no database >&2; exit 3');
         await click('Back up now');
         await sees('no database');
         await follow('Overview');
         await sees('The last backup of volume volumes-data failed');
-        await follow('volumes-data');
+        await dumpWith('echo still none >&2; exit 3');
+        await click('Back up now');
+        await page.waitForURL('**/volumes/volumes-data');
+        await sees('still none');
     });
 
     test('a backup can be cancelled, and a good one shows its snapshot', async () => {
@@ -80,6 +83,11 @@ describe('volumes', () => {
         await open('volumes/volumes-data');
         await page.locator('.page-facts div', { hasText: 'Standby' + home }).locator('time').waitFor();
         await run('data=$(docker volume inspect -f "{{.Mountpoint}}" volumes-data); mv $data $data.lost', owner);
+        await follow('Overview');
+        await page.locator('.trouble').getByRole('button', { name: 'Fail over' }).click();
+        await page.getByRole('dialog').getByText(/since .*\d\d:\d\d.* ago\)/).waitFor();
+        await confirm('Cancel');
+        await open('volumes/volumes-data');
         await click('Fail over');
         await confirm('Fail over');
         await until('/volumes', (known) => own(known)?.hostname === home && own(known)?.state === 'ready');

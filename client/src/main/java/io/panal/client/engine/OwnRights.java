@@ -9,7 +9,8 @@ import java.util.List;
 ///
 /// @param user the user's name; empty for Docker, which has no users
 /// @param deploy the names of the stacks that the user may deploy
-public record OwnRights(String user, boolean admin, List<String> deploy) {
+/// @param features the features that an administrator has granted to a deployer, such as `takeover`
+public record OwnRights(String user, boolean admin, List<String> deploy, List<String> features) {
     /// Fetches the caller's rights from a manager, over a temporary connection.
     public static OwnRights read(DaemonAddress manager) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
@@ -23,10 +24,13 @@ public record OwnRights(String user, boolean admin, List<String> deploy) {
         try {
             JsonObject identity = engine.get(Operation.SYSTEM_WHOAMI);
             return new OwnRights(
-                    identity.text("Name"), identity.isTrue("Rights.Admin"), identity.texts("Rights.Deploy"));
+                    identity.text("Name"),
+                    identity.isTrue("Rights.Admin"),
+                    identity.texts("Rights.Deploy"),
+                    identity.texts("Rights.Grants.Features"));
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
-                return new OwnRights("", true, List.of());
+                return new OwnRights("", true, List.of(), List.of());
             }
             throw refused;
         }

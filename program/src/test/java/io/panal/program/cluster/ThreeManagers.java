@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 
-/// A test swarm of three managers on the machines `one`, `two` and `three`, with a registry that serves a single
-/// image.
+/// A test swarm of three managers on the machines `one`, `two` and `three`, with a registry that serves some
+/// images. [#image] is the first.
 final class ThreeManagers implements AutoCloseable {
     static final List<String> MACHINES = List.of("one", "two", "three");
     /// The name of the idle service that [#createService] creates.
@@ -15,18 +15,18 @@ final class ThreeManagers implements AutoCloseable {
     private final String image;
     private final ImageRegistry registry;
 
-    private ThreeManagers(MachineFixture place, String image) throws Exception {
-        this.image = image;
+    private ThreeManagers(MachineFixture place, String... images) throws Exception {
+        this.image = images[0];
         this.place = place;
         place.createWithDisks(MACHINES);
-        this.registry = ImageRegistry.start(place, image);
+        this.registry = ImageRegistry.start(place, images);
     }
 
-    static ThreeManagers create(String image) throws Exception {
+    static ThreeManagers create(String... images) throws Exception {
         MachineFixture place = MachineFixture.make();
         AutoCloseable made = place;
         try {
-            ThreeManagers managers = new ThreeManagers(place, image);
+            ThreeManagers managers = new ThreeManagers(place, images);
             made = managers;
             managers.join();
             return managers;

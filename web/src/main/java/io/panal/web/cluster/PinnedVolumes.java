@@ -48,6 +48,8 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
     /// @param isFit whether a failover would be possible if the volume's node were lost
     /// @param takeoverEpoch the volume's epoch if a user may start a failover now; otherwise 0
     /// @param trouble the reason why a failover is impossible, or why the last replication round has failed
+    /// @param volumes the names of all volumes that fail over together
+    /// @param isStopPlanned whether the volume's node or daemon was stopped in order, so that waiting loses nothing
     public record Standby(
             String node,
             String hostname,
@@ -57,7 +59,9 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
             boolean isAutomatic,
             boolean isFit,
             long takeoverEpoch,
-            String trouble) {}
+            String trouble,
+            List<String> volumes,
+            boolean isStopPlanned) {}
 
     /// The transfers of a volume between nodes, for the dashboard.
     ///
@@ -151,7 +155,9 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
                 standby.isTrue("IsAutomatic"),
                 standby.text("Obstacle").isEmpty(),
                 standby.text("Refusal").isEmpty() ? volume.number("Epoch") : 0,
-                isReader ? "" : standby.text(standby.text("Error").isEmpty() ? "Obstacle" : "Error"));
+                isReader ? "" : standby.text(standby.text("Error").isEmpty() ? "Obstacle" : "Error"),
+                standby.texts("Volumes"),
+                standby.isTrue("IsStopPlanned") || standby.isTrue("HasExtendedLease"));
     }
 
     /// Converts the progress of a volume's move or restore to the dashboard's format.

@@ -24,6 +24,8 @@ public record ProblemsResponse(boolean lists, List<Entry> problems) {
     /// @param object the id of the affected object
     /// @param cause the problem's cause; empty, like the remedy in `cure`, if hidden from this user
     /// @param follows the id of the problem that causes this problem; empty if there is none
+    /// @param refersToTasks whether the remedy only points to the tasks' errors and output
+    /// @param actions the steps of the remedy that the page can offer as buttons
     public record Entry(
             String id,
             String severity,
@@ -33,7 +35,9 @@ public record ProblemsResponse(boolean lists, List<Entry> problems) {
             String since,
             String cause,
             String cure,
-            String follows) {}
+            String follows,
+            boolean refersToTasks,
+            List<String> actions) {}
 
     /// Fetches the swarm's problems from a manager.
     ///
@@ -62,6 +66,8 @@ public record ProblemsResponse(boolean lists, List<Entry> problems) {
                 problem.text("Since"),
                 isHidden ? "" : problem.text("Cause"),
                 isHidden ? "" : problem.text("Cure"),
-                list.causeOf(problem).orElse(""));
+                list.causeOf(problem).orElse(""),
+                problem.isTrue("RefersToTasks"),
+                problem.texts("Actions"));
     }
 }

@@ -24,6 +24,12 @@ interface ClusterAccess {
         requireWriteAccess(call);
     }
 
+    /// Rejects the request of a browser that has not signed in recently, before several requests to the daemon
+    /// discard data together. Does nothing where nobody signs in.
+    ///
+    /// @throws HttpRefusal 428, as the daemon responds to a single such request
+    default void requireRecentSignIn(Call call) throws IOException {}
+
     /// Returns whether the caller has read-only access. A read-only user receives no specs, because specs contain
     /// environment variables.
     boolean isReader(Call call);

@@ -69,10 +69,12 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
     }
 
     /// Responds with the leader's decisions of the last week; an empty list for Docker and earlier releases. Task
-    /// errors are hidden from read-only users, because errors may quote commands.
+    /// errors are hidden from read-only users, because errors may quote commands. The parameter `stack` selects
+    /// the decisions about one stack.
     private void respondWithDecisions(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.DECISION_LIST)
                 .with("since", Instant.now().minus(DECISIONS_PERIOD).getEpochSecond())
+                .with("stack", call.query().text("stack"))
                 .with("limit", CATEGORY_DECISIONS_MAX);
         DaemonAddress manager = access.manager(call);
         boolean isReader = access.isReader(call);

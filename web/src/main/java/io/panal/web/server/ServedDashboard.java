@@ -1,8 +1,11 @@
 package io.panal.web.server;
 
 import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.OwnRights;
 import io.panal.client.engine.RefusedException;
+import io.panal.core.access.Operation;
 import io.panal.http.Call;
 import io.panal.http.ClientLimits;
 import io.panal.http.Endpoint;
@@ -206,6 +209,16 @@ public final class ServedDashboard implements Closeable {
         @Override
         public boolean isReader(Call call) {
             return false;
+        }
+
+        @Override
+        public void requireRecentSignIn(Call call) throws IOException {
+            DaemonAddress manager = manager(call);
+            try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+                if (!engine.get(Operation.SESSION_INSPECT).isTrue("IsRecent")) {
+                    throw new HttpRefusal(428, "this action needs a sign-in of the last ten minutes: sign in again");
+                }
+            }
         }
 
         @Override

@@ -149,6 +149,7 @@ final class StackRoutes implements RouteGroup {
     /// Removes the stack named in the URL, and responds with the command's output.
     private void remove(Call call) throws IOException {
         StackKey stack = authorizeChange(call);
+        access.requireRecentSignIn(call);
         refuseIfChanging(stack);
         call.exchange().setDisconnectListener(() -> {});
         var output = new ByteArrayOutputStream();

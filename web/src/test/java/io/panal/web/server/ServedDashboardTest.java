@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests what the served dashboard lets through to a fake daemon, which knows the viewers `ana` and `bea`. Their
-/// tokens are their names.
+/// Tests what the served dashboard lets through to a fake daemon, which knows the users `ana` and `bea`. Their
+/// tokens are their names. Both deploy only `blog`, and have not signed in recently.
 @Timeout(60)
 class ServedDashboardTest {
     private static final String ORIGIN = "https://panal.test";
@@ -83,12 +83,15 @@ class ServedDashboardTest {
                     exchange, 200, Map.of("Token", "secret", "User", "ana", "ExpiresAt", "2100-01-01T00:00:00Z"));
         } else if (!List.of("ana", "bea").contains(user)) {
             exchange.refuse(user.equals("leaderless") ? 503 : 401, "no");
+        } else if (exchange.path().contains("/panal/volumes/")) {
+            exchange.refuse(428, "sign in again");
         } else if (exchange.path().equals("/events")) {
             OutputStream events = exchange.stream(200, Exchange.JSON);
             Interrupts.runOrFail(revocation::await, "closed");
             events.write("{}".getBytes(UTF_8));
         } else {
-            JsonRecords.respond(exchange, 200, Map.of("UserId", user, "Name", user));
+            JsonRecords.respond(
+                    exchange, 200, Map.of("UserId", user, "Name", user, "Rights", Map.of("Deploy", List.of("blog"))));
         }
     }
 
@@ -145,6 +148,13 @@ class ServedDashboardTest {
     void aViewerGetsNoTokenAndStartsNoWork(String request, int status) throws IOException {
         assertThat(send(request, AS_ANA, FROM_PAGE).status()).isEqualTo(status);
         assertThat(requests).allMatch(line -> line.matches(".*/(session|whoami|_ping) ana"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DELETE /api/cluster/stacks/blog", "POST /api/cluster/engine/panal/volumes/blog_data/takeover"})
+    void anOldSignInDiscardsNoData(String request) throws IOException {
+        assertThat(send(request, AS_ANA, FROM_PAGE).status()).isEqualTo(428);
+        assertThat(requests).allMatch(line -> line.matches(".*/(session|whoami|_ping|takeover) ana"));
     }
 
     @Test

@@ -1,0 +1,64 @@
+// A broken shop on three phones: the viewer sees why, the deployer returns, and the administrator restores.
+import { strict as assert } from 'node:assert';
+import { after, before, describe, test } from 'node:test';
+import { createShop, inspect, PHONE } from '../shop.mjs';
+import { createLink, createUser, panal, runInside, signIn, swarm } from './swarm.mjs';
+
+const shop = createShop('shop', swarm.image.replace('nginx', 'busybox'), (command) => runInside('one', command));
+const GRANTS = { Names: ['shop.test'], Repositories: ['shop-backups'], Features: ['volume-labels'] };
+
+describe('an application', () => {
+    before(async () => {
+        await createUser('vera', { View: ['shop'] });
+        await createUser('dario', { Deploy: ['shop'], Grants: GRANTS });
+        await createUser('adela', { Admin: true });
+        await shop.open();
+    });
+    after(async () => {
+        await runInside('one', 'docker stack rm shop; until panal volume rm shop_data; do sleep 1; done');
+        for (const user of ['vera', 'dario', 'adela']) await panal('user rm ' + user);
+    });
+
+    test('a viewer sees why the shop is down, and gets the command in place of a button', async () => {
+        const { page, follow, close } = await signIn('vera', { viewport: PHONE, colorScheme: 'dark' });
+        await follow('shop');
+        await shop.hasStatus(page, 'shop is well');
+        await follow('Overview');
+        await shop.break();
+        await shop.seeWhy(page);
+        await shop.hasStatus(page, 'panal stack rollback shop');
+        assert.deepEqual(await page.locator('main button.button').allInnerTexts(), []);
+        await inspect(page, 'stack-viewer');
+        await close();
+    });
+
+    test('a deployer returns and backs up, and learns who restores', async () => {
+        const { page, button, close } = await signIn('dario', { viewport: PHONE });
+        await shop.seeWhy(page);
+        await shop.rollBack(page);
+        await shop.hasStatus(page, 'dario');
+        await shop.backUpAndSpoil(page);
+        await page.getByText('Only an administrator lists and restores').waitFor();
+        assert.equal(await button(/^(Restore|Move)$/).count(), 0);
+        await inspect(page, 'volume-deployer');
+        await close();
+    });
+
+    test('an administrator restores, and removes the stack after signing in again', async () => {
+        const { page, click, confirm, close } = await signIn('adela', { viewport: PHONE });
+        await page.goto('/cluster/volumes/shop_data');
+        await shop.restore(page);
+        await page.goto('/cluster/stacks/shop');
+        // The first response is replaced, because a session needs ten minutes to get it.
+        await page.route('**/api/cluster/stacks/shop', (route) => route.fulfill({ status: 428, json: { message: 'sign in again' } }), { times: 1 });
+        await click('Remove');
+        await page.getByRole('dialog').getByText(/These services stop.*shop_web/).waitFor();
+        await inspect(page, 'stack-remove');
+        await confirm('Remove');
+        await page.getByLabel('Paste a new link').fill(await createLink('adela'));
+        await confirm('Use the link');
+        await page.waitForURL('**/cluster/stacks');
+        assert.doesNotMatch(await panal('service ls'), /shop_web/);
+        await close();
+    });
+});
