@@ -13,6 +13,7 @@ import socket
 import struct
 import threading
 
+import dashboard
 import repository
 from servers import (MIRROR, STRANGER, TREE, WORK, Server, each, eventually, expect, get, is_open, run, same,
                      start_registry)
@@ -82,6 +83,23 @@ def install():
         expect("Server: Panal" in ONE.sh("docker version"), "docker version does not name Panal")
 
     each([panal_first, lambda: TWO.sh("apt update && apt install -y docker.io")], lambda step: step())
+
+
+@check("install")
+def served_dashboard():
+    """A link signs a stranger in through ufw, and the page's process runs without rights and without denials of AppArmor."""
+    # server-1 is a manager only of this swarm of its own, where it has no election to lose.
+    eventually(lambda: ONE.sh(f"docker swarm init --advertise-addr {ONE.address} --dispatcher-heartbeat 60s"))
+    try:
+        ONE.panal("user add ana --view shop >/dev/null")
+        dashboard.sign_in(ONE, ONE.address, "ana")
+        dashboard.check_unprivileged(ONE)
+        if ONE.is_virtual:
+            same(ONE.sh("dmesg | grep 'apparmor=.DENIED' || :"), "", "the denials of AppArmor")
+        dashboard.stop([ONE])
+        eventually(lambda: expect(not is_open(ONE.address, 443), "port 443 is open without the dashboard"), 120)
+    finally:
+        ONE.sh("docker swarm leave --force")
 
 
 @check("install")

@@ -84,11 +84,11 @@ def deploy():
         # An emulated node that is starting PostgreSQL can miss the 30 seconds that `address add` waits for it.
         expect("is added, but does not work yet (starting)" in str(failure), str(failure))
     FIRST.docker("service rm ballast")
-    same(inspect_volume()["Hostname"], OWNER.name, "the volume's node")
+    same(inspect_volume(FIRST)["Hostname"], OWNER.name, "the volume's node")
 
 
-def inspect_volume():
-    return json.loads(FIRST.panal("volume inspect shop_db"))[0]
+def inspect_volume(manager):
+    return json.loads(manager.panal("volume inspect shop_db"))[0]
 
 
 def query(server, statement):
@@ -121,22 +121,22 @@ def move_address_to_owner():
     expect_holder(OWNER)
 
 
-def await_standby():
-    """Waits for a copy of all that was written until now, and returns its server."""
+def await_standby(servers):
+    """Waits for a copy of all that was written until now, and returns its server. The first server is a manager."""
     now = datetime.datetime.now(datetime.timezone.utc)
 
     def find_copy():
-        standby = inspect_volume()["Standby"]
+        standby = inspect_volume(servers[0])["Standby"]
         expect(standby.get("CopiedAt") and datetime.datetime.fromisoformat(standby["CopiedAt"]) > now and not standby.get("Obstacle"),
                f"the standby is not current: {standby}")
-        return next(server for server in SERVERS if server.name == standby["Hostname"])
+        return next(server for server in servers if server.name == standby["Hostname"])
     return eventually(find_copy)
 
 
 def prepare_cut():
     """Writes rows, gives the worker the address, and returns the server whose standby has these rows."""
     eventually(lambda: query(OWNER, "create table if not exists orders as select generate_series(1, 1000) as number"))
-    successor = await_standby()
+    successor = await_standby(SERVERS)
     eventually(fetch_page)
     eventually(move_address_to_owner)
     return successor

@@ -4,8 +4,8 @@
 #   former.sh CACHE DIRECTORY     builds in DIRECTORY, unless CACHE has the package
 set -eu
 
-# 0.2.0 has no tag. Later commits still have its number, but already changes of the next release. A tag may stand here too.
-FORMER=20645b03740a0e6493b7a439ea02d5b0e84d9d14
+# 0.3.0 has no tag. A tag may stand here too.
+FORMER=e08227fe960c8579da1b55eaef175d58c0a0e253
 
 tree=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 . "$tree/setup/host.sh"

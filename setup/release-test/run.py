@@ -53,7 +53,7 @@ exec "$@"
 
 
 def parse():
-    listed = "\n".join(f"  {name:<15}{check.__doc__.splitlines()[0]}" for name, check in checks.ALL.items())
+    listed = "\n".join(f"  {name:<18}{check.__doc__.splitlines()[0]}" for name, check in checks.ALL.items())
     parser = argparse.ArgumentParser("./test release", description=__doc__, epilog="checks of the part `server`:\n" + listed,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="parts or checks; default: all")
@@ -209,7 +209,7 @@ def attempt(name, action, results):
     except Exception as failure:
         note(traceback.format_exc())
         outcome, remark = "FAILED", str(failure) if isinstance(failure, Failed) else repr(failure)
-    results[name] = outcome, f"{outcome:<8}{name:<15}{time.monotonic() - began:5.0f} s  {remark}".rstrip()
+    results[name] = outcome, f"{outcome:<8}{name:<17}{time.monotonic() - began:5.0f} s  {remark}".rstrip()
     say(results[name][1])
 
 

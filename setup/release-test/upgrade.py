@@ -1,8 +1,8 @@
 """The part `upgrade`: a swarm of the former release gets this one, node by node and under load.
 
-Three managers and a worker run on this host's kernel. The worker has PostgreSQL and, in a directory, its backups. On each node a writer
-finds the database by its name for each row, and a stranger asks each node for pages, at published ports and at a route. A deployer has a key,
-one service sleeps, and another has labels that only the former release takes.
+Three managers and a worker run on this host's kernel. The worker has a fenced PostgreSQL and, in a directory, its backups; a manager has
+the standby. On each node a writer finds the database by its name for each row. A stranger asks each node and a moving address for pages, at
+published ports and at a route. A deployer and a viewer have keys, and one service sleeps.
 """
 import contextlib
 import http.client
@@ -12,41 +12,45 @@ import ssl
 import threading
 import time
 
+import dashboard
+import failover
 import repository
-from servers import MIRROR, STRANGER, WORK, Server, each, eventually, expect, run, same, say
+from servers import LAN, MIRROR, STRANGER, WORK, Server, each, eventually, expect, run, same, say
 
-SERVERS = *MANAGERS, WORKER = [Server(number, is_virtual=False) for number in (6, 7, 8, 9)]
+SERVERS = *MANAGERS, WORKER = [Server(number, is_virtual=False, is_on_lan=True) for number in (6, 7, 8, 9)]
 FORMER = WORK / "former.deb"
-ROOT, CLIENT = WORK / "routes.pem", WORK / "deployer"
+ROOT, CLIENT = WORK / "routes.pem", WORK / "client"
 PORTS = 8080, 81, 443
-# Services, each with a label that has no effect, and with the option that sets it.
-WRONG_LABELS = {
-    "shop_misspelt": ("io.panel.https.compress", "--label {}=true"),
-    "shop_misplaced": ("io.panal.backup.to", "--container-label {}=backups"),
-    "shop_unsaved": ("io.panal.backups.to", "--mount source=unsaved,target=/data,volume-label={}=backups"),
-}
-STACK = f"""
+ADDRESS = str(LAN[20])
+# The services that each user sees.
+USERS = {"deployer": ["blog_web"], "viewer": ["shop_changing", "shop_db", "shop_web"]}
+STANDBY = """\
+      io.panal.volume.standby: 30s
+      io.panal.volume.takeover: auto
+"""
+STACK = """
 services:
   db:
     image: postgres
-    environment: {{PGDATA: /var/lib/postgresql/data, POSTGRES_HOST_AUTH_METHOD: trust}}
+    environment: {PGDATA: /var/lib/postgresql/data, POSTGRES_HOST_AUTH_METHOD: trust}
     volumes: ["db:/var/lib/postgresql/data"]
     deploy:
-      placement: {{constraints: [node.hostname == {WORKER.name}]}}
+      placement: {constraints: [node.labels.disk == ssd]}
   web:
     image: nginx
     ports: ["8080:80"]
-    deploy: {{mode: global}}
+    deploy: {mode: global}
   changing:
     image: nginx
     ports: ["81:80"]
     deploy:
       replicas: 4
-      labels: {{io.panal.https: "shop.test:80"}}
-      update_config: {{order: start-first, parallelism: 2, monitor: 1s}}
+      labels: {io.panal.https: "shop.test:80"}
+      update_config: {order: start-first, parallelism: 2, monitor: 1s}
 volumes:
   db:
-    labels: {{io.panal.backup.to: backups}}
+    labels:
+      io.panal.backup.to: backups
 """
 SLEEPER = """
 services:
@@ -70,11 +74,11 @@ exec sleep infinity
 """
 
 
-def visit(server, port, name="shop.test"):
+def visit(address, port, name="shop.test"):
     """Fails unless nginx answers; at a route, with a certificate of the authority that the former release has made."""
     try:
         with contextlib.closing(http.client.HTTPConnection(name)) as connection:
-            connection.sock = socket.create_connection((server.address, port), 20, (STRANGER, 0))
+            connection.sock = socket.create_connection((address, port), 20, (STRANGER, 0))
             if port == 443:
                 connection.sock = ssl.create_default_context(cafile=ROOT).wrap_socket(connection.sock, server_hostname=name)
             connection.request("GET", "/")
@@ -84,19 +88,19 @@ def visit(server, port, name="shop.test"):
 
 
 class Visitor(threading.Thread):
-    """Asks one server for pages, each once and on a new connection."""
+    """Asks one address for pages, each once and on a new connection."""
 
-    def __init__(self, server):
+    def __init__(self, address):
         super().__init__(daemon=True)
-        self.server, self.is_wanted, self.seconds, self.failures = server, True, [], []
+        self.address, self.is_wanted, self.seconds, self.failures = address, True, [], []
 
     def run(self):
         while self.is_wanted:
             port, began = PORTS[len(self.seconds) % len(PORTS)], time.monotonic()
             try:
-                visit(self.server, port)
+                visit(self.address, port)
             except Exception as failure:
-                self.failures.append(f"{time.strftime('%H:%M:%S')} {self.server.name}:{port} {failure!r}")
+                self.failures.append(f"{time.strftime('%H:%M:%S')} {self.address}:{port} {failure!r}")
             self.seconds.append(time.monotonic() - began)
             time.sleep(0.04)
 
@@ -130,8 +134,8 @@ def containers(service="shop_"):
     return set("\n".join(each(SERVERS, on)).splitlines()) - {""}
 
 
-def ask(question):
-    return eventually(lambda: WORKER.docker(f'exec {WORKER.docker("ps -q -f name=shop_db")} psql -h 127.0.0.1 -U postgres -Atc "{question}"'), 180)
+def ask(question, server=WORKER):
+    return eventually(lambda: server.docker(f'exec {server.docker("ps -q -f name=shop_db")} psql -h 127.0.0.1 -U postgres -Atc "{question}"'), 180)
 
 
 def attempts():
@@ -170,23 +174,45 @@ def create_swarm():
 def deploy():
     first = MANAGERS[0]
     first.docker("secret create backups -", input="RESTIC_REPOSITORY=/var/backups/panal\nRESTIC_PASSWORD=the password of the upgrade's test\n")
+    first.docker(f"node update --label-add disk=ssd {WORKER.name}")
     first.write("/root/shop.yml", STACK)
     first.panal("stack deploy -c shop.yml shop")
     ask("create table if not exists rows (name text primary key)")
+    # The managers suit the database only now that its volume is on the worker.
+    for server in MANAGERS:
+        first.docker(f"node update --label-add disk=ssd {server.name}")
+    first.write("/root/shop.yml", STACK + STANDBY)
+    first.panal("stack deploy -c shop.yml shop")
+    ask("select 1")
     first.docker("service create -q --name shop_writer --mode global --network shop_default --hostname {{.Node.Hostname}} "
                  "--mount type=bind,source=/srv/writer,target=/out --entrypoint bash postgres /out/write")
-    for service, (label, option) in WRONG_LABELS.items():
-        first.docker(f"service create -d --name {service} {option.format(label)} nginx")
-    eventually(lambda: same(len(containers()), 1 + 4 + 2 * len(SERVERS) + len(WRONG_LABELS), "the containers"), 120)
+    eventually(lambda: same(len(containers()), 1 + 4 + 2 * len(SERVERS), "the containers"), 120)
     ROOT.write_text(first.panal("route ca"))
-    each(SERVERS, lambda server: eventually(lambda: visit(server, 443), 60))
-    first.panal("user add writer --deploy blog --names blog.test >writer.zip")
-    run("sh", "-c", 'base64 -d | docker --config "$0" context import writer -', CLIENT, input=first.sh("base64 writer.zip"))
+    each(SERVERS, lambda server: eventually(lambda: visit(server.address, 443), 60))
+    first.panal(f"address add --constraint node.role==manager {ADDRESS}")
+    for user, rights in ("deployer", "--deploy blog --names blog.test"), ("viewer", "--view shop"):
+        first.panal(f"user add {user} {rights} >{user}.zip")
+        run("sh", "-c", 'base64 -d | docker --config "$0" context import "$1" -', CLIENT, user, input=first.sh(f"base64 {user}.zip"))
     eventually(lambda: deployer("stack deploy -d -c - blog", input=SLEEPER), 60)
 
 
+def run_as(user, manager, line, **options):
+    """Runs a docker command at any manager, with the key that the former release has issued."""
+    context = json.loads(run("docker", "--config", CLIENT, "context", "inspect", user))[0]
+    host = context["Endpoints"]["docker"]["Host"].replace(MANAGERS[0].address, manager.address)
+    return run("env", f"DOCKER_CERT_PATH={context['Storage']['TLSPath']}/docker", "docker", "--tlsverify", "-H", host, *line.split(), **options)
+
+
 def deployer(line, **options):
-    return run("docker", "--config", CLIENT, "--context", "writer", *line.split(), **options)
+    return run_as("deployer", MANAGERS[0], line, **options)
+
+
+def check_keys(manager):
+    """Each key has exactly its rights, at the first attempt."""
+    for user, services in USERS.items():
+        same(sorted(run_as(user, manager, "service ls --format {{.Name}}").split()), services, f"what the {user} sees at {manager.name}")
+        run_as(user, manager, "service rm shop_web", fails=True)
+    run_as("deployer", manager, "stack deploy -d -c - blog", input=SLEEPER)
 
 
 def wait_for_sleep():
@@ -197,27 +223,40 @@ def wait_for_sleep():
 def wake(server):
     """One request, which is not repeated."""
     wait_for_sleep()
-    visit(server, 443, "blog.test")
+    visit(server.address, 443, "blog.test")
 
 
 def check_refusals(manager):
     """What a node of the former release would pass over."""
-    for line in ("service update -d --label-add io.panal.max-unavailable=1 shop_changing", "user update writer --max-cpus 2",
-                 "service update -d --label-add io.panal.fence=true shop_db"):
+    for line in (f"dashboard serve {dashboard.NAME}", "user update deployer --build", "swarm update --copy-nodes node.role==manager"):
         output = manager.sh(f"panal {line}", fails=True)
         expect("upgrade it first" in output, f"panal {line}: {output}")
 
 
-def check_wrong_labels(manager):
-    """They are named and refused, and yet their services get new tasks."""
-    output = manager.panal("doctor || :")
-    for service, (label, option) in WRONG_LABELS.items():
-        expect(any(service in line and label in line for line in output.splitlines()), f"panal doctor does not name {label}: {output}")
-        expect(label in manager.docker(f"service create -d {option.format(label)} nginx", fails=True), f"{label} is not refused by its name")
-        before = containers(service)
-        each(SERVERS, lambda server: server.sh(f"docker ps -q -f name={service} | xargs -r docker kill"))
-        eventually(lambda: same(len(containers(service) - before), 1, f"the new tasks of {service}"), 60)
-        manager.docker(f"service rm {service}")
+def check_skipped_release(server):
+    """The package refuses to replace a release before the former one, which dpkg's database claims here."""
+    def record(version):
+        server.sh(f"sed -i '/^Package: panal$/,/^$/s/^Version: .*/Version: {version}/' /var/lib/dpkg/status")
+
+    state = "systemctl show -P MainPID panal; sha256sum /usr/lib/panal/lib/panal-*.jar"
+    before = server.sh(state)
+    server.copy(WORK / repository.PACKAGE)
+    record("0.2.0")
+    output = server.sh(f"dpkg -i {repository.PACKAGE}", fails=True)
+    record(version_of(FORMER))
+    expect(f"upgrade all nodes to {version_of(FORMER)} first" in output, f"the package fails for another reason: {output}")
+    same(server.sh(state), before, "the daemon and its files after the refusal")
+
+
+@contextlib.contextmanager
+def cutting_off(server, others, rule):
+    """Applies a rule of nftables to the packets between one server and the others."""
+    pairs = ", ".join(f"{server.address} . {other.address}, {other.address} . {server.address}" for other in others)
+    run("nft", "-f", "-", input=f"table ip cut {{ chain forward {{ type filter hook forward priority 0; ip saddr . ip daddr {{ {pairs} }} {rule}; }}; }}")
+    try:
+        yield
+    finally:
+        run("nft", "delete table ip cut")
 
 
 @contextlib.contextmanager
@@ -226,6 +265,8 @@ def restarting_nothing(what):
     yield
     chief = leader()
     same(sorted(containers() ^ before), [], f"the containers that have ended or begun ({what})")
+    for manager in MANAGERS:
+        check_keys(manager)
     say(f"  {what} ({time.monotonic() - began:.0f} s); {chief.name} leads with {nodes(chief)[chief.name][2]}")
 
 
@@ -245,22 +286,16 @@ def elect(desired):
         if (chief := leader()) in desired:
             return
         others = [server for server in MANAGERS if server is not chief]
-        pairs = ", ".join(f"{chief.address} . {other.address}, {other.address} . {chief.address}" for other in others)
-        with restarting_nothing(f"cut {chief.name} off"):
-            run("nft", "-f", "-", input=f"""table ip cut {{ chain forward {{ type filter hook forward priority 0
-                ip saddr . ip daddr {{ {pairs} }} tcp dport 2377 reject with tcp reset; }}; }}""")
-            try:
-                eventually(lambda: expect(any(nodes(others[0])[other.name][1] == "Leader" for other in others), "nobody else leads"), 60)
-            finally:
-                run("nft", "delete table ip cut")
+        with restarting_nothing(f"cut {chief.name} off"), cutting_off(chief, others, "tcp dport 2377 reject with tcp reset"):
+            eventually(lambda: expect(any(nodes(others[0])[other.name][1] == "Leader" for other in others), "nobody else leads"), 60)
     expect(False, f"{' or '.join(server.name for server in desired)} is never elected")
 
 
 def update_service(manager, round):
-    """`asked` has another release than the leader, and forwards the request and the question of `panal doctor`."""
+    """`manager` has another release than the leader, and forwards the request and the question of `panal doctor`."""
     manager.docker(f"service update -q --env-add ROUND={round} shop_changing", timeout=300)
     eventually(lambda: same([f"ROUND={round}" in container for container in containers("shop_changing")], [True] * 4, "the updated containers"), 120)
-    eventually(lambda: is_healthy(manager, "WRONG  labels: "), 120)
+    eventually(lambda: is_healthy(manager), 120)
     wake(manager)
     say(f"  updated a service and woke another through {manager.name}")
 
@@ -282,16 +317,38 @@ def upgrade_nodes(version):
     update_service(third, 3)
     mixed = back_up()
     install_newer(third, version)
+    failover.await_standby(SERVERS)
+    check_refusals(third)
     install_newer(WORKER, version)
     return mixed
 
 
-def is_healthy(server, *expected):
+def is_healthy(server):
     """The servers have this host's clock and Debian's runc, which no upgrade of Panal changes."""
     report = server.panal("doctor || :").splitlines()
     expect("ok     daemon" in report, f"panal doctor has not examined {server.name}: {report}")
-    same([line for line in report if not line.startswith(("ok ", " ", "WRONG  clock: the clock is not synchronised", "WRONG  programs: runc ", *expected))],
-         [], f"what panal doctor finds on {server.name}")
+    expected = "ok ", " ", "note   services: service shop_db is fenced", "WRONG  clock: the clock is not synchronised", "WRONG  programs: runc "
+    same([line for line in report if not line.startswith(expected)], [], f"what panal doctor finds on {server.name}")
+
+
+def check_failover(rows):
+    """Cuts the worker off until the standby has taken over, and then moves the volume back to its backups."""
+    successor = failover.await_standby(SERVERS)
+    with cutting_off(WORKER, MANAGERS, "drop"):
+        same(sorted(rows ^ set(ask("select name from rows", successor).split())), [], "the rows that differ after the failover")
+        same(WORKER.docker("ps -q -f name=shop_db"), "", "the databases on the worker")
+    eventually(lambda: expect(WORKER.docker("volume ls -q -f name=shop_db.replaced"), "the worker has not set its copy aside"), 120)
+    leader().panal(f"volume move shop_db {WORKER.name}")
+    say(f"  the standby on {successor.name} took over with all {len(rows)} rows")
+
+
+def check_dashboard():
+    dashboard.sign_in(leader(), ADDRESS, "viewer")
+    for manager in MANAGERS:
+        dashboard.check_session(manager.address, "viewer")
+        dashboard.check_unprivileged(manager)
+    dashboard.stop(MANAGERS)
+    say("  a link signs the viewer in at the moving address, and each manager accepts the session")
 
 
 def upgrade():
@@ -299,9 +356,11 @@ def upgrade():
     create_swarm()
     deploy()
     wait_for_sleep()
+    check_skipped_release(WORKER)
+    failover.await_standby(SERVERS)
     say(f"  a swarm of {previous} runs")
     lasting = containers() - containers("shop_changing")
-    visitors = [Visitor(server) for server in SERVERS]
+    visitors = [Visitor(address) for address in (ADDRESS, *(server.address for server in SERVERS))]
     try:
         each(visitors, Visitor.start)
         eventually(lambda: same(len({row.partition("/")[0] for row in written()}), len(SERVERS), "writers that have written"), 60)
@@ -318,16 +377,14 @@ def upgrade():
     failures = [failure for visitor in visitors for failure in visitor.failures] + [" ".join(line[1:]) for line in tried if line[0] != "written"]
     figures = (f"{previous} to {version}: {len(seconds)} requests, slowest {max(seconds):.1f} s; "
                f"{len(tried)} rows, slowest {max(int(line[2]) for line in tried) / 1000:.1f} s; {len(failures)} failed")
-    say(f"  {figures}")
+    say("\n    ".join([f"  {figures}", *failures[:40]]))
     same(sorted(written() - rows), [], "the acknowledged rows that are lost")
     same(sorted(lasting - containers()), [], "the containers that have ended")
 
-    manager = leader()
     wake(WORKER)
-    deployer("stack deploy -d -c - blog", input=SLEEPER)
-    deployer("service rm shop_web", fails=True)
-    check_wrong_labels(manager)
-    say("  the deployer's key works, the sleeping service wakes, and wrong labels are named")
+    each(SERVERS, lambda server: eventually(lambda: is_healthy(server), 120))
+    check_failover(rows)
+    manager = leader()
     listed = manager.panal("volume snapshots shop_db")
     expect(all(snapshot in listed for snapshot in snapshots), f"not all of the snapshots {snapshots} are listed: {listed}")
     manager.panal(f"volume restore shop_db {snapshots[0]}")
@@ -336,6 +393,6 @@ def upgrade():
     manager.panal("volume restore shop_db")
     expect(restored < set(ask("select name from rows").split()) <= rows, f"the backup of {version} has no later rows than that of {previous}")
     say(f"  the backups of {previous} and of {version} restore")
-    each(SERVERS, lambda server: eventually(lambda: is_healthy(server), 120))
+    check_dashboard()
     expect(not failures, f"{len(failures)} requests and rows have failed:\n" + "\n".join(failures[:40]))
     return figures
