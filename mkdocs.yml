@@ -132,6 +132,8 @@ nav:
           - reference/served-dashboard.md
           - reference/roles.md
           - reference/sign-in.md
+          - reference/oidc.md
+          - reference/login.md
           - reference/api-rights.md
           - reference/external-ca.md
           - reference/migration.md

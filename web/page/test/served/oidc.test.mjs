@@ -54,7 +54,7 @@ test('a provider that is untrusted, silent or another one, and a wrong secret, a
     assert.match(await configure(provider.issuer + '/'), /has another issuer.*\nexit 1/);
     assert.match(await configure(provider.issuer, 'wrong'), /refuses the client.*\nexit 1/);
     assert.match(await serve('--oidc-role ops:root'), /write GROUP:RIGHTS/);
-    assert.doesNotMatch(await panal('dashboard status'), /Provider/);
+    assert.doesNotMatch(await runInside('one', 'panal dashboard status'), /Provider/);
 });
 
 test('serving again keeps the provider, and nothing shows the secret', async () => {
