@@ -37,7 +37,7 @@ export function KeyApproval() {
                   <p class="notice warn">${sayWithCode('account.loginWarning', { name: session.value?.User ?? '' })}</p>
                   <label class="field"><span>${say('account.loginCode')}</span><input class="input" name="Code" required autocomplete="off" autocapitalize="characters" placeholder="XXXX-XXXX" /></label>
                   <label class="field"><span>${say('account.loginName')}</span><input class="input" name="Name" maxlength="64" autocomplete="off" /></label>
-                  ${action.notice}
+                  ${action.status === 400 ? html`<p class="notice bad" role="alert">${sayWithCode('account.loginWrongCode')}</p>` : action.notice}
                   <${Button} kind="main" type="submit" busy=${action.isBusy} label=${say('account.loginApprove')} />
               </form>`}
         <a class="button" href="/cluster/account">${say('account.toAccount')}</a>

@@ -29,6 +29,7 @@ export function useAction(unauthorized = 'account.ended') {
     const failure = useSignal(/** @type {unknown} */ (null));
     return {
         isBusy: isBusy.value,
+        status: statusOf(failure.value),
         isUnauthorized: statusOf(failure.value) === 401,
         notice: failure.value && html`<p class="notice bad" role="alert">${explain(failure.value, unauthorized)}</p>`,
         /** @param {() => Promise<unknown>} work */

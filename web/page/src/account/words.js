@@ -29,6 +29,7 @@ addWords({
     'account.login': ['Log a computer in', 'Dar acceso a un equipo'],
     'account.loginWarning': ['That computer will act as {name}. Continue only if you have just run `panal login` yourself. If somebody sent you this link or a code, stop.', 'Ese equipo actuará como {name}. Continúa solo si acabas de ejecutar tú `panal login`. Si alguien te ha enviado este enlace o un código, no sigas.'],
     'account.loginCode': ['The code in your terminal', 'El código de tu terminal'],
+    'account.loginWrongCode': ['This code does not belong to this link. Use both as `panal login` has printed them.', 'Este código no corresponde a este enlace. Usa ambos tal como los ha impreso `panal login`.'],
     'account.loginName': ['A name for the computer (optional)', 'Un nombre para el equipo (opcional)'],
     'account.loginApprove': ['Approve', 'Aprobar'],
     'account.loginDone': ['The key is approved. Return to your terminal.', 'La clave está aprobada. Vuelve a tu terminal.'],

@@ -17,7 +17,7 @@ export async function createLaptop() {
         async beginLogin(options = '') {
             await run(': >output');
             const ended = run(`sh -c 'echo $$ >pid; exec env --default-signal=INT panal login --ca ca.pem ${options} ${NAME}' >output 2>&1; status=$?; cat output; exit $status`);
-            const output = await eventually(() => run('cat output'), (text) => text.includes('\n'));
+            const output = await eventually(() => run('cat output'), (text) => /code \S+\n|^(?!Open).+\n/.test(text));
             const [, link, code] = output.match(/(https:\S+)\n.* code (\S+)/) ?? assert.fail(output);
             return { link, code, ended };
         },

@@ -71,7 +71,7 @@ test('a viewer, a deployer and an administrator get their roles, and no local us
         const { page } = await visit(account, '/cluster/account');
         pages[account] = page;
         await page.getByRole('heading', { name, exact: true }).waitFor();
-        assert.match(await panal('user ls'), new RegExp(`^${name} +${role} `, 'm'));
+        assert.match(await panal('user ls'), new RegExp(`^${name} +${role}( |$)`, 'm'));
         assert.equal((await ask(page, '/services/blog_web')).status, 200);
         assert.equal((await ask(page, '/services/bank_web')).status, account === 'admin' ? 200 : 404);
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class OidcOptions {
     /// The option definitions and their help.
     static final String DEFINITIONS = """
-            --oidc-client-id string   The dashboard's client ID at the OIDC provider
+            --oidc-client-id string   The dashboard's client ID; its redirect URI is https://NAME/sign-in/oidc
             --oidc-client-secret-file string   File with the client's secret, or - for stdin
             --oidc-groups-claim string   Claim with an account's groups (default groups)
             --oidc-ignore-auth-time   Count each sign-in as recent, for a provider that ignores max_age

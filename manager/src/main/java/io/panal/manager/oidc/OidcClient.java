@@ -113,6 +113,7 @@ record OidcClient(IdentityProvider provider, ProviderMetadata metadata, Provider
         }
         ProviderConnection.Reply reply =
                 connection.send(request.POST(HttpRequest.BodyPublishers.ofString(encodeForm(form))));
+        // Keycloak 26.7 responds to a wrong secret with unauthorized_client.
         if (List.of("invalid_client", "unauthorized_client").contains(reply.text("error"))) {
             throw new HttpRefusal(
                     502,
