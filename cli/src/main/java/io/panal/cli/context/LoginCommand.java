@@ -24,6 +24,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
@@ -141,9 +142,11 @@ public final class LoginCommand {
     private OutboundSettings readOutboundSettings() throws CommandFailure {
         Map<String, String> environment = new HashMap<>(session.environment());
         if (arguments.has("ca")) {
-            environment.put(
-                    "SSL_CERT_FILE",
-                    ContextCommands.requireReadable(arguments.text("ca")).toString());
+            Path file = ContextCommands.requireReadable(arguments.text("ca"));
+            if (!Files.isRegularFile(file)) {
+                throw CommandFailure.because("--ca cannot read a pipe: save the certificate in a file");
+            }
+            environment.put("SSL_CERT_FILE", file.toString());
         }
         return new OutboundSettings(environment, session.configuration().resolve("certs.d"));
     }

@@ -106,6 +106,6 @@ public record IdentityProvider(
     /// Returns the largest of several quotas, where 0 means unlimited.
     private static long findLargestQuota(List<User.Rights> all, ToLongFunction<User.Rights> quota) {
         var range = all.stream().mapToLong(quota).summaryStatistics();
-        return all.isEmpty() || range.getMin() == 0 ? 0 : range.getMax();
+        return (all.isEmpty() || range.getMin() == 0) ? 0 : range.getMax();
     }
 }
