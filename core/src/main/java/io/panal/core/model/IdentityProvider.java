@@ -1,6 +1,5 @@
 package io.panal.core.model;
 
-import java.net.URI;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +42,7 @@ public record IdentityProvider(
 
     /// Returns the provider's host name, which the sign-in page shows.
     public String displayName() {
-        return URI.create(issuer).getHost();
+        return issuer.replaceFirst("^https?://([^/]*?)(:\\d+)?(/.*)?$", "$1");
     }
 
     /// Returns a copy that the API may show.

@@ -70,6 +70,14 @@ class ProviderAccountsTest {
         assertThat(cluster.view.userNamed("ana")).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"https://id.test/realms/a, id.test", "https://192.0.2.1:8443, 192.0.2.1", "http://[::1]:80/, [::1]"})
+    void theProviderIsNamedAfterItsHost(String issuer, String name) {
+        serve(issuer, List.of(), SHOP);
+
+        assertThat(cluster.view.identityProvider().orElseThrow().displayName()).isEqualTo(name);
+    }
+
     @Test
     void anotherIssuerInheritsNoUser() {
         assertThat(signIn("1", "ana", "shop")).isPresent();
