@@ -20,7 +20,7 @@ import { useAction } from './Ways.js';
 /** @typedef {import('./session.js').Passkey} Passkey */
 
 /** Renders the user's name in the header, as a link to the account. */
-export const AccountLink = () => html`<a class="button quiet account-link" href="/cluster/account"><${Icon} name="person" /><span class="clip">${session.value?.User}</span></a>`;
+export const AccountLink = () => html`<a class="button quiet account-link" href="/cluster/account" aria-label=${session.value?.User}><${Icon} name="person" /><span class="clip">${session.value?.User}</span></a>`;
 
 /** @param {Passkey} passkey */
 async function removePasskey({ Id, Name }) {

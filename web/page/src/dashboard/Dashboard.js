@@ -75,7 +75,7 @@ export function Dashboard({ base, scope, back }) {
         main.current?.scrollTo(0, 0);
         // On a phone the menu is wider than the screen.
         document.querySelector('.dashboard > nav [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
-    }, [key, name, about.value === null]);
+    }, [key, name, about.value === null, granted.value === null]);
     if (live.refused.value) {
         return html`<main class="home"><${NoRight} title=${say('picture.noToken')} what=${say('picture.noTokenWhat')} /></main>`;
     }

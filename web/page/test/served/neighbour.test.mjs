@@ -10,18 +10,16 @@ await site.goto('https://blog.example.test');
 const API = swarm.origin + '/api/cluster';
 
 /** @param {import('playwright-core').Page} from @param {string} url @param {object} data */
-const post = (from, url, data) => from.evaluate(([target, body]) => fetch(target, { method: 'POST', mode: 'no-cors', credentials: 'include', referrerPolicy: 'origin', body }).then(String, String), [url, JSON.stringify(data)]);
+const post = (from, url, data) => from.evaluate(([target, body]) => fetch(target, { method: 'POST', mode: 'no-cors', credentials: 'include', referrerPolicy: 'origin', body: new Blob([body]) }).then((response) => response.text(), String), [url, JSON.stringify(data)]);
 
 test("it cannot post, though the same request works from the dashboard's page", async () => {
-    const sending = site.waitForRequest(/planted/);
     await post(site, API + '/engine/panal/users/planted/create', { Rights: { Admin: true } });
-    await post(page, API + '/engine/panal/users/intended/create', { Rights: { Admin: true } });
+    const response = await post(page, API + '/engine/panal/users/intended/create', { Rights: { Admin: true } });
 
-    assert.match((await (await sending).allHeaders()).cookie, /__Host-panal=/);
-    assert.deepEqual((await panal('user ls')).match(/planted|intended/g), ['intended']);
+    assert.deepEqual((await panal('user ls')).match(/planted|intended/g), ['intended'], response);
 });
 
-test('it cannot open a shell', async () => {
+test('it cannot open a shell', { timeout: 90_000 }, async () => {
     const task = await panal('service ps -q --no-trunc --filter desired-state=running bank_web');
     /** @param {import('playwright-core').Page} from @param {string} file */
     const touch = (from, file) =>

@@ -46,7 +46,7 @@ test("a lost right leaves the user's open page, and quotas stay", async () => {
     await confirm('Save');
     await guest.page.getByRole('link', { name: 'bank_web' }).waitFor({ state: 'detached' });
     await guest.page.getByRole('link', { name: 'blog_web' }).waitFor();
-    assert.match(await panal('user inspect ines'), /"Tasks": 7/);
+    assert.match(await panal('user ls'), /ines.*max-tasks=7/);
 });
 
 test('an action that needs a recent sign-in waits for a link or a passkey', async () => {

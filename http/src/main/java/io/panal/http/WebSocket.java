@@ -53,6 +53,8 @@ public final class WebSocket implements Closeable {
     private final ReentrantLock sendLock = new ReentrantLock();
     /// The `System.nanoTime()` at which the client last sent anything.
     private volatile long lastReceivedNanos = System.nanoTime();
+    /// Records that the server has closed this WebSocket.
+    private volatile boolean isClosed;
 
     private WebSocket(Exchange exchange, Duplex rawStreams) {
         this.exchange = exchange;
@@ -114,7 +116,7 @@ public final class WebSocket implements Closeable {
                 }
                 continue;
             }
-            int count = rawStreams.input().read(chunk);
+            int count = read(chunk);
             if (count < 0) {
                 return Optional.empty();
             }
@@ -128,6 +130,18 @@ public final class WebSocket implements Closeable {
                 write(new CloseWebSocketFrame(broken.closeStatus(), ""));
                 return Optional.empty();
             }
+        }
+    }
+
+    /// Reads the client's next bytes; returns -1 if either side has closed the WebSocket.
+    private int read(byte[] chunk) throws IOException {
+        try {
+            return isClosed ? -1 : rawStreams.input().read(chunk);
+        } catch (IOException failure) {
+            if (isClosed) {
+                return -1;
+            }
+            throw failure;
         }
     }
 
@@ -199,8 +213,14 @@ public final class WebSocket implements Closeable {
         }
     }
 
+    /// Sends the remaining output, and ends [#receive], so that the handler returns even if the client is silent.
     @Override
     public void close() throws IOException {
-        rawStreams.close();
+        try {
+            rawStreams.close();
+        } finally {
+            isClosed = true;
+            exchange.inboundBytes().fail(new ClientGoneException());
+        }
     }
 }
