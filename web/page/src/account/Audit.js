@@ -31,7 +31,7 @@ function renderLog({ Lines, Problems }) {
     const columns = [
         { label: say('account.time'), cell: (line) => html`<${Ago} at=${line.Time} />` },
         { label: say('account.user'), value: (line) => line.User },
-        { label: say('account.action'), value: (line) => `${line.Action} ${line.Object}`, cell: (line) => html`<span class="anywhere"><code>${line.Action}</code> <span class="why">${line.Object}</span></span>` },
+        { label: say('account.action'), value: (line) => `${line.Action} ${line.Object}`, cell: (line) => html`<code>${line.Action}</code> <span class="why anywhere">${line.Object.replace(/^([0-9a-f]{12})[0-9a-f]{52}$/, '$1')}</span>` },
         { label: say('account.fields'), isMinor: true, value: (line) => (line.Fields ?? []).join(', ').replace(/TaskTemplate\.(ContainerSpec\.)?/g, '') },
         { label: say('account.from'), isMinor: true, value: (line) => [line.From, line.Method].filter(Boolean).join(' · ') },
         { label: say('account.result'), value: (line) => line.Result, cell: (line) => html`<span class=${'mark ' + (RESULTS[line.Result] ?? '')}>${say('account.result.' + (RESULTS[line.Result] ? line.Result : 'unknown'))}</span>` },
