@@ -39,7 +39,7 @@ record PageSandbox(Path directory, Path proxySocket) {
     /// Starts the page's process.
     Process start(Dashboard dashboard) throws IOException {
         Files.deleteIfExists(sockets().resolve("page.sock"));
-        setSocketsOwner(UID);
+        changeSocketsOwner(UID);
         return launch(List.of(
                 "--listen",
                 "/sockets/page.sock",
@@ -84,13 +84,13 @@ record PageSandbox(Path directory, Path proxySocket) {
     ///
     /// The process has seen no request yet, so these paths can be trusted.
     void publishSocket() throws IOException {
-        setSocketsOwner(0);
+        changeSocketsOwner(0);
         Path socket = sockets().resolve("page.sock");
         Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
         Files.move(socket, proxySocket, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private void setSocketsOwner(int uid) throws IOException {
+    private void changeSocketsOwner(int uid) throws IOException {
         Files.setAttribute(sockets(), "unix:uid", uid);
         Files.setAttribute(sockets(), "unix:gid", uid);
     }
