@@ -31,7 +31,7 @@ after(async () => {
 /** Clicks a command, and waits for its end. @param {import('playwright-core').Locator} control @param {string} machine */
 async function succeeds(control, machine) {
     await control.click();
-    const notes = await run(`until grep -qs 'began.*prompt$' /root/notes; do sleep 0.2; done; cat /root/notes; rm /root/notes`, machine);
+    const notes = await run(`until grep -qs 'began.*prompt$' /root/notes; do sleep 0.2; done; cat /root/notes; rm /root/notes; sync /root`, machine);
     return !notes.includes('failed');
 }
 
@@ -57,7 +57,7 @@ async function clickAll(refusing) {
         } else {
             // A click on the code itself runs it too.
             const target = code === 'hostname' ? page.locator('pre.runs', { hasText: code }) : control;
-            assert.ok(await succeeds(target, machine), `failed in ${machine}: ${code}`);
+            assert.ok(await succeeds(target, machine), `failed in ${machine}: ${code}\n${await page.locator('.xterm-rows:visible').allInnerTexts()}`);
         }
     }
 }
@@ -80,7 +80,8 @@ async function solve({ check, done, next, steps, refusing }) {
 
 test('a lesson is solved by clicks', async () => {
     await until('', (now) => now.state === 'ready' && now.machines.length === 5);
-    for (const machine of MACHINES) await run(`cat >${PROFILE} <<'END'\n${NOTES}\nEND`, machine);
+    // The lesson cuts the power of two machines, which discards their unflushed writes.
+    for (const machine of MACHINES) await run(`cat >${PROFILE} <<'END'\n${NOTES}\nEND\nsync ${PROFILE}`, machine);
     await type(page, `. ${PROFILE}; echo $((6 * 7))-noted`, /42-noted/);
     await hasNoBarriers(page, 'lesson');
     await solve({ check: 'Check', done: /^\s*Correct/, next: 'Next', steps: 8, refusing: { 1: 'manager1', 4: 'worker1', 6: 'manager3' } });
