@@ -384,8 +384,10 @@ class AddressIT {
             Eventually.untilAsserted(() -> assertThat(accepted)
                     .containsExactly(request.formatted(first), request.formatted(otherCandidate(first))));
             assertThat(panal("secret rm cloud").output()).contains("in use");
-        } finally {
             panal("address rm " + routed).requireSuccess();
+        } finally {
+            // Cleans up after a failure, without hiding that failure.
+            panal("address rm " + routed);
             provider.stop(0);
         }
     }
