@@ -1,11 +1,13 @@
 // A hook that fetches data which the live cluster state does not contain.
 import { useSignal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
-import { ask, Refusal } from '../server.js';
+import { ask, isServed, Refusal } from '../server.js';
 import { say } from '../words.js';
 
 /** The pause before a queued request. A service in a crash loop changes constantly, and the page must not keep a manager busy. */
 const PAUSE_MS = 250;
+/** The pause before the served dashboard repeats a request that found no manager or no leader. */
+const OUTAGE_RETRY_MS = 5000;
 
 /**
  * @template T
@@ -35,19 +37,21 @@ export function useAnswer(path, changes = [], everyMs = 0) {
             if (isBusy || path === null) return;
             isBusy = true;
             clearTimeout(next);
+            let delayMs = everyMs;
             while (isDue && !isOver) {
                 isDue = false;
                 try {
                     const value = await ask('GET', path);
                     if (!isOver) last.value = { path, value, failure: '' };
                 } catch (refusal) {
+                    if (isServed && refusal instanceof Refusal && [0, 502, 503].includes(refusal.status)) delayMs ||= OUTAGE_RETRY_MS;
                     const failure = refusal instanceof Refusal && refusal.status ? refusal.message : say('parts.unreachable');
                     if (!isOver) last.value = { path, value: last.peek().path === path ? last.peek().value : undefined, failure };
                 }
                 if (isDue) await new Promise((wake) => setTimeout(wake, PAUSE_MS));
             }
             isBusy = false;
-            if (everyMs && !isOver) next = setTimeout(whenSeen, everyMs);
+            if (delayMs && !isOver) next = setTimeout(whenSeen, delayMs);
         }
         function whenSeen() {
             if (document.hidden) next = setTimeout(whenSeen, 1000);

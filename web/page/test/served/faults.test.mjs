@@ -12,13 +12,12 @@ const holder = await eventually(() => panal('address ls --format {{.Holder}}'), 
 test("the page survives its manager's death, without a reload or a new sign-in", async (context) => {
     await page.goto('/cluster/services/blog_web');
     await awaitLive(page);
-    const reconnection = page.waitForEvent('websocket');
+    const reconnection = Promise.all([page.waitForEvent('websocket'), page.locator('[data-freshness=stale]').waitFor()]);
 
     await machine('kill', holder);
 
     const killedAt = Date.now();
     await reconnection;
-    await page.locator('[data-freshness=stale]').waitFor();
     await awaitLive(page);
     context.diagnostic(`live again after ${Date.now() - killedAt} ms`);
     await panal('service scale -d blog_web=2');
