@@ -125,9 +125,9 @@ public record EditedComposeFile(String stack, String text, String variables) {
         if (read.project().mappingAt("services").entries().size()
                         + read.project().mappingAt("jobs").entries().size()
                 > SERVICES_MAX) {
-            String reason = "a stack with more than %d services is too large for the page: use `panal stack deploy`";
-            return failedResult(
-                    List.of(new Problem(read.project().place(), "", reason.formatted(SERVICES_MAX))), List.of());
+            String reason = "a stack with more than %d services is too large for the page: use `panal stack deploy`"
+                    .formatted(SERVICES_MAX);
+            return failedResult(List.of(new Problem(read.project().place(), "", reason)), List.of());
         }
         Mapping project = withExistingSecrets(read, running);
         return switch (Stacks.plan(project, this::readVirtualFile, new NoHost(), read.environment())) {
