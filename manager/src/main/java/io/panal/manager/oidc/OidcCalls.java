@@ -24,8 +24,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
 /// Handles the endpoints with which a browser begins and finishes a sign-in at the provider. Thread-safe.
@@ -38,8 +36,7 @@ public final class OidcCalls {
     private final Sessions sessions;
     private final AnonymousBudget anonymous;
     private final WebClient web = new WebClient(OutboundSettings.ofProcess(), ProviderConnection.TIMEOUT);
-    /// Limits the concurrent requests that anonymous clients cause at the provider.
-    private final Semaphore providerPermits = new Semaphore(4, true);
+    private final ProviderQueue queue = new ProviderQueue(ProviderConnection.TIMEOUT);
 
     private volatile Optional<CachedMetadata> cache = Optional.empty();
 
@@ -142,14 +139,9 @@ public final class OidcCalls {
 
     /// Runs a step within the limits of time and concurrency.
     private <T> T runStep(IdentityProvider provider, FlowStep<T> step) throws HttpRefusal, InterruptedException {
-        if (!providerPermits.tryAcquire(ProviderConnection.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-            throw new HttpRefusal(429, "too many sign-ins wait for the OIDC provider: try again in a minute");
-        }
-        try {
+        try (var _ = queue.acquire(Caller.current().source())) {
             var connection = new ProviderConnection(web, ProviderConnection.TIMEOUT);
             return step.run(new OidcClient(provider, fetchMetadata(provider.issuer(), connection), connection));
-        } finally {
-            providerPermits.release();
         }
     }
 
