@@ -1,9 +1,12 @@
 package io.panal.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
@@ -12,6 +15,7 @@ import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
@@ -36,6 +40,8 @@ public final class WebSocket implements Closeable {
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
     /// The size of the buffer for each read from the socket.
     private static final int CHUNK_BYTES = 1 << 14;
+    /// Allocates buffers that the garbage collector frees, because a connection can end in the middle of a frame.
+    private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
 
     /// The HTTP request that opened this WebSocket. Received messages count toward that request's memory usage.
     private final Exchange exchange;
@@ -59,6 +65,8 @@ public final class WebSocket implements Closeable {
     private WebSocket(Exchange exchange, Duplex rawStreams) {
         this.exchange = exchange;
         this.rawStreams = rawStreams;
+        decoder.config().setAllocator(HEAP);
+        encoder.config().setAllocator(HEAP);
     }
 
     /// A complete text or binary message received from the WebSocket client.
@@ -126,6 +134,9 @@ public final class WebSocket implements Closeable {
             exchange.chargeMemory(collected);
             try {
                 decoder.writeInbound(Unpooled.copiedBuffer(chunk, 0, count));
+            } catch (TooLongFrameException _) {
+                write(new CloseWebSocketFrame(WebSocketCloseStatus.MESSAGE_TOO_BIG, ""));
+                return Optional.empty();
             } catch (CorruptedWebSocketFrameException broken) {
                 write(new CloseWebSocketFrame(broken.closeStatus(), ""));
                 return Optional.empty();
