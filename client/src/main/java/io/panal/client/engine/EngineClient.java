@@ -31,6 +31,11 @@ public final class EngineClient implements AutoCloseable {
     /// Records whether the last response came from Panal's daemon rather than Docker's.
     private boolean isPanal;
 
+    /// A request that gets a dedicated connection.
+    private interface StreamRequest {
+        Response send(EngineTransport dialed) throws IOException;
+    }
+
     /// Creates a client without sending a request.
     ///
     /// @param dial the factory for connections to the daemon
@@ -167,16 +172,15 @@ public final class EngineClient implements AutoCloseable {
     /// Sends a GET request on a dedicated connection, and returns the unbounded response body. Closing the stream
     /// closes the connection.
     public InputStream stream(RequestPath path) throws IOException {
-        EngineTransport dialed = dial.get();
-        return bodyOf(dialed, dialed.send("GET", "/v" + version() + path, "", EMPTY));
+        return openStream(dialed -> dialed.send("GET", "/v" + version() + path, "", EMPTY));
     }
 
     /// Posts a streamed body on a dedicated connection, and returns the response like [#stream(RequestPath)].
     ///
     /// @param length the length of the body in bytes; negative if unknown
     public InputStream stream(RequestPath path, String headers, InputStream body, long length) throws IOException {
-        EngineTransport dialed = dial.get();
-        return bodyOf(dialed, dialed.send(path.operation().method(), "/v" + version() + path, headers, body, length));
+        return openStream(
+                dialed -> dialed.send(path.operation().method(), "/v" + version() + path, headers, body, length));
     }
 
     /// Posts a request without a body, and returns the response's body; empty if that has another content type.
@@ -197,9 +201,18 @@ public final class EngineClient implements AutoCloseable {
                 .body();
     }
 
-    /// Returns a successful response's body as a stream. Closing the stream closes the connection `dialed`.
-    private static InputStream bodyOf(EngineTransport dialed, Response response) throws IOException {
-        return new FilterInputStream(requireSuccess(response).body()) {
+    /// Sends a request on a new connection, which ends with the returned body, or with a failure.
+    private InputStream openStream(StreamRequest request) throws IOException {
+        EngineTransport dialed = dial.get();
+        InputStream body;
+        try {
+            body = requireSuccess(request.send(dialed)).body();
+        } catch (IOException failed) {
+            try (dialed) {
+                throw failed;
+            }
+        }
+        return new FilterInputStream(body) {
             @Override
             public void close() throws IOException {
                 dialed.close();
@@ -208,8 +221,12 @@ public final class EngineClient implements AutoCloseable {
     }
 
     /// Reads and parses the response body; null for an empty body.
-    private static @Nullable Object json(Response response) throws IOException {
-        byte[] bytes = response.bytes();
+    private @Nullable Object json(Response response) throws IOException {
+        byte[] bytes = response.body().readNBytes(connection.jsonBytesMax());
+        if (response.body().read() >= 0) {
+            connection.close();
+            throw new RefusedException(413, "this is too much data for the dashboard: use the command `panal`");
+        }
         return bytes.length == 0 ? null : Json.read(bytes);
     }
 

@@ -33,4 +33,9 @@ public interface EngineTransport extends AutoCloseable {
 
     @Override
     void close() throws IOException;
+
+    /// Returns the size of the largest JSON response that a client may read into memory.
+    default int jsonBytesMax() {
+        return Integer.MAX_VALUE;
+    }
 }

@@ -38,6 +38,11 @@ public final class HttpConnection implements EngineTransport {
     }
 
     @Override
+    public int jsonBytesMax() {
+        return endpoint.place() instanceof SessionTransport ? SessionTransport.JSON_BYTES_MAX : Integer.MAX_VALUE;
+    }
+
+    @Override
     public void connectEarly() {
         if (wire == null
                 && early.isEmpty()

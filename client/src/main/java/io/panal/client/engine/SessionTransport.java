@@ -17,6 +17,8 @@ public record SessionTransport(Path socket, Optional<String> token, String clien
     public static final Pattern TOKEN = Pattern.compile("[\\w.~+/=:-]{1,256}");
     /// Matches the client addresses that are safe in a header.
     public static final Pattern CLIENT = Pattern.compile("[0-9a-fA-F.:]{0,45}");
+    /// Limits a response that is parsed as a whole, because a deployer's stack can exceed the dashboard's heap.
+    static final int JSON_BYTES_MAX = 4 << 20;
 
     public SessionTransport {
         if (!token.stream().allMatch(TOKEN.asMatchPredicate())
