@@ -19,6 +19,8 @@ public record OriginGuard(String origin) {
         headers.put("Cross-Origin-Opener-Policy", "same-origin");
         headers.put("Origin-Agent-Cluster", "?1");
         headers.put("Referrer-Policy", "no-referrer");
+        // The cookie goes to all ports of the name. Nobody may click through the certificate of a deployer's port.
+        headers.put("Strict-Transport-Security", "max-age=86400");
         return headers;
     }
 

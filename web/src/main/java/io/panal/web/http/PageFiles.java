@@ -4,6 +4,7 @@ import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,9 +95,15 @@ public final class PageFiles {
             exchange.respond(200, type, index.getBytes(StandardCharsets.UTF_8));
         } else if (exchange.header("Accept-Encoding").orElse("").contains("gzip")) {
             exchange.responseHeader("Content-Encoding", "gzip");
-            exchange.respond(200, type, cachedGzipOf(file));
+            byte[] content = cachedGzipOf(file);
+            // A stream copies only a part for a slow client, and closing the stream waits for that client.
+            try (OutputStream body = exchange.stream(200, type)) {
+                body.write(content);
+            }
         } else {
-            Files.copy(file, exchange.stream(200, type));
+            OutputStream body = exchange.stream(200, type);
+            Files.copy(file, body);
+            body.close();
         }
     }
 

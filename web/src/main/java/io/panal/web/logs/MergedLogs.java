@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 /// connections per host.
 public final class MergedLogs {
     /// The maximum number of services and tasks whose logs one request may merge.
-    private static final int SOURCES_MAX = 250;
+    public static final int SOURCES_MAX = 250;
     /// The time between keep-alive messages in the log stream to the browser.
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
@@ -71,6 +71,8 @@ public final class MergedLogs {
         } finally {
             // Interrupting a read closes its connection.
             readers.shutdownNow();
+            // The request must count against its limits until the readers have freed their buffers.
+            readers.close();
         }
     }
 

@@ -14,7 +14,6 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.HttpServer;
 import io.panal.http.Router;
 import io.panal.http.WebSocket;
-import io.panal.kernel.listener.Budget;
 import io.panal.web.cluster.TaskContainerAddress;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.http.OriginGuard;
@@ -58,8 +57,11 @@ public final class ServedDashboard implements Closeable {
     private final UserWatches watches = new UserWatches();
     private final UserRequests requests = new UserRequests();
     private final AtomicInteger openRequests = new AtomicInteger();
-    /// Limits the open requests to the daemon for browsers that have no accepted session.
-    private final Budget anonymousRequests = new Budget(128);
+    /// Limits the requests for files and sign-ins, which a client can keep open. So few cannot fill the server's
+    /// memory budget, which would evict the download of a real browser first.
+    private final AnonymousRequests publicRequests = new AnonymousRequests(96);
+    /// Limits the requests whose cookies the daemon is validating.
+    private final AnonymousRequests authentications = new AnonymousRequests(128);
     /// Dispatches the requests below `/api/sign-in`, which need no session.
     private final Router signInRouter = new Router(Router::notFound);
     /// Dispatches the other requests below `/api/`.
@@ -130,9 +132,11 @@ public final class ServedDashboard implements Closeable {
         boolean isPage = !path.startsWith("/api/");
         guard.check(exchange, isPage);
         if (isPage) {
-            pages.respond(exchange);
+            try (var _ = admit(publicRequests, exchange)) {
+                pages.respond(exchange);
+            }
         } else if (path.startsWith("/api/sign-in")) {
-            try (var _ = admitAnonymous(exchange)) {
+            try (var _ = admit(publicRequests, exchange)) {
                 signInRouter.handle(exchange);
             }
         } else {
@@ -140,9 +144,9 @@ public final class ServedDashboard implements Closeable {
         }
     }
 
-    /// Counts a request against the limit for anonymous clients. The address with the most requests loses one.
-    private Budget.Share admitAnonymous(Exchange exchange) {
-        return anonymousRequests.take(exchange.header("X-Forwarded-For").orElse(""), 1, exchange::disconnect);
+    /// Counts a request against a limit for anonymous clients.
+    private static AnonymousRequests.Slot admit(AnonymousRequests limit, Exchange exchange) {
+        return limit.admit(exchange.header("X-Forwarded-For").orElse(""), exchange::disconnect);
     }
 
     /// Runs an endpoint as the user whom the daemon finds for the request's cookie.
@@ -161,7 +165,7 @@ public final class ServedDashboard implements Closeable {
     /// Asks the daemon whose session the request's cookie is.
     private Visitor authenticate(Exchange exchange) throws IOException {
         DaemonAddress daemon = socket.withCookie(exchange).orElseThrow(() -> new HttpRefusal(401, "sign in first"));
-        try (var _ = admitAnonymous(exchange)) {
+        try (var _ = admit(authentications, exchange)) {
             return new Visitor(
                     SessionSocket.send(daemon, "GET", "/panal/session").text("UserId"), daemon);
         }

@@ -2,9 +2,12 @@ package io.panal.web.server;
 
 import io.panal.http.Call;
 import io.panal.http.Endpoint;
+import io.panal.http.HttpRefusal;
 import io.panal.kernel.listener.Budget;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Stopwatch;
+import io.panal.web.logs.MergedLogs;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,6 +32,9 @@ final class UserRequests {
     /// The open requests of one user.
     private static final class Account {
         final Semaphore permits = new Semaphore(COMPUTED_PER_USER_MAX, true);
+        /// Limits the logs that are read at once. An eviction alone would come after their threads have started.
+        final Semaphore logPermits = new Semaphore(MergedLogs.SOURCES_MAX);
+
         int openRequests;
     }
 
@@ -38,7 +44,8 @@ final class UserRequests {
     void serve(String user, String route, Call call, Endpoint endpoint) throws IOException {
         OptionalInt streamBytes = estimateStreamBytes(route, call);
         Account account = enter(user);
-        try (var _ = memory.take(user, streamBytes.orElse(32 << 10), call.exchange()::disconnect)) {
+        try (var _ = reserveLogs(account, route.endsWith("/logs") ? countLogs(call) : 0);
+                var _ = memory.take(user, streamBytes.orElse(32 << 10), call.exchange()::disconnect)) {
             if (streamBytes.isPresent()) {
                 endpoint.respond(call);
                 return;
@@ -57,14 +64,25 @@ final class UserRequests {
     /// Returns the size of the buffers of a request that may stay open; empty for any other request.
     private static OptionalInt estimateStreamBytes(String route, Call call) {
         if (route.endsWith("/logs")) {
-            int sources = call.query().all("service").size()
-                    + call.query().all("task").size();
-            return OptionalInt.of((512 + 64 * Math.min(sources, 128)) << 10);
+            return OptionalInt.of((512 + 64 * Math.min(countLogs(call), 128)) << 10);
         }
         if (route.contains("/terminals/")) {
             return OptionalInt.of(640 << 10);
         }
         return route.endsWith("/live") || route.contains("/engine/") ? OptionalInt.of(160 << 10) : OptionalInt.empty();
+    }
+
+    private static int countLogs(Call call) {
+        return call.query().all("service").size() + call.query().all("task").size();
+    }
+
+    /// Counts logs against the user's limit until the result is closed, or fails with 429.
+    private static Closeable reserveLogs(Account account, int count) throws HttpRefusal {
+        if (!account.logPermits.tryAcquire(count)) {
+            throw new HttpRefusal(
+                    429, "you can read at most %d logs at once: close some of them".formatted(MergedLogs.SOURCES_MAX));
+        }
+        return () -> account.logPermits.release(count);
     }
 
     private synchronized Account enter(String user) {

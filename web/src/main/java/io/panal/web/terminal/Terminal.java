@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -76,6 +77,8 @@ public final class Terminal implements Closeable {
     private void pumpOutput(Runnable onExit) {
         try {
             exitCode = program.readUntilExit(output::append);
+        } catch (ClosedChannelException _) {
+            // This server has closed the terminal.
         } catch (IOException broken) {
             LOG.log(Level.WARNING, () -> "terminal failed reason=" + broken.getMessage());
         } catch (InterruptedException interrupted) {

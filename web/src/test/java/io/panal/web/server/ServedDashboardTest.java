@@ -85,7 +85,9 @@ class ServedDashboardTest {
             exchange.refuse(user.equals("leaderless") ? 503 : 401, "no");
         } else if (exchange.path().contains("/panal/volumes/")) {
             exchange.refuse(428, "sign in again");
-        } else if (exchange.path().equals("/events")) {
+        } else if (exchange.path().endsWith("/large/releases")) {
+            JsonRecords.respond(exchange, 200, Map.of("Message", "a".repeat(4 << 20)));
+        } else if (exchange.path().equals("/events") || exchange.path().endsWith("/logs")) {
             OutputStream events = exchange.stream(200, Exchange.JSON);
             Interrupts.runOrFail(revocation::await, "closed");
             events.write("{}".getBytes(UTF_8));
@@ -190,6 +192,28 @@ class ServedDashboardTest {
         revocation.countDown();
 
         socket.body().transferTo(OutputStream.nullOutputStream());
+    }
+
+    @Test
+    void aUserReadsALimitedNumberOfLogsAtOnce() throws IOException {
+        assertThat(send("GET /api/cluster/logs?service=a", AS_ANA).status()).isEqualTo(200);
+
+        assertThat(send("GET /api/cluster/logs?" + "task=a&".repeat(250), AS_ANA)
+                        .status())
+                .isEqualTo(429);
+    }
+
+    @Test
+    void aLargeResponseIsNotParsedButCanBeStreamed() throws IOException {
+        assertThat(send("GET /api/cluster/releases/large", AS_ANA).status()).isEqualTo(413);
+        assertThat(send("GET /api/cluster/engine/large/releases", AS_ANA).body().readAllBytes())
+                .hasSizeGreaterThan(4 << 20);
+    }
+
+    @Test
+    void aBrowserInsistsOnAValidCertificateForAsLongAsItsCookieLasts() throws IOException {
+        assertThat(send("POST /api/sign-in/link", FROM_PAGE).headers())
+                .containsEntry("strict-transport-security", "max-age=86400");
     }
 
     @Test

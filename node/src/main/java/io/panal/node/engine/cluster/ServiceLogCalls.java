@@ -29,6 +29,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -239,7 +240,7 @@ public final class ServiceLogCalls {
             }
             logs.read(task, options.query(), frames.logReceiver(options, attributes));
             frames.flush();
-        } catch (ClientGoneException | InterruptedIOException gone) {
+        } catch (ClientGoneException | InterruptedIOException | ClosedByInterruptException gone) {
             LOG.log(Level.DEBUG, () -> "the log's reader has left reason=" + gone);
         } catch (IOException | RuntimeException failure) {
             LOG.log(Level.INFO, () -> "task log not read task=%s reason=%s".formatted(task.id(), failure.getMessage()));
