@@ -1,6 +1,6 @@
 // Decides which actions the pages offer. Only the engine enforces permissions.
 
-/** @typedef {{ user?: string, admin: boolean, deploy: string[], features?: string[] }} Granted */
+/** @typedef {{ user?: string, admin: boolean, deploy: string[], features?: string[], locked?: Record<string, string> }} Granted */
 /** @typedef {ReturnType<typeof rightsOf>} Rights */
 
 /** @type {Granted} */
@@ -9,11 +9,15 @@ export const EVERYTHING = { admin: true, deploy: [] };
 export const NOTHING = { admin: false, deploy: [] };
 
 /** Derives the pages' permission checks from a user's grants. @param {Granted} granted */
-export const rightsOf = ({ admin, deploy, features = [] }) => ({
+export const rightsOf = ({ admin, deploy, features = [], locked = {} }) => ({
     admin,
     /** Whether the user may deploy to at least one stack. */
     change: admin || deploy.length > 0,
     deploys: (/** @type {string | undefined} */ stack) => admin || deploy.includes(stack ?? ''),
+    /** Whether the user may change and enter these services of a stack. */
+    changes: (/** @type {string | undefined} */ stack, /** @type {string[]} */ services) => admin || (deploy.includes(stack ?? '') && !services.some((name) => Object.hasOwn(locked, name))),
+    /** Why a service of the user's stacks exceeds the user's rights; empty if it does not. */
+    lockOf: (/** @type {string} */ service) => (Object.hasOwn(locked, service) ? locked[service] : ''),
     /** Whether the user has a grant, such as `takeover`. */
     has: (/** @type {string} */ feature) => admin || features.includes(feature),
     /** The deployer's own stack to which a name belongs. */

@@ -8,6 +8,7 @@ import { Button } from '../parts/Button.js';
 import { Dialog, question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { Menu } from '../parts/Menu.js';
+import { sentence } from '../parts/sentence.js';
 import { attempt, showToast } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
@@ -38,7 +39,7 @@ function Field({ name, values, hint, ...rules }) {
 /**
  * Renders the form that creates a user, or changes a user's rights.
  *
- * @param {{ user?: User, stacks: string[], onSaved: (name: string) => void, onClose: () => void }} properties
+ * @param {{ user?: User, stacks: string[], onSaved: (name: string, warnings: string[]) => void, onClose: () => void }} properties
  */
 function RightsDialog({ user, stacks, onSaved, onClose }) {
     const rights = user?.Rights ?? DEFAULT_RIGHTS;
@@ -48,8 +49,7 @@ function RightsDialog({ user, stacks, onSaved, onClose }) {
     async function save(form) {
         const name = user?.Name ?? String(form.get('name'));
         const response = await ask('POST', pathOf(name) + (user ? '/update?version=' + user.Version.Index : '/create'), { Rights: applyForm(rights, form), Key: user?.Key });
-        for (const warning of response.Warnings ?? []) showToast(warning);
-        onSaved(name);
+        onSaved(name, response.Warnings ?? []);
     }
     const hint = say('account.stacksHint', { stacks: stacks.slice(0, 8).join(', ') || 'shop, blog' });
     return html`<${Dialog} title=${user ? say('account.rightsOf', { name: user.Name }) : say('account.inviteTitle')} onClose=${onClose} onSubmit=${(/** @type {FormData} */ form) => action.run(() => save(form))}>
@@ -72,8 +72,8 @@ function RightsDialog({ user, stacks, onSaved, onClose }) {
     <//>`;
 }
 
-/** @param {{ link: Link, onClose: () => void }} properties */
-function LinkDialog({ link, onClose }) {
+/** @param {{ link: Link, onClose: () => void, children: unknown }} properties */
+function LinkDialog({ link, onClose, children }) {
     async function copy() {
         await navigator.clipboard.writeText(link.Url);
         showToast(say('account.copied'), 'good');
@@ -82,6 +82,7 @@ function LinkDialog({ link, onClose }) {
     return html`<${Dialog} title=${title} onClose=${onClose}>
         <p class="soft">${say('account.linkHow', { name: link.name })}</p>
         <input class="input mono" readonly aria-label=${title} value=${link.Url} onFocus=${(/** @type {any} */ event) => event.currentTarget.select()} />
+        ${children}
         <footer>
             <${Button} label=${say('picture.close')} onClick=${onClose} />
             <${Button} kind="main" icon="copy" label=${say('account.copy')} onClick=${() => attempt(copy)} />
@@ -101,8 +102,11 @@ export function Users({ cluster }) {
     const form = useSignal(/** @type {{ user?: User } | null} */ (null));
     const link = useSignal(/** @type {Link | null} */ (null));
     const createLink = (/** @type {string} */ name) => attempt(async () => (link.value = { name, ...(await ask('POST', `${pathOf(name)}/link?expires=${LINK_SECONDS}`)) }));
-    /** @param {string} name */
-    function onSaved(name) {
+    const saved = useSignal({ name: '', warnings: /** @type {string[]} */ ([]) });
+    const renderWarnings = () => saved.value.warnings.length > 0 && html`<div class="notice warn anywhere" role="alert">${saved.value.warnings.map(sentence)}</div>`;
+    /** @param {string} name @param {string[]} warnings */
+    function onSaved(name, warnings) {
+        saved.value = { name, warnings };
         if (!form.value?.user) createLink(name);
         form.value = null;
         users.again();
@@ -133,8 +137,9 @@ export function Users({ cluster }) {
     const stacks = [...new Set([...cluster.picture.services.values()].map((service) => service.stack))].filter(Boolean).sort();
     const title = say('dashboard.section.users');
     return html`<${Page} title=${title} actions=${html`<${Button} kind="main" icon="add" label=${say('account.invite')} onClick=${() => (form.value = {})} />`}>
+        ${!link.value && renderWarnings()}
         <${Answered} answer=${users}>${(/** @type {User[]} */ rows) => html`<${Table} label=${title} rows=${rows} columns=${columns} keyOf=${(/** @type {User} */ user) => user.Name} empty=${say('account.noUsers')} />`}<//>
         ${form.value && html`<${RightsDialog} user=${form.value.user} stacks=${stacks} onSaved=${onSaved} onClose=${() => (form.value = null)} />`}
-        ${link.value && html`<${LinkDialog} link=${link.value} onClose=${() => (link.value = null)} />`}
+        ${link.value && html`<${LinkDialog} link=${link.value} onClose=${() => (link.value = null)}>${link.value.name === saved.value.name && renderWarnings()}<//>`}
     <//>`;
 }

@@ -66,11 +66,13 @@ export function Dashboard({ base, scope, back }) {
         // The header says why, if the connection fails.
         if (live.connected.value) attempt(() => ask('GET', scope)).then((response) => (about.value = response ?? about.value));
     }, [live.connected.value]);
+    // A new spec can exceed a deployer's rights, or come within them.
+    const specTimes = granted.value?.admin ? '' : [...(live.picture.value?.services.values() ?? [])].filter(({ stack }) => granted.value?.deploy.includes(stack)).map(({ updatedAt }) => updatedAt).join();
     useEffect(() => {
         // A change of rights ends the event stream, so the rights are read whenever the data is live again. No action is offered
         // before the first response.
         if (!back && live.connected.value) ask('GET', scope + '/rights').then((response) => (granted.value = response), () => (granted.value ??= NOTHING));
-    }, [live.connected.value, live.freshness.value.state]);
+    }, [live.connected.value, live.freshness.value.state, specTimes]);
     useEffect(() => {
         main.current?.scrollTo(0, 0);
         // On a phone the menu is wider than the screen.
@@ -95,7 +97,7 @@ export function Dashboard({ base, scope, back }) {
     function content() {
         if (live.ended.value) return html`<${Missing} text=${say('dashboard.ended')} />`;
         if (!picture || !about.value || (!granted.value && !isStale)) return html`<${Loading} />`;
-        if (!Shown) return html`<${Missing} text=${say('dashboard.noPage')} />`;
+        if (!Shown) return html`<${Missing} text=${say('dashboard.noPage')} isLimited=${!granted.value?.admin} />`;
         return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, problems, isTroubled: createTroublePredicate(problems.value), rights, link, isLimited: !granted.value?.admin }} name=${name} tab=${tab ?? ''} />`;
     }
 

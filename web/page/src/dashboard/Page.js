@@ -45,8 +45,12 @@ export function Facts({ of }) {
 /** Renders a spinner as the placeholder for content that is loading. */
 export const Loading = () => html`<p class="page-empty soft"><span class="spinner" /> ${say('parts.loading')}</p>`;
 
-/** Renders a message in place of a page or list that does not exist. @param {{ text: string }} given */
-export const Missing = ({ text }) => html`<p class="page-empty soft">${text}</p>`;
+/**
+ * Renders a message in place of a page or list that does not exist.
+ *
+ * @param {{ text: string, isLimited?: boolean }} given `isLimited`: the object may exist, and be hidden from this user
+ */
+export const Missing = ({ text, isLimited }) => html`<p class="page-empty soft">${text}${isLimited && ' ' + say('dashboard.mayBeHidden')}</p>`;
 
 /**
  * Renders the state of a `useAnswer` request: a spinner, the response, or the error above the previous response.

@@ -45,7 +45,8 @@ function describeActions(cluster, problem) {
     const { scope, rights } = cluster;
     const { object, name } = problem;
     const stack = findStack(cluster, problem);
-    const deploys = rights.deploys(stack);
+    const affected = [...cluster.picture.services.values()].filter(({ id, volumes }) => (problem.type === 'volume' ? volumes.includes(name) : id === object));
+    const deploys = rights.changes(stack, affected.map((member) => member.name));
     const service = cluster.picture.services.get(object)?.name ?? name;
     /** @param {string} path @param {string} success the key of the message */
     const post = (path, success) => () => ask('POST', engine.engineOf(scope) + path, {}).then(() => showToast(say(success), 'good'));

@@ -12,6 +12,7 @@ import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { useAnswer } from './answers.js';
 import { Ago } from './formats.js';
+import { Locked } from './Locked.js';
 import { Actions, Answered, Facts, Missing, Page, Section } from './Page.js';
 import { serviceCard } from './Problems.js';
 import { portsOf, ServiceMark, tasksOf } from './Services.js';
@@ -96,17 +97,18 @@ export function ServicePage({ cluster, name, tab }) {
     const service = [...picture.services.values()].find((candidate) => candidate.name === name) ?? picture.services.get(name);
     /** @type {[string, string][]} */
     const above = service?.stack ? [[say('dashboard.section.stacks'), link('stacks')], [service.stack, link('stacks', service.stack)]] : [[say('dashboard.section.services'), link('services')]];
-    if (!service) return html`<${Page} title=${name} above=${above}><${Missing} text=${say('dashboard.noService', { name })} /><//>`;
+    if (!service) return html`<${Page} title=${name} above=${above}><${Missing} text=${say('dashboard.noService', { name })} isLimited=${cluster.isLimited} /><//>`;
     const tabContent = new Map(Object.entries({ '': Summary, logs: ServiceLogs, placement: Placement, ...(rights.deploys(service.stack) && { spec: Spec }) }));
     const Shown = tabContent.get(tab);
     return html`<${Page}
         title=${service.name}
         above=${above}
         mark=${html`<${ServiceMark} cluster=${cluster} service=${service} />`}
-        actions=${rights.deploys(service.stack) && html`<${Actions} items=${buildServiceMenu(scope, service)} first=${3} />`}
+        actions=${rights.changes(service.stack, [service.name]) && html`<${Actions} items=${buildServiceMenu(scope, service)} first=${3} />`}
         tabs=${[...tabContent.keys()].map((key) => ({ label: say('dashboard.tab.' + (key || 'summary')), link: link('services', name, key), isShown: key === tab }))}
         fills=${tab === 'logs'}
     >
-        ${Shown ? html`<${Shown} key=${service.id} cluster=${cluster} service=${service} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}
+        ${!tab && html`<${Locked} rights=${rights} services=${[service]} />`}
+        ${Shown ? html`<${Shown} key=${service.id} cluster=${cluster} service=${service} />` : html`<${Missing} text=${say('dashboard.noPage')} isLimited=${cluster.isLimited} />`}
     <//>`;
 }

@@ -65,7 +65,7 @@ export function TaskTable({ cluster, label, tasks, empty, isOfNode }) {
     /** @param {ClusterTask} task */
     const actions = (task) => html`<span class="row-actions">
         ${task.node && html`<${Button} small bare kind="quiet" icon="lines" label=${say('logs.of', { name: nameOf(picture, task) })} onClick=${() => open('logs', task)} />`}
-        ${rights.deploys(picture.services.get(task.service)?.stack) && task.state === 'running' && html`<${Button} small bare kind="quiet" icon="terminal" label=${say('picture.shellIn', { name: nameOf(picture, task) })} onClick=${() => open('shell', task)} />`}
+        ${rights.changes(picture.services.get(task.service)?.stack, [picture.services.get(task.service)?.name ?? '']) && task.state === 'running' && html`<${Button} small bare kind="quiet" icon="terminal" label=${say('picture.shellIn', { name: nameOf(picture, task) })} onClick=${() => open('shell', task)} />`}
     </span>`;
     /** @type {import('./Table.js').Column<ClusterTask>[]} */
     const columns = [

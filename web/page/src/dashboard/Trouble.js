@@ -53,9 +53,10 @@ export function ServiceTrouble({ cluster, service, isOnItsPage, isBrief, severit
     const [kind, text] = conditionOf(service);
     const { failures, running, wanted } = service;
     const about = isOnItsPage ? { name: say('dashboard.whatIsWrong') } : { name: service.name, link: cluster.link('services', service.name), mark: text };
+    const repeatsFailure = failures?.error && service.updateMessage?.endsWith(failures.error);
     const isShort = !service.mode.endsWith('job') && service.condition !== 'crashing' && running < wanted;
     return html`<${TroubleCard} kind=${severity ?? kind} at=${failures?.at} ...${about}>
-        ${service.condition === 'paused' && html`<p>${say('dashboard.updatePaused')} ${service.updateMessage && reasonOf(service.updateMessage)}</p>`}
+        ${service.condition === 'paused' && html`<p>${say('dashboard.updatePaused')} ${service.updateMessage && !repeatsFailure && reasonOf(service.updateMessage)}</p>`}
         ${failures && html`<p>${failuresText(failures)}</p>`}
         ${isShort && html`<p>${say('dashboard.runningOf', { running, wanted })}</p>`}
         ${reasonsOf(cluster.picture, service).map((reason) => html`<p key=${reason}>${reasonOf(reason)}</p>`)}

@@ -10,6 +10,7 @@ import { pagesOf } from '../secrets/pages.js';
 import { VolumePage } from '../volumes/VolumePage.js';
 import { Volumes } from '../volumes/Volumes.js';
 import { StackPage, Stacks } from '../stacks/Stacks.js';
+import { say } from '../words.js';
 import { NodePage, Nodes } from './Nodes.js';
 import { Overview } from './Overview.js';
 import { ServicePage } from './ServicePage.js';
@@ -18,7 +19,7 @@ import { Services } from './Services.js';
 /** @param {{ cluster: import('./Dashboard.js').Cluster }} given */
 function MapPage({ cluster }) {
     const decisions = useDecisions(cluster.scope, cluster.picture).value;
-    return html`<${Picture} scope=${cluster.scope} live=${cluster.live} rights=${cluster.rights} link=${cluster.link} decisions=${decisions} />`;
+    return html`<h1 class="unseen">${say('dashboard.section.map')}</h1><${Picture} scope=${cluster.scope} live=${cluster.live} rights=${cluster.rights} link=${cluster.link} decisions=${decisions} />`;
 }
 
 /**

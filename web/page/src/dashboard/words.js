@@ -15,6 +15,8 @@ addWords({
     'dashboard.section.audit': ['Audit log', 'Auditoría'],
     'dashboard.section.account': ['Account', 'Cuenta'],
     'dashboard.section.map': ['Map', 'Mapa'],
+    'dashboard.locked': ['You cannot change or roll back {names}.', 'No puedes cambiar ni revertir {names}.'],
+    'dashboard.mayBeHidden': ['You see only what your rights allow: if you expected more, ask an administrator.', 'Solo ves lo que permiten tus permisos: si esperabas más, pregunta a un administrador.'],
     'dashboard.noPage': ['There is no such page.', 'Esta página no existe.'],
     'dashboard.ended': ['This session has ended.', 'Esta sesión ha terminado.'],
     'dashboard.earlierAnswer': ['This is an earlier response.', 'Esta es una respuesta anterior.'],

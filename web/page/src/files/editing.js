@@ -82,7 +82,7 @@ export function edit(parent, path, text, heard) {
                 indentUnit.of('  '),
                 theme,
                 syntaxHighlighting(colours),
-                EditorView.contentAttributes.of({ 'aria-label': path }),
+                EditorView.contentAttributes.of({ 'aria-label': path, tabindex: '0' }),
                 EditorView.updateListener.of((update) => update.docChanged && heard.current.onChange()),
             ],
         }),

@@ -73,7 +73,7 @@ export function Details({ scope, view, rights, link, onOpen }) {
     const service = picture.services.get(task ? task.service : id);
     const name = task ? nameOf(picture, task) : (node ?? service)?.name;
     const isPast = view.time.value !== null;
-    const mayChange = rights.deploys(service?.stack) && !isPast;
+    const mayChange = rights.changes(service?.stack, [service?.name ?? '']) && !isPast;
     const items = node ? buildNodeMenu(scope, node) : service ? buildServiceMenu(scope, service) : [];
     /** @param {Opened['kind']} what @param {string} name */
     const open = (what, name) => onOpen({ kind: what, of: { kind: task ? 'task' : 'service', id, name } });

@@ -61,7 +61,7 @@ function Known({ cluster, kind, name, tab }) {
     const isRotating = tab === 'rotate' && stored && !isManaged(stored);
     /** @param {Store} store */
     function content(store) {
-        if (!stored) return html`<${Missing} text=${say(kind + '.unknown', { name })} />`;
+        if (!stored) return html`<${Missing} text=${say(kind + '.unknown', { name })} isLimited=${cluster.isLimited} />`;
         if (isRotating) return html`<${Form} cluster=${cluster} kind=${kind} former=${{ stored, store }} />`;
         const labels = Object.entries(stored.Spec.Labels ?? {}).filter(([key]) => !/^(com\.docker\.stack|io\.panal)\./.test(key));
         const facts = [

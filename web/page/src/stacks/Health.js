@@ -1,6 +1,7 @@
 // The top of a stack's page: whether the stack is well, why not, and the way back.
 import { useAnswer } from '../dashboard/answers.js';
 import { Ago } from '../dashboard/formats.js';
+import { Locked } from '../dashboard/Locked.js';
 import { problemCards, serviceCard } from '../dashboard/Problems.js';
 import { looksTroubled, urgencyOf } from '../dashboard/troubles.js';
 import { Button } from '../parts/Button.js';
@@ -61,6 +62,7 @@ export function Health({ cluster, stack: { name, services }, volumes, history, i
     const hasFailed = key === 'failed' || key === 'returnFailed';
     const mayReturnHelp = hasFailed || (['down', 'troubled'].includes(key) && troubled.length > 0 && !causes.length && !newest?.ReturnsTo);
     const target = (mayReturnHelp && !history.value?.AtRollbackTarget && history.value?.RollbackTarget) || 0;
+    const differing = history.value?.Releases?.find((release) => release.Number === target)?.Differing ?? [];
     // The return of the whole stack replaces the rollback buttons of single problems.
     const problems = [...causes, ...inside].map((problem) => ({ ...problem, actions: problem.actions.filter((action) => !target || !action.startsWith('ROLL_BACK_')) }));
     const cards = cluster.problems.value?.lists ? problemCards(cluster, problems, CARDS_MAX) : troubled.map((service) => serviceCard(cluster, service));
@@ -76,8 +78,9 @@ export function Health({ cluster, stack: { name, services }, volumes, history, i
                 <div>${history.failure || cluster.problems.failure}</div>
                 ${target > 0 && !cluster.rights.deploys(name) && html`<div>${say('stacks.deployerReturns', { number: target })} <code>panal stack rollback ${name}</code></div>`}
             </div>
-            ${target > 0 && cluster.rights.deploys(name) && html`<${Button} icon="back" kind=${hasFailed ? 'main' : undefined} label=${say('stacks.returnTo', { number: target })} onClick=${() => attempt(() => returnToRelease(cluster, name, target))} />`}
+            ${target > 0 && cluster.rights.changes(name, differing) && html`<${Button} icon="back" kind=${hasFailed ? 'main' : undefined} label=${say('stacks.returnTo', { number: target })} onClick=${() => attempt(() => returnToRelease(cluster, name, target))} />`}
         </div>
+        <${Locked} rights=${cluster.rights} services=${services} />
         ${warnings.length > 0 && html`<div class="notice warn" role="alert">${warnings.map(sentence)}</div>`}
         ${cards.length > 0 && html`<div class="troubles">${cards.slice(0, CARDS_MAX)}</div>`}
         ${cards.length > CARDS_MAX && html`<p class="soft">${say('stacks.moreChanges', { count: cards.length - CARDS_MAX })}</p>`}`;

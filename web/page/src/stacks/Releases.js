@@ -35,7 +35,7 @@ export function Releases({ cluster, name, releases }) {
     /** @param {Release} release */
     function renderRelease(release) {
         const number = release.Number;
-        const mayReturn = cluster.rights.deploys(name) && release.Differing?.length !== 0;
+        const mayReturn = cluster.rights.changes(name, release.Differing ?? []) && release.Differing?.length !== 0;
         return html`<li key=${number}>
             <div class="grow">
                 <div class="several">

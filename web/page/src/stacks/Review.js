@@ -30,7 +30,7 @@ export function Review({ review: { problems, warnings, difference, kept } }) {
         html`<div class="difference output" role="group" aria-label=${say('stacks.difference')}>
             ${lines.map((line) => html`<code class=${line.startsWith(' ') ? 'detail ' + (SIGNS[line.charAt(4)] ?? '') : 'subject'}>${line.trimStart()}</code>`)}
         </div>`}
-        ${!lines.length && !problems.length && html`<p class="notice">${say('stacks.same')}</p>`}
+        ${!lines.length && !problems.length && html`<p class="notice unchanged">${say('stacks.same')}</p>`}
         ${kept.length > 0 && html`<p class="notice">${say('stacks.kept', { names: kept.map((entry) => entry.replace(/^\w+ /, '')).join(', ') })}</p>`}
         <${Notes} notes=${warnings} kind="warn" title=${say('stacks.warnings')} />`;
 }

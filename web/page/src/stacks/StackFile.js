@@ -58,6 +58,7 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
     const reader = useRef(() => first);
     const form = useRef(/** @type {HTMLFormElement | null} */ (null));
     const edits = useRef(0);
+    const isRequested = useRef(false);
     const isEdited = useSignal(false);
     const isBusy = useSignal(false);
     const deployed = useSignal('');
@@ -66,12 +67,23 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
     useEffect(() => void (deployed.value && navigate(link('stacks', deployed.value))), [deployed.value]);
     // Review at once: the file may differ from the running stack, and the user must see that before editing.
     useEffect(() => void (source.text && review()), []);
+    useEffect(() => {
+        // On a phone the result is below the screen, while "Deploy" is always in sight.
+        if (seen.value && isRequested.current) form.current?.querySelector('.notice.warn, .notes, .difference, .unchanged')?.scrollIntoView({ block: 'nearest' });
+    }, [seen.value]);
 
     function onEdit() {
         const variables = new FormData(form.current ?? undefined).get('variables');
         edits.current++;
         isEdited.value = reader.current() !== first || variables !== source.variables;
         seen.value = null;
+    }
+
+    /** @param {Event} event */
+    function onSubmit(event) {
+        event.preventDefault();
+        isRequested.current = true;
+        review();
     }
 
     async function review() {
@@ -110,7 +122,7 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
     const canDeploy = currentReview && !currentReview.problems.length;
     return html`<div class="stack-file">
         <div class="stack-editor card"><${Editor} path="compose.yaml" text=${first} reader=${reader} onChange=${onEdit} onSave=${review} /></div>
-        <form ref=${form} onInput=${onEdit} onSubmit=${(/** @type {Event} */ event) => (event.preventDefault(), review())}>
+        <form ref=${form} onInput=${onEdit} onSubmit=${onSubmit}>
             ${source.origin === 'written' && html`<p class="notice">${say('stacks.written')}</p>`}
             ${!name && html`<label class="field"><span>${say('stacks.name')}</span>
                 <input class="input" name="name" required pattern="[A-Za-z0-9][A-Za-z0-9_\\-]{0,62}" title=${say('stacks.nameRule')} autocomplete="off" autocapitalize="off" />

@@ -114,7 +114,7 @@ export function StackPage({ cluster, name, tab }) {
     const { picture, link, rights } = cluster;
     const above = [[say('dashboard.section.stacks'), link('stacks')]];
     if (name === '+') {
-        return html`<${Page} title=${say('picture.deploy')} above=${above} fills>${rights.change ? html`<${NewStack} cluster=${cluster} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}<//>`;
+        return html`<${Page} title=${say('picture.deploy')} above=${above} fills>${rights.change ? html`<${NewStack} cluster=${cluster} />` : html`<${Missing} text=${say('dashboard.noPage')} isLimited=${cluster.isLimited} />`}<//>`;
     }
     const stack = { name, services: [...picture.services.values()].filter((service) => service.stack === name) };
     const tabContent = new Map(Object.entries({ '': Summary, logs: StackLogs, ...(rights.deploys(name) && { file: StackFile }) }));
@@ -123,10 +123,10 @@ export function StackPage({ cluster, name, tab }) {
         title=${name}
         above=${above}
         mark=${stack.services.length > 0 && html`<${StackMark} cluster=${cluster} stack=${stack} />`}
-        actions=${rights.deploys(name) && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
+        actions=${rights.changes(name, stack.services.map((service) => service.name)) && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
         tabs=${[...tabContent.keys()].map((key) => ({ label: say(key === 'file' ? 'stacks.file' : 'dashboard.tab.' + (key || 'summary')), link: link('stacks', name, key), isShown: key === tab }))}
         fills=${tab !== ''}
     >
-        ${Shown ? html`<${Shown} cluster=${cluster} stack=${stack} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}
+        ${Shown ? html`<${Shown} cluster=${cluster} stack=${stack} />` : html`<${Missing} text=${say('dashboard.noPage')} isLimited=${cluster.isLimited} />`}
     <//>`;
 }

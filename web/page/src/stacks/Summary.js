@@ -82,7 +82,7 @@ export function Summary({ cluster, stack }) {
     const isReplaced = releases[0]?.ReturnsTo > 0 && Date.parse(releases[0].CreatedAt) > Date.parse(progress?.startedAt);
     const isWellNow = services.length > 0 && !services.some((service) => cluster.isTroubled(service) || looksTroubled(service));
     const deployment = progress && progress.state !== 'none' && !isReplaced && html`<${Deployment} progress=${progress} isWellNow=${isWellNow} />`;
-    if (!services.length) return deployment || html`<${Missing} text=${say('stacks.noServices', { name })} />`;
+    if (!services.length) return deployment || html`<${Missing} text=${say('stacks.noServices', { name })} isLimited=${cluster.isLimited} />`;
     const charted = services.filter((service) => routes.some((route) => route.service === service.name)).slice(0, CHARTED_SERVICES_MAX);
     return html`<${Health} cluster=${cluster} stack=${stack} volumes=${volumes ?? []} history=${history} isLoaded=${volumes !== undefined} />
         ${deployment}

@@ -67,14 +67,14 @@ export function VolumePage({ cluster, name }) {
         const instances = instancesOf(cluster.picture, name, volumes);
         if (instances.length) return html`<${VolumeTable} cluster=${cluster} volumes=${instances} />`;
         const users = findMountingServices(cluster.picture, name).map((service) => service.name);
-        if (!users.length) return html`<${Missing} text=${say('volumes.unknown', { name })} />`;
+        if (!users.length) return html`<${Missing} text=${say('volumes.unknown', { name })} isLimited=${cluster.isLimited} />`;
         return html`<p class="notice">${say('volumes.notPinned')}</p><${Facts} of=${[[say('volumes.usedBy'), serviceLinks(cluster, users)]]} />`;
     }
     return html`<${Page}
         title=${name}
         above=${[[say('dashboard.section.volumes'), cluster.link('volumes')]]}
         mark=${volume && html`<${VolumeMark} volume=${volume} />`}
-        actions=${volume && cluster.rights.deploys(cluster.rights.stackOf(name)) && html`<${VolumeActions} cluster=${cluster} volume=${volume} onBegun=${response.again} />`}
+        actions=${volume && cluster.rights.changes(cluster.rights.stackOf(name), volume.services) && html`<${VolumeActions} cluster=${cluster} volume=${volume} onBegun=${response.again} />`}
     >
         ${cluster.picture.nodes.size ? html`<${Answered} answer=${response}>${content}<//>` : html`<${Missing} text=${say('picture.none')} />`}
     <//>`;

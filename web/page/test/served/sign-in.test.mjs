@@ -5,7 +5,7 @@ import { awaitLive, createLink, createUser, inspect, openDevice, sendTo, signIn,
 
 for (const { name, rights, role, services, mayScale } of [
     { name: 'vera', rights: { View: ['bank'] }, role: 'Viewer', services: ['bank_web'], mayScale: false },
-    { name: 'dana', rights: { Deploy: ['blog'] }, role: 'Deployer', services: ['blog_web'], mayScale: true },
+    { name: 'dana', rights: { Deploy: ['blog'], Grants: { Names: ['blog.example.test'] } }, role: 'Deployer', services: ['blog_web'], mayScale: true },
     { name: 'ana', rights: { Admin: true }, role: 'Administrator', services: ['bank_web', 'blog_web'], mayScale: true },
 ]) {
     test(`${role}: signs in by a link and then by a passkey, and sees only their part`, async (context) => {

@@ -95,7 +95,8 @@ public final class DashboardCommands implements Subcommand.Lookup {
             session.out().println("Browsers must trust the swarm's CA, which `panal route ca` prints.");
         }
         session.out()
-                .println("To sign in, add a user with `panal user add`, and open the link of `panal user link NAME`.");
+                .println(
+                        "To sign in, open the link of `panal user add NAME --admin --link`, or of `panal user link NAME`.");
         return exitCode;
     }
 

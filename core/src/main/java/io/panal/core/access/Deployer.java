@@ -109,13 +109,12 @@ public final class Deployer {
     /// would give root access.
     public Optional<String> refusalToUse(Stored<?> object) {
         String stack = Stacks.of(object, view);
-        var rights = new ServiceRights(this, view, stack);
         return refusalOfStack(stack).or(() -> switch (object) {
             case Service service ->
-                findExcess(service, rights)
+                findExcess(service)
                         .map(reason -> "service %s already has more than this user may give it: %s"
                                 .formatted(service.spec().name(), reason));
-            case Task task -> refusalOfTask(task, rights);
+            case Task task -> refusalOfTask(task, new ServiceRights(this, view, stack));
             case Volume volume
             when !ownsVolume(volume.name()) ->
                 Optional.of(adminOnlyMessage(
@@ -131,7 +130,8 @@ public final class Deployer {
     }
 
     /// Returns the reason why a stored service exceeds this user's rights, if any, and caches the result.
-    private Optional<String> findExcess(Service service, ServiceRights rights) {
+    Optional<String> findExcess(Service service) {
+        var rights = new ServiceRights(this, view, Stacks.of(service, view));
         Optional<String> refusal =
                 Objects.requireNonNullElseGet(serviceRefusals.get(service.id()), () -> rights.refusal(service.spec()));
         serviceRefusals.put(service.id(), refusal);

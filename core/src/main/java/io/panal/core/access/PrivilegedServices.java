@@ -89,7 +89,7 @@ public final class PrivilegedServices {
     }
 
     /// Describes the first admin-only setting of a service, such as a bind mount or the host network.
-    private static Optional<String> findPrivilege(ServiceSpec spec, View view) {
+    static Optional<String> findPrivilege(ServiceSpec spec, View view) {
         return AllowedFields.findForbiddenField(spec, AllowedFields.SERVICE_FIELDS)
                 .or(() -> spec.extensions().taskExtensions().flatMap(ServiceRights::forbiddenExtension))
                 .or(() -> spec.desiredNetworks().stream()

@@ -139,7 +139,7 @@ public final class DashboardServer implements Closeable {
 
     /// Responds with the permissions that the dashboard's own credentials have in the swarm.
     private void respondWithRights(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, OwnRights.read(managers.select()));
+        JsonRecords.respond(call.exchange(), 200, OwnRights.readWithLocked(managers.select()));
     }
 
     /// Upgrades the request to a WebSocket, and pushes cluster changes until the browser disconnects.

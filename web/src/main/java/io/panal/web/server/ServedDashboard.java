@@ -172,7 +172,8 @@ public final class ServedDashboard implements Closeable {
     }
 
     private static void respondWithRights(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, OwnRights.read(VISITOR.get().daemon()));
+        JsonRecords.respond(
+                call.exchange(), 200, OwnRights.readWithLocked(VISITOR.get().daemon()));
     }
 
     private void streamLiveUpdates(Call call) throws IOException {

@@ -2,6 +2,7 @@ package io.panal.core.manager.control;
 
 import io.panal.core.access.Deployer;
 import io.panal.core.access.GrantChecks;
+import io.panal.core.access.LockedServices;
 import io.panal.core.access.Operation;
 import io.panal.core.access.PrivilegedServices;
 import io.panal.core.access.RevivedSecrets;
@@ -55,6 +56,7 @@ final class UserControl {
             return new Response.Conflict("another user stands for this account of the identity provider");
         }
         List<String> warnings = new ArrayList<>(PrivilegedServices.warnings(user, view));
+        warnings.addAll(LockedServices.warnings(user, view));
         CredentialControl.onUserChange(user, turn);
         if (!user.isRemoved()
                 && !view.credentialsOf(user.id())

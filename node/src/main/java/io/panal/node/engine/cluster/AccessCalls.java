@@ -3,6 +3,7 @@ package io.panal.node.engine.cluster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.panal.consensus.link.ByteStream;
+import io.panal.core.access.LockedServices;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.Filters;
 import io.panal.core.api.Query;
@@ -67,20 +68,25 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                         call -> JsonBodies.respondJson(call, 200, readLocalAuditLog(call.query())));
     }
 
-    /// Responds with the caller's name and permissions.
+    /// Responds with the caller's name and permissions. The parameter `locked` adds the [LockedServices].
     private static void whoami(Call call) throws IOException {
         Caller caller = Caller.current();
         JsonBodies.respondJson(
                 call,
                 200,
                 caller.user()
-                        .<Object>map(user -> describe(user, caller))
+                        .<Object>map(user -> describe(user, caller, call.query()))
                         .orElseGet(() -> Map.of("Name", caller.name(), "Rights", Map.of("Admin", true))));
     }
 
     /// Serializes the calling user, with the key of `panal login` if the request has come with that key.
-    private static ObjectNode describe(User user, Caller caller) {
+    private static ObjectNode describe(User user, Caller caller, Query query) {
         ObjectNode json = UserCalls.toJson(user);
+        if (query.isSet("locked")) {
+            json.set(
+                    "Locked",
+                    Codec.JSON.tree(LockedServices.find(user, caller.view().orElseThrow())));
+        }
         caller.keyFingerprint()
                 .flatMap(fingerprint -> caller.view()
                         .orElseThrow()
