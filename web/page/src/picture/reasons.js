@@ -85,6 +85,17 @@ const REASONS = [
     ['this node does not serve its routes: {"}', 'este nodo no sirve sus rutas: $1'],
     ['its daemon does not respond', 'su daemon no responde'],
 
+    ['they failed', 'fallaron'],
+    ['their node could not start them', 'su nodo no pudo arrancarlas'],
+    ['they exited with status 0', 'terminaron con el código 0'],
+    ['their node stopped them', 'su nodo las detuvo'],
+    ['their node is down', 'su nodo no responde'],
+    ['their node was removed', 'su nodo se eliminó'],
+    ['their node is drained', 'su nodo está en drain'],
+    ['their volume is moved or restored', 'su volumen se traslada o se restaura'],
+    ['their node no longer suits them', 'su nodo ya no es adecuado'],
+    ['a user asked for it', 'lo pidió un usuario'],
+
     ['update in progress', 'actualización en curso'],
     ['update completed', 'actualización terminada'],
     ['rollback completed', 'rollback terminado'],

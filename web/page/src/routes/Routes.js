@@ -54,7 +54,7 @@ export function Routes({ cluster }) {
     /** @type {import('../dashboard/Table.js').Column<Route>[]} */
     const columns = [
         { label: say('picture.name'), value: nameOf, cell: (route) => html`<span class="anywhere">${nameOf(route)}</span>` },
-        { label: say('routes.service'), value: (route) => route.service, cell: (route) => serviceLinks(cluster, [route.service]) },
+        { label: say('routes.service'), isMinor: true, value: (route) => route.service, cell: (route) => serviceLinks(cluster, [route.service]) },
         { label: say('routes.port'), isMinor: true, isNumber: true, value: (route) => route.port, cell: (route) => route.port || '–' },
         { label: say('routes.ready'), isMinor: true, isNumber: true, value: (route) => route.ready, cell: (route) => route.ready },
         { label: say('routes.requests'), isMinor: true, isNumber: true, value: (route) => route.requests, cell: (route) => route.requests },

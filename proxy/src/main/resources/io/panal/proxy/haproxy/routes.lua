@@ -188,7 +188,10 @@ function kinds.dashboard()
         local may_wait = admission == "wait" and waited < 50 or not (has_asked and admission) and waited < 10
         if may_wait then core.msleep(math.floor(math.min(1000, 40 + 40 * waited))) end
     until not may_wait
-    return refusal(503, "This manager cannot serve the dashboard now: `panal doctor` says why.", "retry-after", "5")
+    local response = refusal(503, "This manager cannot serve the dashboard now: `panal doctor` says why.", "retry-after", "5")
+    -- Browsers ignore Retry-After, and would show this text after the daemon is back.
+    response.headers.refresh = { [0] = "5" }
+    return response
 end
 
 function kinds.redirect(rule, request)

@@ -50,14 +50,21 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
         return json.text("Status.Err");
     }
 
+    /// Returns the task's state. A task that was replaced before it got a node counts as `shutdown`: the Engine
+    /// API lists it as `pending` for as long as it stays in the history.
+    String state() {
+        String reported = json.text("Status.State");
+        return reported.equals("pending") && node().isEmpty() && !isDesired() ? "shutdown" : reported;
+    }
+
     /// Returns whether the task's actual state is `state`, such as `running`.
     boolean hasState(String state) {
-        return json.text("Status.State").equals(state);
+        return state().equals(state);
     }
 
     /// Returns whether the task is in a terminal state.
     boolean hasEnded() {
-        return TERMINAL_STATES.contains(json.text("Status.State"));
+        return TERMINAL_STATES.contains(state());
     }
 
     /// Returns whether the task's state is `failed` or `rejected`.

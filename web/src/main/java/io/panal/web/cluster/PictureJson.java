@@ -159,7 +159,7 @@ final class PictureJson {
         json.put("service", task.text("ServiceID"));
         json.put("slot", task.number("Slot"));
         json.put("node", task.text("NodeID"));
-        json.put("state", task.text("Status.State"));
+        json.put("state", listed.state());
         json.put("wanted", task.text("DesiredState"));
         json.put("image", withoutDigest(task.text("Spec.ContainerSpec.Image")));
         json.put("health", health(task));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.client.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,18 @@ class PictureTest {
         assertThat(after.changesSince(before, NOW).orElseThrow().path("tasks")).hasSize(1);
         assertThat(after.changesSince(before, NOW).orElseThrow().path("gone").toString())
                 .isEqualTo("{\"tasks\":[\"2\"]}");
+    }
+
+    @Test
+    void aTaskThatWasReplacedBeforeItGotANodeNoLongerWaits() {
+        var replaced = new HashMap<>(FakeEngine.task("1", 1, "", "pending"));
+        replaced.put("DesiredState", "shutdown");
+        replaced.remove("NodeID");
+
+        Picture picture = snapshotOf(
+                List.of(replaced, FakeEngine.task("2", 1, "a", "running"), FakeEngine.task("3", 2, "", "pending")));
+
+        assertThat(picture.part(PicturePart.TASKS)).containsOnlyKeys("2", "3");
     }
 
     @Test
