@@ -5,6 +5,10 @@ import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.Priority;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -93,6 +97,14 @@ record PageSandbox(Path directory, Path proxySocket) {
     private void changeSocketsOwner(int uid) throws IOException {
         Files.setAttribute(sockets(), "unix:uid", uid);
         Files.setAttribute(sockets(), "unix:gid", uid);
+    }
+
+    /// Sends an anonymous request to the process, and blocks until the process responds or disconnects.
+    void probe() throws IOException {
+        try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(proxySocket))) {
+            channel.write(StandardCharsets.US_ASCII.encode("GET /api/cluster HTTP/1.1\r\nHost: probe\r\n\r\n"));
+            channel.read(ByteBuffer.allocate(4096));
+        }
     }
 
     /// Deletes the sandbox's files, after the process has ended.

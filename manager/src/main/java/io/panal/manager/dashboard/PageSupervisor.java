@@ -28,8 +28,10 @@ import java.util.function.Supplier;
 final class PageSupervisor {
     private static final System.Logger LOG = System.getLogger(PageSupervisor.class.getName());
 
-    /// The time after which a process that is still starting or ending is killed.
-    private static final Duration TRANSITION_TIMEOUT = Duration.ofSeconds(40);
+    /// The time after which a process that is still starting or ending, or leaves a probe open, is killed.
+    private static final Duration HANG_TIMEOUT = Duration.ofSeconds(40);
+    /// The time between two liveness probes of a listening process.
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
     /// The time for which a process must run until earlier failures are forgotten.
     private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
     /// The delay after the first failure, which doubles with each further one.
@@ -207,6 +209,7 @@ final class PageSupervisor {
                     wasReady = true;
                     watchdog.interrupt();
                     sandbox.publishSocket();
+                    watchdog = killIfUnresponsive(started);
                     listening = Optional.of(Deadline.after(STABLE_AFTER));
                     LOG.log(INFO, "the dashboard's process started");
                 } else if (text.equals("ending") && listening.isPresent()) {
@@ -214,6 +217,7 @@ final class PageSupervisor {
                     failures = Failures.NONE;
                     demand.drainPermits();
                     listening = Optional.empty();
+                    watchdog.interrupt();
                     watchdog = killLater(started);
                 } else if (!text.isBlank()) {
                     // The frames of a stack trace are indented.
@@ -249,14 +253,38 @@ final class PageSupervisor {
         return Optional.of(line.toString(StandardCharsets.UTF_8));
     }
 
-    /// Returns a thread that kills the process after [#TRANSITION_TIMEOUT], unless the thread is interrupted.
+    /// Returns a thread that kills the process after [#HANG_TIMEOUT], unless the thread is interrupted.
     private static Thread killLater(Process target) {
         return Thread.ofVirtual()
                 .name("dashboard-timeout")
                 .start(() -> Interrupts.runOrReturn(() -> {
-                    Thread.sleep(TRANSITION_TIMEOUT);
+                    Thread.sleep(HANG_TIMEOUT);
+                    LOG.log(WARNING, "the dashboard's process does not respond, killing it");
                     kill(target);
                 }));
+    }
+
+    /// Returns a thread that probes the process until the thread is interrupted, and kills a process that hangs.
+    private Thread killIfUnresponsive(Process target) {
+        return Thread.ofVirtual()
+                .name("dashboard-probe")
+                .start(() -> Interrupts.runOrReturn(() -> {
+                    while (target.isAlive()) {
+                        Thread.sleep(PROBE_INTERVAL);
+                        probe(target);
+                    }
+                }));
+    }
+
+    private void probe(Process target) {
+        Thread timeout = killLater(target);
+        try {
+            sandbox.probe();
+        } catch (IOException _) {
+            // A process that has ended, or that drops connections under a flood, does not hang.
+        } finally {
+            timeout.interrupt();
+        }
     }
 
     /// Kills the sandbox. The process inside comes first, because it could have cleared its parent-death signal.

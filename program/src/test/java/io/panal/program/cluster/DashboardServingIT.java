@@ -140,6 +140,16 @@ class DashboardServingIT {
     }
 
     @Test
+    void aProcessThatHangsIsReplaced() {
+        serve("--idle=13m");
+        assertThat(run(MANAGER, "code $U")).isEqualTo("200");
+
+        String stopped = run(MANAGER, "page; kill -STOP $(page)");
+
+        await(MANAGER, "test -e /proc/%s || code $U".formatted(stopped), "200");
+    }
+
+    @Test
     void aWildcardRouteGetsNoRequestForTheNameAndIsReported() {
         serve("");
         // This route responds with 403.
