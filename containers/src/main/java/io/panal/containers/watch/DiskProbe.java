@@ -1,6 +1,7 @@
 package io.panal.containers.watch;
 
 import io.panal.kernel.system.DiskSpace;
+import io.panal.kernel.system.PlatformThreads;
 import io.panal.kernel.system.WriteProbe;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
@@ -73,12 +74,14 @@ final class DiskProbe {
     void start(Step last) {
         if (done.getCount() == 0) {
             var ended = new CountDownLatch(1);
-            THREADS.execute(() -> {
+            Runnable probe = () -> {
                 result = runSteps(last);
                 pending = Optional.empty();
                 ended.countDown();
-            });
-            done = ended;
+            };
+            if (PlatformThreads.tryStart(() -> THREADS.execute(probe))) {
+                done = ended;
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.panal.images.client;
 
 import io.panal.images.outside.AddressRanges;
+import io.panal.kernel.system.PlatformThreads;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -37,7 +38,10 @@ final class NameLookup {
         // Use a platform thread: the system's resolver blocks in native code, which would pin the carrier of a
         // virtual thread.
         FutureTask<InetAddress[]> lookup = new FutureTask<>(() -> InetAddress.getAllByName(host));
-        Thread.ofPlatform().daemon().name("lookup " + host).start(lookup);
+        if (!PlatformThreads.tryStart(
+                () -> Thread.ofPlatform().daemon().name("lookup " + host).start(lookup))) {
+            throw lookupFailure(host, "this host has run out of PIDs");
+        }
         try {
             return List.of(lookup.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException late) {

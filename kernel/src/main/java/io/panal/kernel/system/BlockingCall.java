@@ -22,16 +22,16 @@ public final class BlockingCall {
     /// The dedicated daemon thread, which may hang in the system call forever.
     private final Thread thread;
 
-    private BlockingCall(String name, BlockingOperation work) {
+    private BlockingCall(String name, BlockingOperation work) throws IOException {
         task = new FutureTask<>(() -> {
             work.run();
             return true;
         });
-        thread = Thread.ofPlatform().name(name).daemon().start(task);
+        thread = PlatformThreads.start(name, task);
     }
 
     /// Starts an operation that may hang on a new platform thread, and returns at once.
-    static BlockingCall start(String threadName, BlockingOperation work) {
+    static BlockingCall start(String threadName, BlockingOperation work) throws IOException {
         return new BlockingCall(threadName, work);
     }
 

@@ -1,6 +1,7 @@
 package io.panal.kernel.system;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,19 +59,33 @@ public final class MountProbes {
                 .toList();
     }
 
+    /// Returns the pending call for a path, or atomically starts and registers a new call.
+    private static BlockingCall startIfAbsent(
+            Map<Path, BlockingCall> pending, Path path, BlockingCall.BlockingOperation work) throws IOException {
+        try {
+            return pending.computeIfAbsent(path, _ -> {
+                try {
+                    return BlockingCall.start("mount-probe", work);
+                } catch (IOException refused) {
+                    throw new UncheckedIOException(refused.getMessage(), refused);
+                }
+            });
+        } catch (UncheckedIOException refused) {
+            throw new IOException(refused.getMessage(), refused);
+        }
+    }
+
     /// Runs a file system operation that may hang, on a separate thread with a timeout. If an earlier operation on
     /// `path` is still pending, waits for that operation instead.
     private static void runOrJoin(Map<Path, BlockingCall> pending, Path path, BlockingCall.BlockingOperation work)
             throws IOException {
-        BlockingCall call = pending.computeIfAbsent(
-                path,
-                _ -> BlockingCall.start("mount-probe", () -> {
-                    try {
-                        work.run();
-                    } finally {
-                        pending.remove(path);
-                    }
-                }));
+        BlockingCall call = startIfAbsent(pending, path, () -> {
+            try {
+                work.run();
+            } finally {
+                pending.remove(path);
+            }
+        });
         if (!Interrupts.callOrFail(
                 () -> call.await(TIMEOUT.minus(call.age())), "interrupted while waiting for " + path)) {
             throw new IOException("the file system of %s does not respond: check its server".formatted(path));

@@ -12,7 +12,7 @@ public final class SingleUseThread {
     /// interrupt, so that no opened resource leaks.
     public static <T> T run(NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FutureTask<T> task = new FutureTask<>(work::run);
-        awaitEnd(Thread.ofPlatform().name("single-use").daemon().start(task));
+        awaitEnd(PlatformThreads.start("single-use", task));
         return resultOf(task);
     }
 

@@ -4,6 +4,7 @@ import io.panal.core.agent.HostChecklist;
 import io.panal.core.model.HostCheckResults;
 import io.panal.core.model.HostRequirement;
 import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.system.PlatformThreads;
 import io.panal.kernel.time.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -129,9 +131,15 @@ public final class HostRequirementWatch implements AutoCloseable {
     /// Starts or polls the background check of a requirement, and records any result.
     private void probe(HostRequirement requirement) throws InterruptedException {
         Duration wait = running.containsKey(requirement) ? Duration.ZERO : PROBE_WAIT;
-        Probe probe = running.computeIfAbsent(
-                requirement,
-                _ -> new Probe(threads.submit(() -> check.test(requirement)), Deadline.after(silenceTimeout)));
+        Probe probe = running.get(requirement);
+        if (probe == null) {
+            var task = new FutureTask<>(() -> check.test(requirement));
+            if (!PlatformThreads.tryStart(() -> threads.execute(task))) {
+                return;
+            }
+            probe = new Probe(task, Deadline.after(silenceTimeout));
+            running.put(requirement, probe);
+        }
         try {
             isMet.put(requirement, probe.result().get(wait.toMillis(), TimeUnit.MILLISECONDS));
             running.remove(requirement);

@@ -2,6 +2,7 @@ package io.panal.volumes.keeper;
 
 import io.panal.core.model.Volume;
 import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.PlatformThreads;
 import io.panal.kernel.system.WriteProbe;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
@@ -73,8 +74,11 @@ final class VolumeDisks {
         Thread thread = Thread.ofPlatform()
                 .name("volume-probe")
                 .daemon()
-                .start(() -> hasFailed.set(WriteProbe.findFailure(directory).isPresent()));
-        Interrupts.runOrReturn(() -> thread.join(RESULT_TIMEOUT.toMillis()));
+                .unstarted(() -> hasFailed.set(WriteProbe.findFailure(directory).isPresent()));
+        // A lack of PIDs says nothing about the disk, so the previous result stays.
+        if (PlatformThreads.tryStart(thread::start)) {
+            Interrupts.runOrReturn(() -> thread.join(RESULT_TIMEOUT.toMillis()));
+        }
         return new Probe(thread, Stopwatch.start(), hasFailed);
     }
 }
