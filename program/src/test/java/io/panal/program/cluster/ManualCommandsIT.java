@@ -26,6 +26,7 @@ class ManualCommandsIT {
             swarm invite.*                   => this manager was not installed from a package
             swarm restore --advertise-addr.* => the repository has backups of several swarms
             .* --traefik-service .*          => cannot read Traefik's /etc/traefik/traefik.yml
+            .* --oidc-issuer .*              => the OIDC provider does not respond
             doctor.*                         => connections to other nodes
             machine .*                       => machines need root
             """;
@@ -36,6 +37,7 @@ class ManualCommandsIT {
             cd /root
             printf 'RESTIC_REPOSITORY=/srv/backups\\nRESTIC_PASSWORD=secret\\n' >backups.env
             docker secret create backups backups.env
+            echo secret >secret.txt
             echo CF_DNS_API_TOKEN=token | docker secret create dns -
             echo 'services: {web: {image: busybox, deploy: {replicas: 0}}}' >compose.yaml
             for name in proxy proxy_traefik db cache; do docker service create -d --replicas 0 --name $name busybox; done
@@ -78,7 +80,7 @@ class ManualCommandsIT {
         // These machines would need a server or a hypervisor. Without root, the commands create nothing.
         String program =
                 command.startsWith("machine") ? "setpriv --reuid 65534 env -C / HOME=/tmp/nobody panal " : "panal ";
-        String line = program + command.replace("192.0.2.", place.network());
+        String line = program + command.replace("192.0.2.", place.network()).replace("id.example.com", "127.0.0.1:9");
         ProcessResult result = place.runInside("one", RUNNER.formatted("/root", line));
         assertThat(result.output()).doesNotContain("Exception in thread");
         REFUSALS.lines()
