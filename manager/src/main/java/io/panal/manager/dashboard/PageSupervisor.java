@@ -219,6 +219,9 @@ final class PageSupervisor {
                     listening = Optional.empty();
                     watchdog.interrupt();
                     watchdog = killLater(started);
+                } else if (text.startsWith("unshare: sigprocmask")) {
+                    // That is how util-linux 2.38 reports this signal: findings/unshare-hides-a-sigkill.sh.
+                    lastMessage = "killed by SIGKILL ";
                 } else if (!text.isBlank()) {
                     // The frames of a stack trace are indented.
                     lastMessage = text.startsWith("\t") ? lastMessage : Printable.line(text, LINE_BYTES_MAX) + " ";

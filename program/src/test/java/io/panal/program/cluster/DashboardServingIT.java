@@ -135,6 +135,7 @@ class DashboardServingIT {
                         .lines())
                 .containsOnly("200");
         Eventually.untilAsserted(() -> assertThat(panal("doctor").output()).contains("keeps failing"));
+        assertThat(panal("doctor").output()).doesNotContain("sigprocmask");
         assertThat(panal("dashboard status").status()).isOne();
         await(MANAGER, "code $U", "200");
     }
