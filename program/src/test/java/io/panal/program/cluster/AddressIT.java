@@ -303,18 +303,15 @@ class AddressIT {
     void anIpv6AddressMovesBesideTheHostsOwnKeepalived() {
         String moving = "fd68::10";
         String foreign = place.network() + "12";
-        for (String machine : ThreeManagers.MACHINES) {
-            place.runInside(
-                            machine,
-                            "ip address add fd68::%d/64 dev eth0 nodad"
-                                    .formatted(1 + ThreeManagers.MACHINES.indexOf(machine)))
-                    .requireSuccess();
-        }
+        place.runInside("one", "ip address add fd68::1/64 dev eth0 nodad").requireSuccess();
+        place.runInside("two", "ip address add fd68::2/64 dev eth0 nodad").requireSuccess();
         place.runInside("two", """
                 printf '%%s\\n' 'vrrp_instance mine {' 'interface eth0' 'virtual_router_id 212' 'virtual_ipaddress {' %s } } \
                 >/etc/keepalived/keepalived.conf; keepalived""".formatted(foreign)).requireSuccess();
         Eventually.untilAsserted(
                 () -> panal("address add FD68:0::10" + CANDIDATE_CONSTRAINT).requireSuccess());
+        // Only candidates are asked for their router IDs, so the command must not succeed before two is one.
+        place.runInside("three", "ip address add fd68::3/64 dev eth0 nodad").requireSuccess();
         Eventually.untilAsserted(() -> assertThat(listAddresses()).containsPattern(moving + " \\w+ three,two ok"));
         String first = holders(moving).getFirst();
         String request = "curl -fskm2 --resolve 'web.test:443:[%1$s]' https://web.test && curl -fsgm2 '[%1$s]:8080'"
