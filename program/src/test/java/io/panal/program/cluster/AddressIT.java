@@ -94,6 +94,13 @@ class AddressIT {
                 .requireSuccess());
     }
 
+    /// Returns the output of `node what-if` for the address's holder. The prediction uses the nodes' reports,
+    /// which follow the kernel's state, so this method first waits until the swarm lists that holder.
+    private String predictLossOfHolder(String machine) {
+        Eventually.untilAsserted(() -> assertThat(listAddresses()).contains(address + " " + machine + " "));
+        return panal("node what-if " + machine).out();
+    }
+
     private void awaitProblem(String... parts) {
         Eventually.untilAsserted(() ->
                 assertThat(panal("doctor").output().replaceAll("\\s+", " ")).contains(parts));
@@ -135,14 +142,13 @@ class AddressIT {
         panal("service create -q --name everywhere --mode global -p 8081:80 " + swarm.image())
                 .requireSuccess();
         String first = awaitHolder();
-        assertThat(panal("node what-if " + first).out()).contains(address + ": it moves to " + otherCandidate(first));
+        assertThat(predictLossOfHolder(first)).contains(address + ": it moves to " + otherCandidate(first));
         assertNoRequestFails(() -> {
             panal("node update --availability drain " + first).requireSuccess();
             awaitServedBy(otherCandidate(first));
             awaitNothingLeft(first, address);
             awaitProblem("a single candidate", "--availability active");
-            assertThat(panal("node what-if " + otherCandidate(first)).out())
-                    .contains(address + ": no other node can hold it");
+            assertThat(predictLossOfHolder(otherCandidate(first))).contains(address + ": no other node can hold it");
             panal("node update --availability active " + first).requireSuccess();
             awaitTwoCandidates();
             assertThat(awaitHolder()).isEqualTo(otherCandidate(first));
@@ -245,7 +251,7 @@ class AddressIT {
             replaceFirewall(first, "input", "tcp dport 443 drop");
             awaitServedBy(second);
             awaitProblem(blockedPortMessage(first));
-            assertThat(panal("node what-if " + second).out()).contains(address + ": no other node can hold it");
+            assertThat(predictLossOfHolder(second)).contains(address + ": no other node can hold it");
 
             List<String> changes = vrrpStateChanges();
             replaceFirewall(second, "prerouting", "iif lo accept; ip daddr %s tcp dport 443 drop".formatted(address));
