@@ -15,8 +15,31 @@ lock() {
     ! command -v flock >/dev/null 2>&1 || flock 9
 }
 
-# build [always]: builds if sources have changed.
+# build [always]: builds if sources have changed, and adds the class caches that an earlier build could not create.
 build() {
+    build_program "$@"
+    add_daemon_caches
+}
+
+# Succeeds if a daemon can run here, which the training of its class caches needs.
+can_train_daemon() {
+    [ "$(id -u)" -eq 0 ] && command -v containerd >/dev/null 2>&1
+}
+
+# Creates the daemon's class caches, once, for a program that was built without root or before containerd was installed.
+add_daemon_caches() {
+    [ -e "$dist/untrained" ] && can_train_daemon || return 0
+    lock
+    # Another call may have created them in the meantime.
+    if [ -e "$dist/untrained" ]; then
+        panal_say "adding the daemon's class caches, which need root and containerd ..."
+        daemon_caches 9>&-
+        rm "$dist/untrained"
+    fi
+    exec 9>&-
+}
+
+build_program() {
     [ "${1:-}" = always ] || ! is_current || return 0
     command -v mvn >/dev/null 2>&1 || fail "cannot build, because Maven is missing: apt-get install maven"
     lock
@@ -42,6 +65,7 @@ lay_out() {
             && cp -R "$tree/examples" "$dist/" && rm -rf "$dist"/examples/*/*/target \
             && echo "$java_home" >"$dist/jdk" && { git -C "$tree" rev-parse --short HEAD 2>/dev/null || :; } >"$dist/commit" || { rm -rf "$dist"; fail "cannot write to $dist: is the disk full?"; }
         panal_say "making the class caches, with which Panal starts quickly ..."
+        can_train_daemon || true >"$dist/untrained"
         make_caches
         copy_page "$dist"
         # The served dashboard runs without root, whatever the builder's umask is.

@@ -184,6 +184,28 @@ class LauncherTest {
     }
 
     @Test
+    void rootAddsTheDaemonsCachesOnceToAProgramThatAUserHasBuilt() throws IOException, InterruptedException {
+        installFakeCommand("containerd", "");
+        // Stands in for the training run, which writes the cache that a JVM option names.
+        installFakeCommand("unshare", "for word; do case $word in *.new) echo cache >\"${word#*=}\"; esac; done");
+        installFakeCommand("id", "echo 1000");
+        Path program = build("one");
+        assertThat(buildAndReadStderr()).isEmpty();
+        assertThat(program.resolve("daemon.aot")).doesNotExist();
+
+        installFakeCommand("id", "echo 0");
+
+        assertThat(buildAndReadStderr()).contains("adding the daemon's class caches");
+        assertThat(readJavaArguments(launch("daemon"))).contains("/daemon.aot:", "/manager.jsa ");
+        assertThat(buildAndReadStderr()).isEmpty();
+    }
+
+    private void installFakeCommand(String name, String script) throws IOException {
+        Path command = Files.writeString(testDirectory.resolve("bin").resolve(name), "#!/bin/sh\n" + script);
+        assertThat(command.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
     void aDaemonStartsFromBothOfItsCaches() throws IOException, InterruptedException {
         Path program = build("one");
         Files.createFile(program.resolve("daemon.aot"));
