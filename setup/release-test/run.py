@@ -67,6 +67,9 @@ def parse():
     options = parser.parse_args()
     if unknown := set(options.names) - {*PARTS, *checks.ALL}:
         parser.error(f"no such part or check: {', '.join(unknown)}; --help lists them")
+    for package in options.package, options.package_arm64:
+        if package and not options.inside and not package.is_file():
+            parser.error(f"there is no file {package}; ./panal package makes one")
     options.names = options.names or PARTS
     return options
 

@@ -96,7 +96,7 @@ def get(address, port, path="/"):
         connection.request("GET", path)
         return connection.getresponse().read().decode().strip()
     except (OSError, http.client.HTTPException) as error:
-        raise Failed(f"http://{address}:{port}{path} does not respond {STRANGER}: {error!r}") from error
+        raise Failed(f"http://{address}:{port}{path} does not respond to {STRANGER}: {error!r}") from error
     finally:
         connection.close()
 
