@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests that daemons with 256 MB of heap survive replicating six volumes, each with 14,000 long paths, to
@@ -24,27 +25,31 @@ class MemoryAccountIT {
 
     private final MachineFixture place = MachineFixture.make();
 
+    /// Removes the machines after [MachineLogs] has printed the logs of a failed test.
+    @AfterEach
+    void removeMachines() {
+        place.close();
+    }
+
     @Test
     void largeVolumesAreRejectedAsAGroupAndQueuedSeparatelyWhileASmallVolumeReplicates() throws Exception {
-        try (place) {
-            place.create("--memory=2g", "one", "two");
-            try (var registry = ImageRegistry.start(place, "busybox")) {
-                joinSwarm();
-                List<String> daemons = findDaemons();
-                assertThat(place.readMetric("one", "heap_limit_bytes")).isBetween(250e6, 270e6);
-                String image = registry.image("busybox");
-                createService("shop_db", image, List.of("shop_db"), "5s");
-                for (String volume : VOLUMES) {
-                    place.docker("one", "volume", "create", volume).requireSuccess();
-                    place.runInside("one", FILL.formatted(volume), Duration.ofMinutes(3))
-                            .requireSuccess();
-                }
-
-                assertOneRoundOfAllIsRefused(image);
-                assertSeparateRoundsAreQueued(image);
-
-                assertThat(findDaemons()).isEqualTo(daemons);
+        place.create("--memory=1g", "one", "two");
+        try (var registry = ImageRegistry.start(place, "busybox")) {
+            joinSwarm();
+            List<String> daemons = findDaemons();
+            assertThat(place.readMetric("one", "heap_limit_bytes")).isBetween(250e6, 270e6);
+            String image = registry.image("busybox");
+            createService("shop_db", image, List.of("shop_db"), "5s");
+            for (String volume : VOLUMES) {
+                place.docker("one", "volume", "create", volume).requireSuccess();
+                place.runInside("one", FILL.formatted(volume), Duration.ofMinutes(3))
+                        .requireSuccess();
             }
+
+            assertOneRoundOfAllIsRefused(image);
+            assertSeparateRoundsAreQueued(image);
+
+            assertThat(findDaemons()).isEqualTo(daemons);
         }
     }
 

@@ -23,6 +23,12 @@ final class Rsync {
     /// type.
     private static final Set<Integer> FIRST_PASS_EXIT_STATUSES = Set.of(0, 23, 24);
 
+    /// The command prefix that pins glibc's mmap threshold at the initial 128 KiB (mallopt(3)).
+    ///
+    /// rsync allocates large, zeroed blocks for each pending directory, and uses little of each block. Once glibc
+    /// has raised the threshold, the blocks become resident: 14,000 directories took more than 1.5 GB.
+    private static final List<String> MMAP_THRESHOLD_PREFIX = List.of("env", "MALLOC_MMAP_THRESHOLD_=131072");
+
     private Rsync() {}
 
     /// Checks that this node has rsync and libxxhash.
@@ -40,7 +46,8 @@ final class Rsync {
     ///
     /// @param root the directory for the [Sandbox]
     static PipedProgram senderProgram(Pass pass, Path root, VolumeTree tree) throws IOException {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", CLIENT_SCRIPT, "sh", "-aHAXXSW"));
+        List<String> command = new ArrayList<>(MMAP_THRESHOLD_PREFIX);
+        command.addAll(List.of("sh", "-c", CLIENT_SCRIPT, "sh", "-aHAXXSW"));
         command.addAll(List.of("--filter=+x user.*", "--filter=+x security.capability", "--filter=-x *"));
         // The target deletes nothing that is excluded.
         tree.skipped().forEach(path -> command.add("--filter=- %s/*".formatted(path.isEmpty() ? "" : "/" + path)));
@@ -57,7 +64,8 @@ final class Rsync {
     /// through ssh.
     static PipedProgram receiverProgram(Pass pass, Path root, Path data) throws IOException {
         String letters = "-lWHogDtpAXXrSe.%sLsfxCIvu".formatted(pass == Pass.FIRST ? "i" : "");
-        List<String> command = new ArrayList<>(List.of("rsync", "--server", letters));
+        List<String> command = new ArrayList<>(MMAP_THRESHOLD_PREFIX);
+        command.addAll(List.of("rsync", "--server", letters));
         command.addAll(options(pass));
         command.addAll(List.of(".", "/data/"));
         return new PipedProgram(

@@ -19,10 +19,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -143,6 +145,39 @@ class VolumeTransferTest {
         }
 
         assertCopied(data, staging);
+    }
+
+    @Test
+    void rsyncNeedsLittleMemoryForThousandsOfDirectories() throws Exception {
+        Path data = createVolume("tmpfs", "for n in range(4000): os.mkdir(str(n)); open(f'{n}/f', 'w').write('x')");
+        Path staging = createTempDirectory("tmpfs");
+        long peakKibibytes = 0;
+
+        try (var sender = sender(data)) {
+            var copy = new FutureTask<>(() -> runPass(Pass.FIRST, sender, staging));
+            Thread copying = Thread.ofVirtual().start(copy);
+            while (!copying.join(Duration.ofMillis(20))) {
+                for (ProcessHandle process : Copies.sandboxedProcesses(disks)) {
+                    peakKibibytes = Math.max(peakKibibytes, readPeakKibibytes(process));
+                }
+            }
+            assertThat(copy.get()).isPositive();
+        }
+
+        assertThat(staging.resolve("_data/3999/f")).hasContent("x");
+        assertThat(peakKibibytes).isBetween(1L, 64L * 1024);
+    }
+
+    /// Returns the peak resident memory of a process; 0 if the process has exited.
+    private static long readPeakKibibytes(ProcessHandle process) {
+        try {
+            return Files.readAllLines(Path.of("/proc/" + process.pid(), "status")).stream()
+                    .filter(line -> line.startsWith("VmHWM:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                    .sum();
+        } catch (IOException exited) {
+            return 0;
+        }
     }
 
     @ParameterizedTest
