@@ -26,8 +26,10 @@ final class Rsync {
     /// The command prefix that pins glibc's mmap threshold at the initial 128 KiB (mallopt(3)).
     ///
     /// rsync allocates large, zeroed blocks for each pending directory, and uses little of each block. Once glibc
-    /// has raised the threshold, the blocks become resident: 14,000 directories took more than 1.5 GB.
-    private static final List<String> MMAP_THRESHOLD_PREFIX = List.of("env", "MALLOC_MMAP_THRESHOLD_=131072");
+    /// has raised the threshold, the blocks become resident: 14,000 directories took more than 1.5 GB. The same
+    /// happens beyond glibc's default limit of 65,536 mapped blocks, so the prefix lifts that limit.
+    private static final List<String> MMAP_THRESHOLD_PREFIX =
+            List.of("env", "MALLOC_MMAP_THRESHOLD_=131072", "MALLOC_MMAP_MAX_=" + Integer.MAX_VALUE);
 
     private Rsync() {}
 
