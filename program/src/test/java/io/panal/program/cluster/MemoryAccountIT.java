@@ -33,7 +33,7 @@ class MemoryAccountIT {
 
     @Test
     void largeVolumesAreRejectedAsAGroupAndQueuedSeparatelyWhileASmallVolumeReplicates() throws Exception {
-        place.create("--memory=1g", "one", "two");
+        place.create("--memory=2g", "one", "two");
         try (var registry = ImageRegistry.start(place, "busybox")) {
             joinSwarm();
             List<String> daemons = findDaemons();
