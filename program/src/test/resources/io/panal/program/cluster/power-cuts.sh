@@ -20,6 +20,15 @@ relabel() { api POST "/$1s/$N/update?version=$(version "$1")" -d "{\"Name\": \"$
 service() { docker service create -d --name "$N" --replicas 0 "$@" "$IMAGE" sleep 1000; }
 deploy() { echo "services: {s: {image: '$IMAGE', hostname: $1, deploy: {replicas: 0}}}" | panal stack deploy -c - "$N"; }
 
+# A manager opens the session socket when a request starts the page's process.
+page() { curl -fsk -m 20 -o /dev/null --resolve "cut.panal.test:443:$(docker info -f '{{.Swarm.NodeAddr}}')" https://cut.panal.test/; }
+viewer() { panal dashboard serve -d cut.panal.test && panal user add --view a --link "$N" >"$N.link" && await page; }
+browser() { curl -sS --unix-socket /run/panal/dashboard/sockets/session.sock -H X-Forwarded-For:192.0.2.7 -X "$1" "http://panal$2" "${@:3}"; }
+redeem() { browser POST /panal/sign-in/link -H Content-Type:application/json -d "{\"Token\": \"${1##*#link=}\"}" "${@:2}"; }
+sign_in() { redeem "$(cat "$N.link")" | grep -oP '"Token":"\K[^"]+'; }
+session() { browser "$1" /panal/session -H "Authorization: Bearer $2" "${@:3}"; }
+responds() { is "$@" -o /dev/null -w '%{http_code}'; }
+
 create() { docker create --name "$N" --stop-timeout 0 "$@" "$IMAGE" sleep 1000; }
 run() { create "$@" && docker start "$N"; }
 state() { is "$1" docker inspect -f '{{.State.Status}}' "$N"; }
