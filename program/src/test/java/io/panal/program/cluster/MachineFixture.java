@@ -234,6 +234,7 @@ final class MachineFixture implements AutoCloseable {
 
     @Override
     public void close() {
+        MachineLogs.save(storage);
         String names = machine("ls", "-q").out().strip();
         if (!names.isEmpty()) {
             List<String> words = new ArrayList<>(List.of("rm", "-f", "-y"));

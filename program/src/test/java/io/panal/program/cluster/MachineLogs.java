@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
@@ -14,39 +15,55 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 /// machines.
 ///
 /// JUnit finds this class through `META-INF/services`.
-public final class MachineLogs implements TestExecutionExceptionHandler {
+public final class MachineLogs implements BeforeEachCallback, TestExecutionExceptionHandler {
     private static final int LINES = 40;
     private static final int REPEAT_DISTANCE = 5;
     private static final List<Path> STORAGES = new CopyOnWriteArrayList<>();
+    private static final List<Tail> SAVED = new CopyOnWriteArrayList<>();
+
+    /// The last lines of the log of one machine's daemon.
+    private record Tail(String machine, String text) {}
 
     static void watch(Path storage) {
         STORAGES.add(storage);
     }
 
+    /// Saves the logs of machines that are about to be removed. A test that closes its own fixture does so before
+    /// JUnit sees the failure.
+    static void save(Path storage) {
+        SAVED.addAll(readTails(storage));
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        SAVED.clear();
+    }
+
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
-        for (Path storage : STORAGES) {
-            Path machines = storage.resolve("machines");
-            if (Files.isDirectory(machines)) {
-                try (Stream<Path> all = Files.list(machines)) {
-                    for (Path machine : all.sorted().toList()) {
-                        print(context, machine);
-                    }
-                } catch (IOException unreadable) {
-                    failure.addSuppressed(unreadable);
-                }
-            }
+        STORAGES.forEach(MachineLogs::save);
+        for (Tail tail : SAVED) {
+            System.err.printf(
+                    "The log of %s when %s failed:%n%s%n", tail.machine(), context.getDisplayName(), tail.text());
         }
         throw failure;
     }
 
-    private static void print(ExtensionContext context, Path machine) throws IOException {
-        List<String> lines = withoutRepeats(Files.readAllLines(machine.resolve("panal.log")));
-        System.err.printf(
-                "The log of %s when %s failed:%n%s%n",
-                machine.getFileName(),
-                context.getDisplayName(),
-                String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size())));
+    private static List<Tail> readTails(Path storage) {
+        return Stream.ofNullable(storage.resolve("machines").toFile().listFiles())
+                .flatMap(Stream::of)
+                .sorted()
+                .map(machine -> new Tail(machine.getName(), readTail(machine.toPath())))
+                .toList();
+    }
+
+    private static String readTail(Path machine) {
+        try {
+            List<String> lines = withoutRepeats(Files.readAllLines(machine.resolve("panal.log")));
+            return String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
+        } catch (IOException unreadable) {
+            return unreadable.toString();
+        }
     }
 
     /// Returns the log without the lines that repeat a recent line, ignoring timestamps. Otherwise retry messages

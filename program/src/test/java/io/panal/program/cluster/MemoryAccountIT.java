@@ -25,7 +25,6 @@ class MemoryAccountIT {
 
     private final MachineFixture place = MachineFixture.make();
 
-    /// Removes the machines after [MachineLogs] has printed the logs of a failed test.
     @AfterEach
     void removeMachines() {
         place.close();
