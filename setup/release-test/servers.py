@@ -190,6 +190,7 @@ class Server:
         run(*self.ssh, "-O", "exit")
         eventually(lambda: expect(self.sh("cat /proc/sys/kernel/random/boot_id", timeout=60) != before, f"{self.name} has not rebooted"))
         self.connect()
+        same(self.sh("journalctl -b -1 -u panal -o cat | sed -n 's/.*daemon stopping host=//p' | tail -1"), "stopping", "what the daemon knew of its host")
 
     def sh(self, script, **options):
         return run(*self.ssh, f"set -e; export DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8; {script}", description=f"{self.name}# {script}", **options)

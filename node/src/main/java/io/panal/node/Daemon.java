@@ -379,6 +379,7 @@ public final class Daemon {
                 Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(this::stop));
                 stopRequested.await();
                 systemd.notifyStopping();
+                systemd.extendStopTimeout(HostShutdown.QUERY_TIMEOUT);
                 isHostStopping = HostShutdown.isUnderWay(options.directories().run());
                 LOG.log(INFO, () -> "daemon stopping host=" + (isHostStopping ? "stopping" : "goes on"));
                 if (isHostStopping) {

@@ -1,17 +1,19 @@
 package io.panal.node;
 
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /// Detects whether the daemon is stopping because the host is shutting down, which also ends all containers.
 final class HostShutdown {
     private static final System.Logger LOG = System.getLogger(HostShutdown.class.getName());
     /// The directory that exists if the host was booted with systemd.
     private static final Path SYSTEMD = Path.of("/run/systemd/system");
-    /// The longest wait for `systemctl is-system-running`.
-    private static final long SYSTEMCTL_TIMEOUT_SECONDS = 2;
+    /// The longest wait for systemd's state. A shutdown stops all units at once, so a slow host needs several
+    /// seconds just when the response matters.
+    static final Duration QUERY_TIMEOUT = Duration.ofSeconds(30);
 
     private HostShutdown() {}
 
@@ -22,22 +24,35 @@ final class HostShutdown {
         return Files.exists(run.resolve("host-stopping")) || (Files.isDirectory(SYSTEMD) && isSystemdStopping());
     }
 
-    /// Returns whether systemd reports that the host is shutting down; false if the query fails.
+    /// Returns whether systemd reports that the host is shutting down. Without a response, the method warns and
+    /// returns false, because a restart of the daemon must not stop containers.
     private static boolean isSystemdStopping() {
         try {
-            Process process = new ProcessBuilder("systemctl", "is-system-running").start();
-            if (!process.waitFor(SYSTEMCTL_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                return false;
-            }
-            return new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.US_ASCII)
-                    .startsWith("stopping");
+            return querySystemState().equals("stopping");
         } catch (IOException failed) {
-            LOG.log(System.Logger.Level.DEBUG, "cannot find out whether the host is shutting down", failed);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    () -> "could not find out whether the host is shutting down; containers keep running reason="
+                            + failed.getMessage());
             return false;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
+        }
+    }
+
+    /// Returns the state that `systemctl is-system-running` prints. Its exit status is no sign of a failure: the
+    /// status is 0 only for `running`.
+    private static String querySystemState() throws IOException {
+        Process process = new ProcessBuilder("systemctl", "is-system-running").start();
+        try {
+            if (!Interrupts.callOrFail(() -> process.waitFor(QUERY_TIMEOUT), "the wait was interrupted")) {
+                throw new IOException("systemd did not respond within %d s".formatted(QUERY_TIMEOUT.toSeconds()));
+            }
+            String state = process.inputReader().readAllAsString().strip();
+            if (state.isEmpty() || state.equals("unknown")) {
+                throw new IOException(process.errorReader().readAllAsString().strip());
+            }
+            return state;
+        } finally {
+            process.destroyForcibly();
         }
     }
 }

@@ -111,9 +111,9 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         send("STOPPING=1");
     }
 
-    /// Extends systemd's stop timeout to the containers' stop time plus a minute, regardless of `TimeoutStopSec`.
-    void extendStopTimeout(Duration containerStopTime) {
-        send("EXTEND_TIMEOUT_USEC=" + containerStopTime.plusMinutes(1).toMillis() * 1000);
+    /// Extends systemd's stop timeout to the next step's duration plus a minute, regardless of `TimeoutStopSec`.
+    void extendStopTimeout(Duration nextStep) {
+        send("EXTEND_TIMEOUT_USEC=" + nextStep.plusMinutes(1).toMillis() * 1000);
     }
 
     /// Starts sending watchdog pings for as long as the liveness check succeeds. systemd restarts the daemon when

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the daemon's lifecycle by starting and controlling a real daemon as systemd and administrators do.
 class DaemonLifeTest {
@@ -119,6 +121,34 @@ class DaemonLifeTest {
             assertThat(daemon.awaitExitCode()).contains(0);
         } finally {
             systemd.destroy();
+        }
+    }
+
+    /// A shell script that makes the daemon's mount namespace look like a host with systemd, whose `systemctl` runs
+    /// the commands in `$0`.
+    private static final String WITH_SYSTEMCTL = """
+            mount -t tmpfs tmpfs /run
+            mkdir -p /run/systemd/system /run/bin
+            printf '#!/bin/sh\\n%s\\n' "$0" >/run/bin/systemctl
+            chmod +x /run/bin/systemctl
+            PATH=/run/bin:$PATH exec "$@"
+            """;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sleep 5; echo stopping; exit 1        | daemon stopping host=stopping
+            echo unknown; echo no bus >&2; exit 1 | containers keep running reason=no bus
+            """)
+    void theDaemonWaitsForSystemdsStateOrWarns(String systemctl, String logLine) throws Exception {
+        List<String> prefix = List.of("sh", "-ec", WITH_SYSTEMCTL, systemctl);
+        try (var daemon = new DaemonProcess(testDirectory, Map.of(), prefix, List.of())) {
+            assertThat(DaemonProcess.awaitCondition(() -> daemon.readLog().contains("daemon ready")))
+                    .isTrue();
+
+            daemon.signal("TERM");
+
+            assertThat(daemon.awaitExitCode()).contains(0);
+            assertThat(daemon.readLog()).contains(logLine);
         }
     }
 
