@@ -206,6 +206,8 @@ def routes():
     eventually(lambda: THREE.sh(": </dev/tcp/127.0.0.1/443"), 60)
     eventually(lambda: expect(not is_open(THREE.address, 443), "port 443 is open without routes"), 60)
     THREE.sh("systemctl stop other")
+    for server in SERVERS:
+        same(server.sh("journalctl -u panal -o cat | sed -n '/HAProxy hangs/p'"), "", f"the warnings about HAProxy on {server.name}")
 
 
 def shop_answers(servers=SERVERS):

@@ -388,7 +388,7 @@ public final class HttpsProxy implements AutoCloseable {
         /// Checks HAProxy's liveness, processes the access log and updates the readiness probe, at most every
         /// two seconds.
         private void runMaintenanceIfDue() {
-            if (isFirewallOpen && nextMaintenance.isOver()) {
+            if (isFirewallOpen && isNeeded() && nextMaintenance.isOver()) {
                 nextMaintenance = Deadline.after(RETRY_DELAY);
                 try {
                     haproxy.runMaintenance();
