@@ -142,7 +142,7 @@ class DaemonLifeTest {
     void theDaemonWaitsForSystemdsStateOrWarns(String systemctl, String logLine) throws Exception {
         List<String> prefix = List.of("sh", "-ec", WITH_SYSTEMCTL, systemctl);
         try (var daemon = new DaemonProcess(testDirectory, Map.of(), prefix, List.of())) {
-            assertThat(DaemonProcess.awaitCondition(() -> daemon.readLog().contains("daemon ready")))
+            assertThat(DaemonProcess.awaitCondition(() -> daemon.docker("info").contains("Server Version")))
                     .isTrue();
 
             daemon.signal("TERM");
