@@ -2,6 +2,7 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -138,15 +139,16 @@ class AttachableIT {
     }
 
     @Test
-    void aKilledDaemonKeepsContainersConnectedAndReleasesAddressesOfExitedContainers() {
+    void aKilledDaemonKeepsContainersConnectedAndReleasesAddressesOfExitedContainers() throws IOException {
         run("manager-2", "--network", NAME).requireSuccess();
         run("worker-1", "--network", NAME).requireSuccess();
         Eventually.untilAsserted(
                 () -> ping("manager-2", containerName("worker-1")).requireSuccess());
 
-        place.runInside("worker-1", FaultIT.signalDaemonScript("KILL")).requireSuccess();
-        ping("manager-2", containerName("worker-1")).requireSuccess();
-        Eventually.untilAsserted(() -> place.panal("worker-1", "version").requireSuccess());
+        place.restartDaemon(
+                "worker-1",
+                "KILL",
+                () -> ping("manager-2", containerName("worker-1")).requireSuccess());
         ping("manager-2", containerName("worker-1")).requireSuccess();
 
         String process = place.docker("worker-1", "inspect", "-f", "{{.State.Pid}}", containerName("worker-1"))
@@ -166,7 +168,7 @@ class AttachableIT {
     }
 
     @Test
-    void noLookupFailsWhileTheDaemonRestarts() {
+    void noLookupFailsWhileTheDaemonRestarts() throws IOException {
         run("manager-2", "--network", NAME).requireSuccess();
         // Two attempts last only for a restart of five seconds, and a busy host may need more.
         run("worker-1", "--network", NAME, "--dns-option", "attempts:5").requireSuccess();
@@ -176,14 +178,9 @@ class AttachableIT {
                 .formatted(containerName("manager-2"));
         place.docker("worker-1", "exec", "-d", containerName("worker-1"), "sh", "-c", lookups + "; echo end >>/lookups")
                 .requireSuccess();
-        String daemon = place.runInside("worker-1", "pgrep -o -x java").requireSuccess();
 
-        place.runInside("worker-1", FaultIT.signalDaemonScript("TERM")).requireSuccess();
+        place.restartDaemon("worker-1", "TERM");
 
-        Eventually.awaitMatch(
-                "another daemon",
-                () -> place.runInside("worker-1", "pgrep -o -x java").out().strip(),
-                now -> !now.isEmpty() && !now.equals(daemon));
         Eventually.untilAsserted(
                 () -> execInContainer("worker-1", "touch", "/stop").requireSuccess());
         Eventually.untilAsserted(() ->

@@ -2,6 +2,7 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +32,7 @@ class EncryptedNetworkIT {
     }
 
     @Test
-    void aConnectionInAnEncryptedNetworkOutlivesADaemonThatIsKilled() {
+    void aConnectionInAnEncryptedNetworkOutlivesADaemonThatIsKilled() throws IOException {
         cluster.docker("network", "create", "-d", "overlay", "--opt", "encrypted", NAME)
                 .requireSuccess();
         createService(NAME, "worker-1", "while true; do nc -l -p 7000 -e cat; done");
@@ -39,8 +40,7 @@ class EncryptedNetworkIT {
         awaitMoreEchoes();
 
         assertThat(place.runInside("worker-1", "cat /proc/net/udp").out()).contains(":12B6 ");
-        place.runInside("worker-1", FaultIT.signalDaemonScript("KILL")).requireSuccess();
-        Eventually.untilAsserted(() -> place.panal("worker-1", "version").requireSuccess());
+        place.restartDaemon("worker-1", "KILL");
         awaitMoreEchoes();
 
         assertThat(cluster.docker("service", "ps", "-q", CALLER)

@@ -274,12 +274,15 @@ class FaultIT {
     }
 
     @Test
-    void containersOutliveTheirDaemonAndItsContainerd() {
+    void containersOutliveTheirDaemonAndItsContainerd() throws IOException {
         create("--constraint", "node.hostname==worker-1", "--replicas", "1");
         String process = containerPid();
         for (String killed : List.of("panal daemon", "containerd")) {
-            place.runInside("worker-1", killed.equals("containerd") ? killContainerd() : signalDaemonScript("KILL"))
-                    .requireSuccess();
+            if (killed.equals("containerd")) {
+                place.runInside("worker-1", killContainerd()).requireSuccess();
+            } else {
+                place.restartDaemon("worker-1", "KILL");
+            }
 
             Eventually.untilAsserted(() -> place.panal("worker-1", "version").requireSuccess());
             Eventually.awaitEqual("the container after " + killed + " was killed", process, this::containerPid);

@@ -86,7 +86,7 @@ class FenceIT {
 
     @Test
     @Order(1)
-    void addingTheFenceLabelAndRestartingAllDaemonsStopsNoTask() {
+    void addingTheFenceLabelAndRestartingAllDaemonsStopsNoTask() throws IOException {
         String home = databaseNode("one");
         List<String> started = query(home, "select pg_postmaster_start_time()");
         assertThat(place.docker("one", "service", "update", "-d", "--label-add", "io.panal.fence=true", "shop_db")
@@ -95,9 +95,8 @@ class FenceIT {
         Eventually.untilAsserted(() -> runOn(home, "kill -9 " + WATCHER));
         Eventually.untilAsserted(() -> runOn(home, "kill -0 " + WATCHER));
         for (String machine : ThreeManagers.MACHINES) {
-            String previous = runOn(machine, "echo " + DAEMON);
-            runOn(machine, "kill -%s %s".formatted(machine.equals(home) ? "KILL" : "TERM", previous));
-            Eventually.untilAsserted(() -> runOn(machine, "! kill -0 %s && docker node ls".formatted(previous)));
+            place.restartDaemon(machine, machine.equals(home) ? "KILL" : "TERM");
+            Eventually.untilAsserted(() -> runOn(machine, "docker node ls"));
             String lease = runOn(home, "cat /run/panal/fences/*.lease");
             Eventually.untilAsserted(() ->
                     assertThat(runOn(home, "cat /run/panal/fences/*.lease")).isNotEqualTo(lease));

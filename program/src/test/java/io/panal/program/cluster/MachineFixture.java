@@ -167,6 +167,28 @@ final class MachineFixture implements AutoCloseable {
         }
     }
 
+    /// Sends a signal, such as `KILL`, to the daemon of a swarm's node, and waits until the next daemon has found a
+    /// manager.
+    ///
+    /// The node keeps its tasks only if it rejoins within three heartbeats, which needs about 6 s of CPU time. So
+    /// the machines have CPU priority over other tests until then.
+    void restartDaemon(String machine, String signal) throws IOException {
+        restartDaemon(machine, signal, () -> {});
+    }
+
+    /// Restarts a node's daemon like [#restartDaemon(String, String)], and runs a check right after the signal.
+    void restartDaemon(String machine, String signal, Runnable checkDuringRestart) throws IOException {
+        String oldLines = runInside(machine, "wc -l </var/log/panal.log").requireSuccess();
+        String printNewLines = "sed 1,%sd /var/log/panal.log".formatted(oldLines);
+        withCpuPriority(() -> {
+            runInside(machine, FaultIT.signalDaemonScript(signal)).requireSuccess();
+            checkDuringRestart.run();
+            Eventually.untilAsserted(
+                    () -> assertThat(runInside(machine, printNewLines).out())
+                            .containsSubsequence("step=START_AGENT", "manager found"));
+        });
+    }
+
     boolean isRunning(String machine) {
         return machine("status", machine).requireSuccess().equals("Running");
     }
