@@ -86,6 +86,8 @@ final class RatisSettings {
         Log.setSegmentCacheNumMax(properties, 2);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("16MB"));
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
+        // SerialAppends replaces Ratis's queue of appends, in which one failure fails all later appends.
+        Log.setAppendEntriesComposeEnabled(properties, false);
         Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(BATCH_BYTES));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf("2304KB"));
         Log.setQueueByteLimit(properties, SizeInBytes.valueOf("16MB"));

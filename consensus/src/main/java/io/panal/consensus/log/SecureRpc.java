@@ -74,7 +74,7 @@ final class SecureRpc implements RpcType {
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
             return GrpcServicesImpl.newBuilder()
-                    .setServer(server)
+                    .setServer(SerialAppends.wrap(server))
                     .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
                     .setServerSslContextForClient(
                             RatisTls.client(parameters.getNonNull(IDENTITY_PARAMETER, Identity.class)))
