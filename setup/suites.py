@@ -39,8 +39,7 @@ TURN_SHARE = 0.25
 PROGRAM_SECONDS, CACHES_SECONDS, TESTS_SECONDS, PACKAGE_SECONDS = 40, 27, 25, 2
 # The module name that marks a job of setup/check, and the exit status of a check that cannot run on this host.
 CHECK, CHECK_SKIPPED = "check", 77
-# A job is killed after this multiple of its seconds in setup/suites.txt, but no earlier than the minimum.
-TIMEOUT_FACTOR, MIN_TIMEOUT_SECONDS = 3, 30 * 60
+TIMEOUT_SECONDS = 30 * 60
 SET_PARENT_DEATH_SIGNAL = 1
 JAVA_OPTIONS = """
     -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages
@@ -76,10 +75,6 @@ class Job:
     def is_filler(self):
         """Returns whether the job has pure tests, which start last and use the CPU time that other jobs leave."""
         return self.suite in PURE and self.module != CHECK
-
-    @property
-    def timeout_seconds(self):
-        return max(TIMEOUT_FACTOR * self.seconds, MIN_TIMEOUT_SECONDS)
 
     @property
     def slots(self):
@@ -265,8 +260,8 @@ class Process:
     def has_ended(self):
         """Returns whether the process has exited. After the timeout, requests a thread dump for the log, then kills the process."""
         self.seconds = time.monotonic() - self.began
-        if self.seconds > self.job.timeout_seconds:
-            self.child.send_signal(signal.SIGQUIT if self.seconds < self.job.timeout_seconds + 1 else signal.SIGKILL)
+        if self.seconds > TIMEOUT_SECONDS:
+            self.child.send_signal(signal.SIGQUIT if self.seconds < TIMEOUT_SECONDS + 1 else signal.SIGKILL)
         return self.child.poll() is not None
 
     def results(self):
@@ -284,7 +279,7 @@ class Process:
         results.sort(key=lambda result: (feed.find(re.sub(r"#(\w+).*", r" > \1(", result.name)), [*map(int, re.findall(r"\[(\d+)]", result.name))]))
         silent = [simple(name) for name in self.job.classes if name not in {result.type for result in results}]
         if silent or status and not having("failed", results):
-            reason = "it ran out of time" if self.seconds > self.job.timeout_seconds else f"Java ended with status {status}"
+            reason = "it ran out of time" if self.seconds > TIMEOUT_SECONDS else f"Java ended with status {status}"
             results.append(Result("failed", "", self.job.name, reason + f", and reported no test of {', '.join(silent)}" * bool(silent), self.log))
         return [result for result in results if result.type in ("", *self.job.classes) or result.outcome == "failed"]
 
