@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.consensus.log.Cluster.MemberUnderTest;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -95,6 +98,28 @@ class SerialAppendsTest {
         assertThatThrownBy(() -> send(last, TERM - 1, 1).get()).hasMessageContaining("Entry term less than");
 
         assertFlushed(send(last, TERM, 1).get());
+    }
+
+    @Test
+    void aSnapshotIsRefusedWhileABatchHangsAndLaterBatchesKeepTheirOrder() throws Exception {
+        RaftServer follower = server;
+        var flush = new CompletableFuture<Boolean>();
+        InvocationHandler delayResponses =
+                (_, _, arguments) -> follower.appendEntriesAsync((AppendEntriesRequestProto) arguments[0])
+                        .thenCombine(flush, (response, _) -> response);
+        server = SerialAppends.wrap((RaftServer)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {RaftServer.class}, delayResponses));
+        var first = send(log.getLastEntryTermIndex(), TERM, 1);
+
+        assertThatThrownBy(() -> server.installSnapshot(InstallSnapshotRequestProto.getDefaultInstance()))
+                .hasMessageContaining("not flushed yet");
+
+        TermIndex last = log.getLastEntryTermIndex();
+        var second = send(last, TERM, 1);
+        assertThat(log.getLastEntryTermIndex()).isEqualTo(last);
+        flush.complete(true);
+        assertFlushed(first.get());
+        assertFlushed(second.get());
     }
 
     private void assertFlushed(AppendEntriesReplyProto response) {
