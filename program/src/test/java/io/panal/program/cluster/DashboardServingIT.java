@@ -35,7 +35,7 @@ class DashboardServingIT {
 
     @BeforeAll
     void formSwarm() {
-        Commands.run(PageServer.LAUNCHER, "build", "--page").requireSuccess();
+        PageServer.buildPage();
         place.create(MANAGER, WORKER);
         panal("swarm init --advertise-addr " + place.address(MANAGER)).requireSuccess();
         String token = panal("swarm join-token -q worker").requireSuccess();

@@ -60,7 +60,7 @@ class ManualCommandsIT {
 
     @Test
     void eachCommandOfABashBlockRuns() throws IOException {
-        Commands.run(PageServer.LAUNCHER, "build", "--page").requireSuccess();
+        PageServer.buildPage();
         List<String> commands = readCommands();
         assertThat(commands).contains("--context luis dashboard");
         try (var place = MachineFixture.make()) {

@@ -35,6 +35,12 @@ record PageServer(Process process, String link) implements AutoCloseable {
     /// Matches a test result in the Test Anything Protocol (TAP), including the indented diagnostic lines.
     private static final Pattern TAP_RESULT = Pattern.compile("(?m)^( *)(not )?ok \\d+ - (.*)\n(?:\\1  .*\n)*+");
 
+    /// Builds the web page, which a clean clone lacks. Every test that runs `panal dashboard serve` calls this
+    /// method first, and its suite needs npm.
+    static void buildPage() {
+        Commands.run(LAUNCHER, "build", "--page").requireSuccess();
+    }
+
     static PageServer start(Path log, Map<String, String> environment, String... words) throws IOException {
         List<String> line = new ArrayList<>(List.of(LAUNCHER));
         line.addAll(List.of(words));

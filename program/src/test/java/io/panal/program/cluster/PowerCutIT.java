@@ -54,6 +54,7 @@ class PowerCutIT {
 
     @BeforeAll
     void start() throws IOException {
+        PageServer.buildPage();
         place = MachineFixture.make();
         place.createWithDisks(List.of(MACHINE, PEER));
         registry = ImageRegistry.start(place, "busybox");

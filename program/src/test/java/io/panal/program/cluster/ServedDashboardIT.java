@@ -29,7 +29,7 @@ class ServedDashboardIT {
 
     @TestFactory
     List<DynamicTest> allBrowserTestsPassAndPressEveryControl() throws Exception {
-        Commands.run(PageServer.LAUNCHER, "build", "--page").requireSuccess();
+        PageServer.buildPage();
         try (var swarm = ThreeManagers.create("nginx", "busybox");
                 var control =
                         new HttpServer(exchange -> runCommand(swarm, exchange), ClientLimits.ofRoot(), Map.of())) {

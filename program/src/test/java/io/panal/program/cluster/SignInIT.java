@@ -29,6 +29,7 @@ class SignInIT {
 
     @BeforeAll
     void start() throws Exception {
+        PageServer.buildPage();
         swarm = ThreeManagers.create("nginx");
         place = swarm.place();
         panal("node demote three").requireSuccess();
