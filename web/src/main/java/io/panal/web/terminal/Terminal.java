@@ -163,6 +163,8 @@ public final class Terminal implements Closeable {
         try {
             if (viewer.stream()) {
                 socket.send("{\"ended\":%d}".formatted(exitCode));
+                // Without a close frame, the JDK's client can drop the last message.
+                socket.sendClose();
                 socket.close();
             }
         } catch (IOException gone) {

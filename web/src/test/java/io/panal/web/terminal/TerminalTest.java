@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,7 @@ class TerminalTest {
     /// A WebSocket listener that simulates a browser, and records all received data.
     private static final class Browser implements java.net.http.WebSocket.Listener {
         private final StringBuilder seen = new StringBuilder();
+        private final CompletableFuture<Integer> closeStatus = new CompletableFuture<>();
         private long bytes;
 
         @Override
@@ -69,6 +71,12 @@ class TerminalTest {
             seen.append(data);
             notifyAll();
             socket.request(1);
+            return null;
+        }
+
+        @Override
+        public CompletionStage<?> onClose(java.net.http.WebSocket socket, int status, String reason) {
+            closeStatus.complete(status);
             return null;
         }
 
@@ -180,12 +188,13 @@ class TerminalTest {
     }
 
     @Test
-    void theExitStatusIsSentWhenTheShellExits() throws Exception {
+    void theExitStatusAndACloseFrameAreSentWhenTheShellExits() throws Exception {
         var browser = new Browser();
         java.net.http.WebSocket socket = open(browser);
 
         type(socket, "exit 7\n");
 
         browser.awaitText("{\"ended\":7}");
+        assertThat(browser.closeStatus.get(20, TimeUnit.SECONDS)).isEqualTo(java.net.http.WebSocket.NORMAL_CLOSURE);
     }
 }
