@@ -76,20 +76,21 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
                 """).requireSuccess());
     }
 
+    /// Restarts the daemons in turn, with CPU priority over other tests: a container's DNS lookup fails if the
+    /// daemon is away for too long. The next restart does not wait until the node has found a manager.
     void restartEachDaemon() {
-        String daemon = "-f '^[^ ]*java .*Main daemon'";
-        for (String machine : MACHINES) {
-            place.runInside(
-                            machine,
-                            "old=$(pgrep %s); kill $old; timeout 90 tail --pid $old -f /dev/null".formatted(daemon))
-                    .requireSuccess();
-            Eventually.awaitEqual(
-                    machine,
-                    "active",
-                    () -> place.panal(machine, "info", "-f", "{{.Swarm.LocalNodeState}}")
-                            .out()
-                            .strip());
-        }
+        place.withCpuPriority(() -> MACHINES.forEach(this::restartDaemon));
+    }
+
+    private void restartDaemon(String machine) {
+        String stop = "old=$(pgrep -f '^[^ ]*java .*Main daemon'); kill $old; timeout 90 tail --pid $old -f /dev/null";
+        place.runInside(machine, stop).requireSuccess();
+        Eventually.awaitEqual(
+                machine,
+                "active",
+                () -> place.panal(machine, "info", "-f", "{{.Swarm.LocalNodeState}}")
+                        .out()
+                        .strip());
     }
 
     /// Stops and restarts all machines. The manager stops first, and therefore observes no task exit.

@@ -2,7 +2,6 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -139,7 +138,7 @@ class AttachableIT {
     }
 
     @Test
-    void aKilledDaemonKeepsContainersConnectedAndReleasesAddressesOfExitedContainers() throws IOException {
+    void aKilledDaemonKeepsContainersConnectedAndReleasesAddressesOfExitedContainers() {
         run("manager-2", "--network", NAME).requireSuccess();
         run("worker-1", "--network", NAME).requireSuccess();
         Eventually.untilAsserted(
@@ -168,7 +167,7 @@ class AttachableIT {
     }
 
     @Test
-    void noLookupFailsWhileTheDaemonRestarts() throws IOException {
+    void noLookupFailsWhileTheDaemonRestarts() {
         run("manager-2", "--network", NAME).requireSuccess();
         // Two attempts last only for a restart of five seconds, and a busy host may need more.
         run("worker-1", "--network", NAME, "--dns-option", "attempts:5").requireSuccess();

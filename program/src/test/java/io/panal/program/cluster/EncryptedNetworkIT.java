@@ -2,7 +2,6 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +31,7 @@ class EncryptedNetworkIT {
     }
 
     @Test
-    void aConnectionInAnEncryptedNetworkOutlivesADaemonThatIsKilled() throws IOException {
+    void aConnectionInAnEncryptedNetworkOutlivesADaemonThatIsKilled() {
         cluster.docker("network", "create", "-d", "overlay", "--opt", "encrypted", NAME)
                 .requireSuccess();
         createService(NAME, "worker-1", "while true; do nc -l -p 7000 -e cat; done");

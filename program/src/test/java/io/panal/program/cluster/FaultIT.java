@@ -2,7 +2,6 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -179,7 +178,7 @@ class FaultIT {
     }
 
     @Test
-    void aManagerWithADamagedLogFetchesTheStateAgainAsANewMember() throws IOException {
+    void aManagerWithADamagedLogFetchesTheStateAgainAsANewMember() {
         String damaged = Cluster.otherManager(cluster.leader());
         create("--constraint", "node.hostname==" + damaged, "--replicas", "1");
         List<String> running = containers(damaged);
@@ -274,7 +273,7 @@ class FaultIT {
     }
 
     @Test
-    void containersOutliveTheirDaemonAndItsContainerd() throws IOException {
+    void containersOutliveTheirDaemonAndItsContainerd() {
         create("--constraint", "node.hostname==worker-1", "--replicas", "1");
         String process = containerPid();
         for (String killed : List.of("panal daemon", "containerd")) {

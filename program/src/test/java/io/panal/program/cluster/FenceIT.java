@@ -86,7 +86,7 @@ class FenceIT {
 
     @Test
     @Order(1)
-    void addingTheFenceLabelAndRestartingAllDaemonsStopsNoTask() throws IOException {
+    void addingTheFenceLabelAndRestartingAllDaemonsStopsNoTask() {
         String home = databaseNode("one");
         List<String> started = query(home, "select pg_postmaster_start_time()");
         assertThat(place.docker("one", "service", "update", "-d", "--label-add", "io.panal.fence=true", "shop_db")

@@ -495,12 +495,7 @@ class HttpsIT {
     }
 
     private void restartDaemon(String machine, String signal) {
-        String before = place.runInside(machine, "pgrep -o -x java").requireSuccess();
-        place.runInside(machine, "kill -%s %s".formatted(signal, before)).requireSuccess();
-        Eventually.awaitMatch(
-                "another daemon",
-                () -> place.runInside(machine, "pgrep -o -x java").out().strip(),
-                now -> !now.isEmpty() && !now.equals(before));
+        place.restartDaemon(machine, signal);
         Eventually.awaitEqual(
                 "all nodes",
                 "Ready\nReady\nReady",

@@ -149,21 +149,25 @@ final class MachineFixture implements AutoCloseable {
     ///
     /// On a server, the daemon's nice value of -10 provides that priority. In a test machine, the nice value
     /// applies only inside the machine's cgroup.
-    void withCpuPriority(Runnable operation) throws IOException {
+    void withCpuPriority(Runnable operation) {
         withCpuPriority("", operation);
     }
 
     /// Runs an operation while a single machine has ten times the CPU weight of the other machines, as if the
     /// machines were on separate hosts.
-    void withCpuPriority(String machine, Runnable operation) throws IOException {
+    void withCpuPriority(String machine, Runnable operation) {
         Path shares = Path.of("/sys/fs/cgroup/cpu", key(), machine, "cpu.shares");
         Path weight = Files.exists(shares) ? shares : Path.of("/sys/fs/cgroup", key(), machine, "cpu.weight");
-        String previous = Files.readString(weight).strip();
-        Files.writeString(weight, Long.toString(10 * Long.parseLong(previous)));
         try {
-            operation.run();
-        } finally {
-            Files.writeString(weight, previous);
+            String previous = Files.readString(weight).strip();
+            Files.writeString(weight, Long.toString(10 * Long.parseLong(previous)));
+            try {
+                operation.run();
+            } finally {
+                Files.writeString(weight, previous);
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
         }
     }
 
@@ -172,12 +176,12 @@ final class MachineFixture implements AutoCloseable {
     ///
     /// The node keeps its tasks only if it rejoins within three heartbeats, which needs about 6 s of CPU time. So
     /// the machines have CPU priority over other tests until then.
-    void restartDaemon(String machine, String signal) throws IOException {
+    void restartDaemon(String machine, String signal) {
         restartDaemon(machine, signal, () -> {});
     }
 
     /// Restarts a node's daemon like [#restartDaemon(String, String)], and runs a check right after the signal.
-    void restartDaemon(String machine, String signal, Runnable checkDuringRestart) throws IOException {
+    void restartDaemon(String machine, String signal, Runnable checkDuringRestart) {
         String oldLines = runInside(machine, "wc -l </var/log/panal.log").requireSuccess();
         String printNewLines = "sed 1,%sd /var/log/panal.log".formatted(oldLines);
         withCpuPriority(() -> {

@@ -141,7 +141,7 @@ class StandbyIT {
 
     @Test
     @Order(1)
-    void replicationResumesAfterDaemonsAreKilledDuringARound() throws IOException {
+    void replicationResumesAfterDaemonsAreKilledDuringARound() {
         startPgbench();
         replicateMarker("first");
         String task = container();

@@ -60,12 +60,7 @@ class WeightIT {
     /// Restarts a worker's daemon. Another test may have promoted the worker temporarily, and loaded classes stay
     /// loaded.
     private void restartDaemon(String worker) {
-        String before = place.runInside(worker, "echo " + DAEMON).requireSuccess();
-        place.runInside(worker, "kill " + before).requireSuccess();
-        String _ = Eventually.awaitMatch(
-                "another daemon in " + worker,
-                () -> place.runInside(worker, "echo " + DAEMON).out().strip(),
-                now -> !now.isEmpty() && !now.equals(before));
+        place.restartDaemon(worker, "TERM");
         cluster.awaitHealthy();
     }
 

@@ -67,12 +67,12 @@ class WordPressIT {
     }
 
     /// Returns a shell command that calls an XML-RPC method, and prints the content of the files named in the
-    /// response.
+    /// response. It copies the response to stderr, because XML-RPC reports an error with the status 200.
     private String xmlRpcCommand(String method, String members) {
         String body =
                 "<?xml version=\"1.0\"?><methodCall><methodName>%s</methodName><params>%s<param><value><struct>%s</struct></value></param></params></methodCall>"
                         .formatted(method, LOGIN, members);
-        return "%s -d '%s' https://blog.test/xmlrpc.php | grep -o 'https://[^<]*txt' | sort -u | xargs %1$s -w '\\n'"
+        return "%s -d '%s' https://blog.test/xmlrpc.php | sed 'w /dev/stderr' | grep -o 'https://[^<]*txt' | sort -u | xargs %1$s -w '\\n'"
                 .formatted(curl, body);
     }
 
