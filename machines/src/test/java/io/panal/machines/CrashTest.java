@@ -76,6 +76,42 @@ class CrashTest {
         }
     }
 
+    /// A delay of 8 s before the restart makes a node miss its heartbeats, so the swarm replaces its tasks.
+    @Test
+    void aDaemonThatRanForTenSecondsIsRestartedWithoutDelayAfterEarlierCrashes() throws Exception {
+        try (var lab = Lab.open("10.231.61.1/24")) {
+            var name = lab.create("node1");
+            for (int crash = 0; crash < 4; crash++) {
+                killDaemonAndAwaitRestart(lab, name);
+            }
+            Eventually.assertEquals(
+                    "old enough",
+                    () -> lab.shell(name, "[ $(ps -o etimes= -C java) -lt 10 ] && echo too young || echo old enough"));
+
+            killDaemonAndAwaitRestart(lab, name);
+
+            assertThat(lab.shell(name, "grep 'the daemon ended' /var/log/panal.log | tail -n 1"))
+                    .endsWith("it starts again in 0 s");
+        }
+    }
+
+    private static void killDaemonAndAwaitRestart(Lab lab, MachineName name) throws Exception {
+        String countStarts = "wc -l </var/lib/panal/starts";
+        int starts = Integer.parseInt(lab.shell(name, countStarts));
+        lab.shell(name, "pkill -9 -x java");
+        Eventually.assertEquals(Integer.toString(starts + 1), () -> lab.shell(name, countStarts));
+    }
+
+    @Test
+    void aDaemonThatCannotStartIsRestartedWithGrowingDelays() throws Exception {
+        try (var lab = Lab.open("10.231.62.1/24", List.of("/bin/sh", "-c", "exit 4"))) {
+            assertThatThrownBy(() -> lab.create("node1")).hasMessageContaining("ended 3 times");
+
+            String printDelays = "grep -o 'again in [0-9]*' /var/log/panal.log | head -n 4 | cut -d' ' -f3 | xargs";
+            Eventually.assertEquals("0 1 2 4", () -> lab.shell(MachineName.of("node1"), printDelays));
+        }
+    }
+
     @Test
     void aDaemonThatCannotStartIsReportedWithItsLogAndTheMachineStays() throws Exception {
         try (var lab = Lab.open("10.231.12.1/24", List.of("/bin/sh", "-c", "echo no such luck; exit 4"))) {

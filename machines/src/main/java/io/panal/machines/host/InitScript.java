@@ -76,7 +76,8 @@ public final class InitScript {
                 [ -e /var/run ] || ln -s /run /var/run
                 [ -e /root/.profile ] || cp -R /etc/skel/. /root/ 2>/dev/null
 
-                # A crash now and then is made good at once; a daemon that cannot start is not tried without end.
+                # Only a daemon that exits within 10 s is restarted with a growing delay. For any other daemon, a delay
+                # would make the node miss its heartbeats, and the swarm would replace its tasks.
                 pause=0
                 while [ -z "$stopping" ]; do
                     # An appending writer goes on at the beginning when the file is cut.
@@ -92,7 +93,7 @@ public final class InitScript {
                     done
                     daemon=
                     [ -z "$stopping" ] || break
-                    [ $(($(date +%s) - began)) -lt 60 ] || pause=0
+                    [ $(($(date +%s) - began)) -lt 10 ] || pause=0
                     say "DAEMON_ENDED with status $status; it starts again in $pause s"
                     sleep "$pause" &
                     wait $!
