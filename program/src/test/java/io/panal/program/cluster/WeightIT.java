@@ -16,8 +16,11 @@ class WeightIT {
     private static final int WORKER_MEGABYTES = 160;
     /// The limit for a worker's daemon that has served the other tests: builds, pulls, logs and the Engine API.
     private static final int USED_WORKER_MEGABYTES = 230;
-
+    /// The limit for the daemon of the second and the third manager.
     private static final int MANAGER_MEGABYTES = 250;
+    /// The limit for the first manager's daemon, which has led the swarm and served the other tests' requests.
+    /// That daemon keeps about 30 MB more than a follower: compiled code, classes, buffers and live objects.
+    private static final int USED_MANAGER_MEGABYTES = 270;
 
     private final Cluster cluster;
     private final MachineFixture place;
@@ -52,8 +55,9 @@ class WeightIT {
     @Test
     void anIdleManagerStaysBelowItsMemoryLimit() {
         for (String manager : Cluster.MANAGERS) {
+            int limit = manager.equals(Cluster.MANAGERS.getFirst()) ? USED_MANAGER_MEGABYTES : MANAGER_MEGABYTES;
             Eventually.untilAsserted(
-                    () -> assertThat(residentMegabytes(manager)).isLessThan(MANAGER_MEGABYTES));
+                    () -> assertThat(residentMegabytes(manager)).as(manager).isLessThan(limit));
         }
     }
 
