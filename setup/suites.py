@@ -39,6 +39,7 @@ TURN_SHARE = 0.25
 PROGRAM_SECONDS, CACHES_SECONDS, TESTS_SECONDS, PACKAGE_SECONDS = 40, 27, 25, 2
 # The module name that marks a job of setup/check, and the exit status of a check that cannot run on this host.
 CHECK, CHECK_SKIPPED = "check", 77
+# A job counts as hung after this time, which a pace above 1 multiplies.
 TIMEOUT_SECONDS = 30 * 60
 SET_PARENT_DEATH_SIGNAL = 1
 JAVA_OPTIONS = """
@@ -241,6 +242,7 @@ class Process:
     """A job that has started."""
 
     def __init__(self, job, logs, properties):
+        self.timeout_seconds = TIMEOUT_SECONDS * max(pace.current(), 1)
         self.job, self.log, self.reports, self.began = job, logs / f"{job.name}.log", logs / job.name, time.monotonic()
         with open(self.log, "w") as log:
             self.child = subprocess.Popen(self.command(properties), cwd=TREE if job.module == CHECK else TREE / job.module,
@@ -260,8 +262,8 @@ class Process:
     def has_ended(self):
         """Returns whether the process has exited. After the timeout, requests a thread dump for the log, then kills the process."""
         self.seconds = time.monotonic() - self.began
-        if self.seconds > TIMEOUT_SECONDS:
-            self.child.send_signal(signal.SIGQUIT if self.seconds < TIMEOUT_SECONDS + 1 else signal.SIGKILL)
+        if self.seconds > self.timeout_seconds:
+            self.child.send_signal(signal.SIGQUIT if self.seconds < self.timeout_seconds + 1 else signal.SIGKILL)
         return self.child.poll() is not None
 
     def results(self):
@@ -279,7 +281,7 @@ class Process:
         results.sort(key=lambda result: (feed.find(re.sub(r"#(\w+).*", r" > \1(", result.name)), [*map(int, re.findall(r"\[(\d+)]", result.name))]))
         silent = [simple(name) for name in self.job.classes if name not in {result.type for result in results}]
         if silent or status and not having("failed", results):
-            reason = "it ran out of time" if self.seconds > TIMEOUT_SECONDS else f"Java ended with status {status}"
+            reason = "it ran out of time" if self.seconds > self.timeout_seconds else f"Java ended with status {status}"
             results.append(Result("failed", "", self.job.name, reason + f", and reported no test of {', '.join(silent)}" * bool(silent), self.log))
         return [result for result in results if result.type in ("", *self.job.classes) or result.outcome == "failed"]
 

@@ -153,6 +153,23 @@ class SuitesTest {
         assertThat(shell("sort booted | xargs", 0).strip()).isEqualTo(kernels);
     }
 
+    /// Shortens the runner's timeout to one second, and runs a check that takes longer.
+    @ParameterizedTest(name = "at a pace of {0}, a job of {1} s: {3}")
+    @CsvSource(delimiter = '|', textBlock = """
+            2   | 90 | 1 | 0 passed, 1 failed
+            100 | 3  | 0 | 1 passed, 0 failed
+            """)
+    void aSlowHostGivesAJobMoreTimeBeforeItIsKilled(int pace, int seconds, int status, String expectedOutput)
+            throws Exception {
+        String runner = Files.readString(tree.resolve("setup/suites.py"));
+        write("setup/impatient.py", runner.replaceFirst("\nTIMEOUT_SECONDS = .*", "\nTIMEOUT_SECONDS = 1"));
+        write("setup/suites.txt", SUITES + "checks of sources\n 9 check lengthy\n");
+        write("setup/check", "#!/bin/sh\nexec sleep " + seconds);
+        String command = "chmod +x setup/check; CI=false PANAL_TEST_PACE=%d python3 setup/impatient.py checks";
+
+        assertThat(shell(command.formatted(pace), status)).contains(expectedOutput);
+    }
+
     @AfterEach
     void resetTree() throws Exception {
         write("setup/suites.txt", SUITES);
