@@ -8,7 +8,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +69,24 @@ class SdkCallsTest extends SharedEngineFixture {
     @AfterEach
     void remove() throws Exception {
         host.docker.run("rm", "-f", NAME);
+    }
+
+    /// The docker client waits only 2 s from the headers to the body, which a busy node would exceed.
+    @Test
+    void theHeadersOfSingleStatsAreSentOnlyAfterTheSecondSample() throws Exception {
+        startContainer("sleep 1000");
+        String request =
+                "GET /v1.47/containers/%s/stats?stream=0 HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n\r\n";
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()))) {
+            channel.write(ByteBuffer.wrap(request.formatted(NAME).getBytes(ISO_8859_1)));
+
+            channel.read(ByteBuffer.allocate(1));
+            Instant firstByteTime = Instant.now();
+            JsonNode stats = json(new String(Channels.newInputStream(channel).readAllBytes(), ISO_8859_1));
+
+            assertThat(Instant.parse(stats.path("read").asString())).isBeforeOrEqualTo(firstByteTime);
+            assertThat(stats.at("/precpu_stats/system_cpu_usage").asLong()).isPositive();
+        }
     }
 
     @Test

@@ -162,21 +162,33 @@ public final class StatisticsCalls {
             throw new HttpRefusal(400, "cannot have stream=true and one-shot=true");
         }
         Optional<ContainerStatsSample> before = oneShot ? Optional.empty() : sample(container);
+        if (!stream) {
+            if (!oneShot) {
+                Thread.sleep(SAMPLE_INTERVAL);
+            }
+            // The headers go out with the body, because the docker client (28.2) fails if the body comes 2 s later.
+            call.exchange().respondJson(200, formatStatsLine(call, container, before, sample(container)));
+            return;
+        }
         try (OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
             do {
-                if (!oneShot) {
-                    Thread.sleep(SAMPLE_INTERVAL);
-                }
+                Thread.sleep(SAMPLE_INTERVAL);
                 Optional<ContainerStatsSample> now = sample(container);
-                ObjectNode json = toStatsJson(container, before, now);
-                if (call.version().isAtLeast(WITH_OS_TYPE)) {
-                    json.put("os_type", "linux");
-                }
-                out.write((json + "\n").getBytes(StandardCharsets.UTF_8));
+                out.write(formatStatsLine(call, container, before, now));
                 out.flush();
                 before = now;
-            } while (stream && containers.find(container.id()).isPresent());
+            } while (containers.find(container.id()).isPresent());
         }
+    }
+
+    /// Formats two consecutive samples as one line of JSON, with the fields of the call's API version.
+    private static byte[] formatStatsLine(
+            Call call, Container container, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
+        ObjectNode json = toStatsJson(container, before, now);
+        if (call.version().isAtLeast(WITH_OS_TYPE)) {
+            json.put("os_type", "linux");
+        }
+        return (json + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /// Measures a container's current resource usage; empty if the container is not running.
