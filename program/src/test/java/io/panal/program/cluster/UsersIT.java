@@ -229,7 +229,7 @@ class UsersIT {
                         .as(route)
                         .isNotIn(401, 403, wouldAct || subject == Operation.Subject.NONE ? 0 : 404);
                 if (!user.equals("boss") && !route.matches(".*/(events|stats|export)")) {
-                    softly.assertThat(new String(body.readAllBytes(), UTF_8))
+                    softly.assertThat(maskIds(new String(body.readAllBytes(), UTF_8)))
                             .as(route)
                             .doesNotContain(
                                     "SWMTKN",
@@ -240,6 +240,11 @@ class UsersIT {
         }
         client.shutdownNow();
         softly.assertAll();
+    }
+
+    /// Masks the random IDs of swarm objects, which can contain a stack's name by chance.
+    private static String maskIds(String response) {
+        return response.replaceAll("\\b[0-9a-z]{25}\\b", "ID");
     }
 
     /// Returns the HTTP status with which access control must reject the user's request, or 0 if the request is
