@@ -41,6 +41,9 @@ public final class PeerProbes {
     /// The number of probes sent to each peer after a lost probe. At least two must fail for a problem to be
     /// reported.
     private static final int BURST_PROBES = 20;
+    /// The number of probes of a routine check, divided among the peers. If a node loses 20% of its packets in each
+    /// direction, all of them pass in one check of 7,500; one probe to each of four peers would pass in one of six.
+    private static final int ROUTINE_PROBES = 20;
 
     /// The start of the warning about lost overlay packets; the peer's name follows.
     private static final String PACKET_LOSS_MESSAGE = "packets of overlay networks are lost between it and ";
@@ -56,20 +59,17 @@ public final class PeerProbes {
     /// Probes the peers, and returns conditions for packet loss, a low path MTU or this node's isolation. Takes
     /// some seconds if peers do not respond. Not thread-safe.
     public List<Condition> check(Surroundings around) {
-        if (!sawLossLastTime && around.peers().stream().allMatch(peer -> reachesThroughOverlay(around.self(), peer))) {
+        if (!sawLossLastTime && passesRoutineCheck(around)) {
             return around.peers().isEmpty() ? List.of() : checkPathMtu(around);
         }
-        Map<Surroundings.Peer, Integer> lost = new ConcurrentHashMap<>();
+        Map<Surroundings.Peer, Integer> lost;
         Set<Surroundings.Peer> reached = ConcurrentHashMap.newKeySet();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Surroundings.Peer peer : around.peers()) {
-                for (int probe = 0; probe < BURST_PROBES; probe++) {
-                    scope.execute(
-                            () -> lost.merge(peer, reachesThroughOverlay(around.self(), peer) ? 0 : 1, Integer::sum));
-                }
                 scope.execute(() ->
                         Optional.of(peer).filter(PeerProbes::isHostReachable).ifPresent(reached::add));
             }
+            lost = countLostProbes(around, BURST_PROBES);
         }
         List<Condition> found = new ArrayList<>();
         for (Surroundings.Peer peer : around.peers()) {
@@ -88,6 +88,27 @@ public final class PeerProbes {
                     .ifPresent(found::add);
         }
         return found;
+    }
+
+    /// Sends the probes of a routine check, and returns whether none is lost. Returns true without peers.
+    private static boolean passesRoutineCheck(Surroundings around) {
+        int probesPerPeer =
+                Math.ceilDiv(ROUTINE_PROBES, Math.max(1, around.peers().size()));
+        return countLostProbes(around, probesPerPeer).values().stream().allMatch(count -> count == 0);
+    }
+
+    /// Sends probes to all peers in parallel, and returns the number of lost probes for each peer.
+    private static Map<Surroundings.Peer, Integer> countLostProbes(Surroundings around, int probesPerPeer) {
+        Map<Surroundings.Peer, Integer> lost = new ConcurrentHashMap<>();
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Surroundings.Peer peer : around.peers()) {
+                for (int probe = 0; probe < probesPerPeer; probe++) {
+                    scope.execute(
+                            () -> lost.merge(peer, reachesThroughOverlay(around.self(), peer) ? 0 : 1, Integer::sum));
+                }
+            }
+        }
+        return lost;
     }
 
     /// Returns a warning if full-size packets to the next peer are lost.
