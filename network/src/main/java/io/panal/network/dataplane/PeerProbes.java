@@ -42,7 +42,7 @@ public final class PeerProbes {
     /// reported.
     private static final int BURST_PROBES = 20;
     /// The number of probes of a routine check, divided among the peers. If a node loses 20% of its packets in each
-    /// direction, all of them pass in one check of 7,500; one probe to each of four peers would pass in one of six.
+    /// direction, one check in 7,500 misses the loss. With one probe for each of four peers, one in six would.
     private static final int ROUTINE_PROBES = 20;
 
     /// The start of the warning about lost overlay packets; the peer's name follows.
