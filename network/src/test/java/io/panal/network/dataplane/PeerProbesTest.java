@@ -49,7 +49,8 @@ class PeerProbesTest {
                         "--net",
                         "sh",
                         "-c",
-                        "ip link set lo up && nft \"$0\" && exec \"$@\"",
+                        // The JVM would print a line for each of these variables.
+                        "unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; ip link set lo up && nft \"$0\" && exec \"$@\"",
                         "table ip loss { chain in { type filter hook input priority 0; %s }; }".formatted(rules),
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
