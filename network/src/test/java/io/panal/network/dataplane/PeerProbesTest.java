@@ -16,6 +16,19 @@ import org.junit.jupiter.api.Test;
 class PeerProbesTest {
     private static final String LOSS = "packets of overlay networks are lost between it and ";
 
+    /// The nftables table, with a placeholder for the rules that select probes. It also drops the retransmissions
+    /// of a dropped probe: on a busy host, the JVM can notice its timeout after the kernel has retransmitted.
+    private static final String TABLE = """
+            table ip loss {
+                set dropped { typeof tcp sequence; flags dynamic; }
+                chain in {
+                    type filter hook input priority 0;
+                    tcp flags syn tcp sequence @dropped drop;
+                    %s
+                }
+            }
+            """;
+
     @Test
     void partialLossIsReportedAlthoughTheFirstProbeToEachPeerPasses() {
         assertThat(checkWhileDropping(4, "numgen inc mod 5 4"))
@@ -42,7 +55,8 @@ class PeerProbesTest {
     /// @param match the nftables expression that selects the probes to drop; each peer has its own counter
     private static List<String> checkWhileDropping(int peers, String match) {
         String rules = IntStream.rangeClosed(2, peers + 1)
-                .mapToObj(peer -> "ip daddr 127.0.0.%d tcp dport %d %s drop;".formatted(peer, PeerProbes.PORT, match))
+                .mapToObj(peer -> "ip daddr 127.0.0.%d tcp dport %d %s add @dropped { tcp sequence } drop;"
+                        .formatted(peer, PeerProbes.PORT, match))
                 .collect(Collectors.joining());
         return Hosts.run(
                         "unshare",
@@ -51,7 +65,7 @@ class PeerProbesTest {
                         "-c",
                         // The JVM would print a line for each of these variables.
                         "unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; ip link set lo up && nft \"$0\" && exec \"$@\"",
-                        "table ip loss { chain in { type filter hook input priority 0; %s }; }".formatted(rules),
+                        TABLE.formatted(rules),
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
