@@ -208,7 +208,13 @@ final class FakeCluster {
 
     /// Delivers an event to the manager, and performs the resulting effects until no event is left.
     void deliver(ManagerEvent event) {
-        events.add(event);
+        deliverTogether(List.of(event));
+    }
+
+    /// Delivers all events before the outcome of any batch that they cause, and performs the resulting effects
+    /// until no event is left.
+    void deliverTogether(List<ManagerEvent> arrivals) {
+        events.addAll(arrivals);
         while (!events.isEmpty()) {
             manager.on(events.remove(), now).forEach(this::perform);
         }

@@ -299,7 +299,7 @@ public final class Dispatcher {
     public void onMembershipReported(ManagerEvent.MembershipReported event) {
         Optional.ofNullable(sessions.get(event.node()))
                 .filter(session -> session.sessionId().equals(event.session()))
-                .ifPresent(session -> inbox.add(session.openedWith(event.report())));
+                .ifPresent(session -> inbox.addMembershipReport(session.openedWith(event.report())));
     }
 
     /// Returns the nodes' latest reports about local volumes that are not pinned, and about free disk space.

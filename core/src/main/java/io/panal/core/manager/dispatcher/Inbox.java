@@ -41,12 +41,12 @@ final class Inbox {
     /// larger report takes several.
     private static final int REPORT_BYTES = 256;
 
-    /// The newly connected nodes whose description and address are still to be stored.
-    private final NavigableMap<Id<Node>, SessionOpened> registrations = new TreeMap<>();
+    /// The nodes whose description, address and membership report are still to be stored.
+    private final NavigableMap<Id<Node>, Registration> registrations = new TreeMap<>();
     /// The task status reports that are still to be applied, oldest first.
     private final Deque<Reported> reports = new ArrayDeque<>();
     /// The applied node registrations, kept for a retry until the Raft commit.
-    private final List<SessionOpened> uncommittedRegistrations = new ArrayList<>();
+    private final List<Registration> uncommittedRegistrations = new ArrayList<>();
     /// The applied task status reports, kept for a retry until the Raft commit.
     private final List<Reported> uncommittedReports = new ArrayList<>();
     /// Each node's latest volume reports that are still to be applied.
@@ -56,6 +56,20 @@ final class Inbox {
     /// The number of queued task reports, where a large report counts as several.
     private int queuedWeight;
 
+    /// A pending update of a node's description, address and membership report.
+    ///
+    /// @param isNewSession whether the node has just connected; false if only the membership report has changed
+    private record Registration(SessionOpened arrival, boolean isNewSession) {
+        Id<Node> node() {
+            return arrival.node();
+        }
+
+        /// Combines two registrations of a node into one that has the data of the later registration.
+        static Registration merge(Registration earlier, Registration later) {
+            return new Registration(later.arrival, earlier.isNewSession || later.isNewSession);
+        }
+    }
+
     /// Queues a node's volume reports, replacing the node's previously queued volume reports.
     void add(Id<Node> node, List<VolumeReports.Report> latest) {
         volumeReports.put(node, latest);
@@ -63,7 +77,14 @@ final class Inbox {
 
     /// Queues the registration of a connected node, replacing the node's previously queued registration.
     void add(SessionOpened arrival) {
-        registrations.put(arrival.node(), arrival);
+        registrations.put(arrival.node(), new Registration(arrival, true));
+    }
+
+    /// Queues a membership report that a node has sent in an open session.
+    ///
+    /// @param updated the event that opened the session, with the new report
+    void addMembershipReport(SessionOpened updated) {
+        registrations.merge(updated.node(), new Registration(updated, false), Registration::merge);
     }
 
     /// Appends a node's task status reports to the queue.
@@ -96,10 +117,10 @@ final class Inbox {
     void reconcile(Turn turn) {
         onCommitted();
         while (!registrations.isEmpty() && !turn.isFull()) {
-            SessionOpened arrival = registrations.pollFirstEntry().getValue();
-            uncommittedRegistrations.add(arrival);
-            turn.setSuspect(new Turn.Suspect.OfNode(arrival.node()));
-            register(arrival, turn);
+            Registration registration = registrations.pollFirstEntry().getValue();
+            uncommittedRegistrations.add(registration);
+            turn.setSuspect(new Turn.Suspect.OfNode(registration.node()));
+            register(registration, turn);
         }
         while (!volumeReports.isEmpty() && !turn.isFull()) {
             var latest = volumeReports.firstEntry();
@@ -140,7 +161,9 @@ final class Inbox {
 
     /// Requeues the node reports of the last reconciliation pass, because the changes may not be committed.
     void requeueUncommitted() {
-        uncommittedRegistrations.forEach(arrival -> registrations.putIfAbsent(arrival.node(), arrival));
+        for (Registration earlier : uncommittedRegistrations) {
+            registrations.merge(earlier.node(), earlier, (later, _) -> Registration.merge(earlier, later));
+        }
         uncommittedVolumeReports.forEach(volumeReports::putIfAbsent);
         for (Reported event : uncommittedReports.reversed()) {
             reports.addFirst(event);
@@ -155,7 +178,7 @@ final class Inbox {
     /// @return the nodes that sent the reports
     NavigableSet<Id<Node>> dropUncommitted() {
         NavigableSet<Id<Node>> senders = new TreeSet<>();
-        uncommittedRegistrations.forEach(arrival -> senders.add(arrival.node()));
+        uncommittedRegistrations.forEach(registration -> senders.add(registration.node()));
         senders.addAll(uncommittedVolumeReports.keySet());
         uncommittedReports.forEach(event -> senders.add(event.node()));
         onCommitted();
@@ -184,14 +207,10 @@ final class Inbox {
     }
 
     /// Stores the description, address and membership report of a connected node.
-    private static void register(SessionOpened arrival, Turn turn) {
+    private static void register(Registration registration, Turn turn) {
+        SessionOpened arrival = registration.arrival();
         turn.view().nodes().find(arrival.node()).ifPresent(node -> {
-            // A turn applies commands first, so a stop announced in this turn is newer than the session's opening.
-            Optional<Instant> announcedAt = turn.draft().hasChangeFor(node)
-                    ? node.status().stopAnnouncedAt().filter(turn.now()::equals)
-                    : Optional.empty();
-            Node registered = node.markReady(arrival.description(), arrival.address())
-                    .withStopAnnouncedAt(announcedAt)
+            Node registered = updateStatus(node, registration, turn)
                     .withReport(arrival.report()
                             .map(report -> makeReadableByAll(report, turn.view()))
                             .map(report ->
@@ -200,6 +219,30 @@ final class Inbox {
                 turn.put(registered);
             }
         });
+    }
+
+    /// Marks a connected node as ready, but keeps a stop that the node has announced in the current session.
+    ///
+    /// A stopping node still sends reports. If one of them cancelled the announcement, the routing mesh would keep
+    /// sending connections to the node's stopped tasks, and the node's volumes would lose the grace period.
+    private static Node updateStatus(Node node, Registration registration, Turn turn) {
+        SessionOpened arrival = registration.arrival();
+        Node ready = node.markReady(arrival.description(), arrival.address());
+        // A turn applies commands first, so a stop announced in this turn is newer than the session's opening.
+        Optional<Instant> announcedAt = node.status()
+                .stopAnnouncedAt()
+                .filter(at ->
+                        !registration.isNewSession() || (turn.draft().hasChangeFor(node) && at.equals(turn.now())));
+        if (announcedAt.isEmpty()) {
+            return ready;
+        }
+        Node stopping = ready.withStopAnnouncedAt(announcedAt);
+        return node.status().hasReason(Node.Reason.SHUTTING_DOWN)
+                ? stopping.withState(
+                        Node.State.DOWN,
+                        Node.Reason.SHUTTING_DOWN,
+                        node.status().message())
+                : stopping;
     }
 
     /// Converts the floating IP address part of a node's report to an older format, if any node runs a Panal
