@@ -131,9 +131,13 @@ class DashboardServingIT {
     void aKilledProcessReturnsAndACrashLoopIsReported() {
         serve("--idle=14m");
 
-        assertThat(run(MANAGER, "for round in 1 2 3; do code $U; kill -9 $(page); done")
-                        .lines())
-                .containsOnly("200");
+        for (int round = 1; round <= 3; round++) {
+            assertThat(run(MANAGER, "code $U")).isEqualTo("200");
+            String killed = run(MANAGER, "pid=$(page); kill -9 $pid && echo $pid");
+            // Until the daemon has noticed the exit, HAProxy passes requests to the socket of the dying process.
+            Eventually.untilAsserted(
+                    () -> assertThat(run(MANAGER, "page")).isNotEmpty().isNotEqualTo(killed));
+        }
         Eventually.untilAsserted(() -> assertThat(panal("doctor").output()).contains("keeps failing"));
         assertThat(panal("doctor").output()).doesNotContain("sigprocmask");
         assertThat(panal("dashboard status").status()).isOne();
