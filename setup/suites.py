@@ -63,6 +63,7 @@ class Job:
     classes: list
     method: str = ""
     is_retry: bool = False
+    is_exclusive: bool = False
 
     @property
     def name(self):
@@ -79,6 +80,8 @@ class Job:
 
     @property
     def slots(self):
+        if self.is_exclusive:
+            return pace.SLOTS
         if self.suite == KERNELS:
             return pace.SLOTS // pace.CORES
         return 2 if any(name.endswith("IT") for name in self.classes) else 1
@@ -113,7 +116,7 @@ def read_suites():
             getattr(suites[suite], kind).extend(words)
         elif line.strip()[:1].isdigit():
             seconds, module, *patterns = line.split()
-            lines.append((Job(suite, int(seconds), module, []), patterns))
+            lines.append((Job(suite, int(seconds.removesuffix("!")), module, [], is_exclusive=seconds.endswith("!")), patterns))
     sources = [path.relative_to(TREE).with_suffix("").parts for path in sorted(TREE.glob("*/src/test/java/**/*.java"))]
     left = {".".join(parts[4:]): parts[0] for parts in sources if re.search(r"^Test|(Tests?|IT)$", parts[-1])}
     left |= {patterns[0]: CHECK for job, patterns in lines if job.module == CHECK}

@@ -170,6 +170,25 @@ class SuitesTest {
         assertThat(shell(command.formatted(pace), status)).contains(expectedOutput);
     }
 
+    /// Runs two checks, of which the first waits up to three seconds for the second to start.
+    @Test
+    void anExclusiveJobRunsWithNoOtherBesideIt() throws Exception {
+        write("setup/suites.txt", SUITES + "checks of sources\n 9 check usual\n 8! check exclusive\n");
+        write("events", "");
+        write("setup/check", """
+                #!/bin/sh
+                echo "start $1" >>events
+                timeout 3 sh -c 'until [ "$(grep -c start events)" = 2 ]; do sleep 0.1; done'
+                echo "end $1" >>events
+                """);
+
+        shell("chmod +x setup/check; PANAL_TEST_PACE=1 python3 setup/suites.py checks", 0);
+
+        assertThat(tree.resolve("events"))
+                .content()
+                .isEqualTo("start usual\nend usual\nstart exclusive\nend exclusive\n");
+    }
+
     @AfterEach
     void resetTree() throws Exception {
         write("setup/suites.txt", SUITES);

@@ -35,6 +35,9 @@ import org.junit.jupiter.api.Test;
 /// no duration. The deployers' image does not exist, because a test host cannot run a thousand containers: the
 /// tasks reach the nodes and are rejected. The manager gets none of the tasks, so that worker load does not affect
 /// the measurements.
+///
+/// The test runs with no other test beside it (`setup/suites.txt`). A worker has a tenth of the manager's CPU weight,
+/// so other tests would leave it too little CPU time to read its lease renewals.
 class FullStacksIT {
     private static final List<String> MACHINES = ThreeManagers.MACHINES;
     private static final String MISSING_IMAGE = "127.0.0.1:1/missing";
