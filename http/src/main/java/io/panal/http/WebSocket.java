@@ -57,6 +57,8 @@ public final class WebSocket implements Closeable {
     private final EmbeddedChannel encoder = new EmbeddedChannel(new WebSocket13FrameEncoder(false));
     /// Keeps the frames of concurrent senders from interleaving.
     private final ReentrantLock sendLock = new ReentrantLock();
+    /// Records that the server has sent a close frame, which must be its last frame. Guarded by [#sendLock].
+    private boolean hasSentClose;
     /// The `System.nanoTime()` at which the client last sent anything.
     private volatile long lastReceivedNanos = System.nanoTime();
     /// Records that the server has closed this WebSocket.
@@ -203,6 +205,7 @@ public final class WebSocket implements Closeable {
     }
 
     /// Sends a close frame with the status 1000 (normal closure), which announces that no more messages follow.
+    /// Idempotent.
     public void sendClose() throws IOException {
         write(new CloseWebSocketFrame(1000, ""));
     }
@@ -212,9 +215,19 @@ public final class WebSocket implements Closeable {
         return System.nanoTime() - lastReceivedNanos;
     }
 
-    /// Encodes, sends and flushes a frame. Thread-safe.
+    /// Encodes, sends and flushes a frame. After a close frame, drops pongs and further close frames. Thread-safe.
+    ///
+    /// @throws ClientGoneException if a message or a ping follows a close frame
     private void write(WebSocketFrame frame) throws IOException {
         try (var _ = HeldLock.lock(sendLock)) {
+            if (hasSentClose) {
+                frame.release();
+                if (frame instanceof CloseWebSocketFrame || frame instanceof PongWebSocketFrame) {
+                    return;
+                }
+                throw new ClientGoneException();
+            }
+            hasSentClose = frame instanceof CloseWebSocketFrame;
             encoder.writeOutbound(frame);
             for (@Nullable ByteBuf part = encoder.readOutbound(); part != null; part = encoder.readOutbound()) {
                 part.readBytes(rawStreams.output(), part.readableBytes());
