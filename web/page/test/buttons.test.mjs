@@ -281,6 +281,9 @@ step('the tools of terminals work', async () => {
 
 step('files are uploaded, saved, downloaded and deleted', async () => {
     const entry = (/** @type {string} */ name) => page.getByRole('treeitem').filter({ hasText: name, hasNotText: '.part' });
+    const homeListing = /\/files\?path=%2Froot$/;
+    let homeListings = 0;
+    page.on('response', (response) => (homeListings += Number(homeListing.test(response.url()))));
     await card('manager1').locator('.machine-name').click();
     await choose('More for terminals', 'Files of manager1');
     await pick('Upload', 'note.txt', 'first');
@@ -305,8 +308,19 @@ step('files are uploaded, saved, downloaded and deleted', async () => {
     await entry('note.txt').press('Delete');
     await confirm('Delete');
     await entry('note.txt').waitFor({ state: 'detached' });
+    assert.ok(homeListings < 10, `/root was listed ${homeListings} times`);
+
+    // The response to a refresh arrives only after the user has opened another directory.
+    await run('touch /root/slow.txt');
+    await page.route(homeListing, async (route) => {
+        await entry('etc').first().waitFor();
+        await route.continue();
+    });
+    await click('Refresh');
     await click('/');
-    await entry('etc').first().waitFor();
+    await entry('slow.txt').waitFor();
+    assert.ok(await entry('etc').first().isVisible());
+    await page.unroute(homeListing);
     await choose('More for terminals', 'Close this tab');
     await page.locator('.files').waitFor({ state: 'detached' });
 });

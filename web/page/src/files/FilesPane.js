@@ -1,5 +1,5 @@
 // The file browser of a playground machine: the tree on the left, the open file on the right.
-import { useSignal, useSignalEffect } from '@preact/signals';
+import { untracked, useSignal, useSignalEffect } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
@@ -29,7 +29,7 @@ export function FilesPane({ place, machine, pane }) {
     useUnsaved(file.value?.isChanged ? file.value.path : '', pane);
     useEffect(() => void tree.open('/root'), [tree]);
     useSignalEffect(() => {
-        if (arrived.value) tree.refresh();
+        if (arrived.value) untracked(tree.refresh);
     });
 
     const url = (/** @type {string} */ path) => `${place}/files?path=${encodeURIComponent(path)}`;

@@ -17,6 +17,12 @@ export function openTree(place) {
      * @type {import('@preact/signals').Signal<Map<string, Omit<Entry, 'depth'>[]>>}
      */
     const open = signal(new Map());
+    /**
+     * The latest request for each directory that is expanded or being expanded, by path.
+     *
+     * @type {Map<string, Promise<unknown>>}
+     */
+    const requests = new Map();
     const top = signal('/root');
     /** The directory that new files go into. */
     const chosen = signal('/root');
@@ -31,12 +37,31 @@ export function openTree(place) {
         return entries.sort((a, b) => Number(b.directory) - Number(a.directory) || a.name.localeCompare(b.name));
     }
 
+    /**
+     * Lists a directory and expands it, or collapses it if the request fails. The response is ignored if the directory was
+     * collapsed or requested again in the meantime.
+     *
+     * @param {string} path
+     */
+    async function load(path) {
+        const request = read(path);
+        requests.set(path, request);
+        const entries = await request;
+        if (requests.get(path) !== request) return;
+        if (entries) open.value = new Map(open.value).set(path, entries);
+        else collapse(path);
+    }
+
+    /** Collapses a directory and all directories below it. @param {string} path */
+    function collapse(path) {
+        for (const other of requests.keys()) if ((other + '/').startsWith(path + '/')) requests.delete(other);
+        open.value = new Map([...open.value].filter(([other]) => requests.has(other)));
+    }
+
     /** @param {string} path */
     async function show(path) {
-        const entries = await read(path);
-        if (!entries) return;
-        open.value = new Map(open.value).set(path, entries);
-        chosen.value = path;
+        await load(path);
+        if (requests.has(path)) chosen.value = path;
     }
 
     return {
@@ -47,9 +72,7 @@ export function openTree(place) {
         /** @param {string} path */
         async toggle(path) {
             if (!open.value.has(path)) return show(path);
-            const left = new Map(open.value);
-            for (const cachedPath of left.keys()) if ((cachedPath + '/').startsWith(path + '/')) left.delete(cachedPath);
-            open.value = left;
+            collapse(path);
             chosen.value = path.replace(/\/[^/]*$/, '') || '/';
         },
         /** Makes a directory the root of the tree. @param {string} path */
@@ -58,9 +81,7 @@ export function openTree(place) {
             await show(path);
         },
         async refresh() {
-            const paths = [...open.value.keys()];
-            const read_ = await Promise.all(paths.map(read));
-            open.value = new Map(paths.flatMap((path, at) => (read_[at] ? [[path, read_[at]]] : [])));
+            await Promise.all([...requests.keys()].map(load));
         },
         /** Returns the visible entries in display order. @returns {Entry[]} */
         rows() {
