@@ -83,7 +83,8 @@ class LinkTest {
         firstManager.consensus =
                 Consensus.bootstrap(firstManager.settings(), firstManager.stateAndListener(), firstManager.port());
         firstManager.links.serve(firstManager.consensus);
-        await("the first leader", firstManager.consensus::isLeader);
+        // The listener learns the term, which a submission needs, a moment after `isLeader` returns true.
+        await("the first leader's term", () -> firstManager.term > 0);
     }
 
     @AfterEach

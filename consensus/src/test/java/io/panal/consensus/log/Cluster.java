@@ -232,7 +232,7 @@ final class Cluster implements AutoCloseable {
     MemberUnderTest bootstrap(String name) throws IOException {
         MemberUnderTest node = createNode(name, NodeRole.MANAGER);
         node.consensus = Consensus.bootstrap(node.settings(), node.newStateAndListener(), node.securePort());
-        await("a first leader", node.consensus::isLeader);
+        await("a first leader", () -> isLeader(node));
         return node;
     }
 
@@ -253,8 +253,13 @@ final class Cluster implements AutoCloseable {
         return members.values().stream().filter(Cluster::isLeader).findFirst().orElseThrow();
     }
 
+    /// Returns whether the member leads and its listener has learned the term, which happens a moment later.
     private static boolean isLeader(MemberUnderTest node) {
-        return node.consensus != null && node.consensus.isLeader();
+        return node.consensus != null
+                && node.consensus
+                        .info()
+                        .filter(info -> info.isLeaderReady() && info.getCurrentTerm() == node.term)
+                        .isPresent();
     }
 
     /// Submits an entry to the current leader, and retries until the entry is committed.
