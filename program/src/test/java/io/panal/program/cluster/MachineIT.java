@@ -93,10 +93,11 @@ class MachineIT {
     void aKilledMachineComesBackWithItsData() {
         place.runInside("solo", "echo kept >/root/file && sync").requireSuccess();
         // Freezes a process like `docker pause`. Cgroup v2 has no freezer directory, and can kill frozen
-        // processes.
+        // processes. A child that is frozen before its redirections keeps the pipe open for which `runc exec` waits.
         place.runInside("solo", """
                 cd /sys/fs/cgroup/freezer 2>/dev/null || exit 0
                 setsid sleep 1000 </dev/null >/dev/null 2>&1 &
+                until [ "$(cat /proc/$!/comm)" = sleep ]; do kill -0 $! || exit 1; sleep 0.05; done
                 mkdir paused && echo $! >paused/cgroup.procs && echo FROZEN >paused/freezer.state
                 """).requireSuccess();
         place.machine("kill", "solo").requireSuccess();
