@@ -347,6 +347,9 @@ class ProblemsIT {
         run("small", "docker swarm leave");
         run("one", "docker node rm small");
         run("small", NAT.formatted(place.address("small"), place.host()));
+        // The peers probe the private address that the node advertises. This route keeps their packets on the
+        // machines' bridge, where nothing responds; the default route would send them into the host's own network.
+        Stream.of("one", "two", "three").forEach(peer -> run(peer, "ip route replace 172.31.9.2 dev eth0"));
         join("small", "worker");
     }
 
