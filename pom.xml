@@ -3,7 +3,7 @@
     <modelVersion>4.0.0</modelVersion>
     <groupId>io.panal</groupId>
     <artifactId>panal</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <packaging>pom</packaging>
     <name>Panal</name>
     <description>Docker Swarm, carried on: a container orchestrator that the stock docker client drives unchanged.</description>
@@ -14,29 +14,31 @@
     </licenses>
 
     <modules>
-        <module>core</module>
-        <module>compose</module>
-        <module>protocols/containerd</module>
-        <module>protocols/buildkit</module>
-        <module>kernel</module>
-        <module>http</module>
-        <module>images</module>
-        <module>network</module>
-        <module>containers</module>
-        <module>consensus</module>
-        <module>volumes</module>
-        <module>proxy</module>
-        <module>builder</module>
-        <module>manager</module>
-        <module>node</module>
-        <module>machines</module>
-        <module>client</module>
-        <module>cli</module>
-        <module>simulator</module>
-        <module>web</module>
+        <module>api</module>
+        <module>daemon/core</module>
+        <module>clients/compose</module>
+        <module>base/protocols/containerd</module>
+        <module>base/protocols/buildkit</module>
+        <module>base/kernel</module>
+        <module>base/http</module>
+        <module>daemon/gate</module>
+        <module>base/images</module>
+        <module>daemon/network</module>
+        <module>daemon/containers</module>
+        <module>daemon/consensus</module>
+        <module>daemon/volumes</module>
+        <module>daemon/proxy</module>
+        <module>daemon/builder</module>
+        <module>daemon/manager</module>
+        <module>daemon/node</module>
+        <module>clients/machines</module>
+        <module>clients/client</module>
+        <module>clients/cli</module>
+        <module>tools/simulator</module>
+        <module>clients/web</module>
         <module>program</module>
-        <module>tidy/checks</module>
-        <module>tidy</module>
+        <module>tools/tidy/checks</module>
+        <module>tools/tidy</module>
     </modules>
 
     <properties>
@@ -46,20 +48,20 @@
         <!-- `-Dtest=SomeTest` names a test of one module; the modules that it needs have none of that name. -->
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <acme4j.version>4.0.0</acme4j.version>
-        <archunit.version>1.5.0</archunit.version>
+        <archunit.version>1.5.1</archunit.version>
         <assertj.version>3.27.7</assertj.version>
         <bouncycastle.version>1.87</bouncycastle.version>
-        <errorprone.version>2.52.0</errorprone.version>
+        <errorprone.version>2.54.0</errorprone.version>
         <grpc.version>1.86.0</grpc.version>
         <jackson.version>3.3.1</jackson.version>
         <jazzer.version>0.30.0</jazzer.version>
         <jspecify.version>1.0.1</jspecify.version>
         <junit.version>6.1.3</junit.version>
         <netty.version>4.2.22.Final</netty.version>
-        <nullaway.version>0.14.3</nullaway.version>
+        <nullaway.version>0.14.4</nullaway.version>
         <palantir.version>2.103.0</palantir.version>
         <protobuf.version>4.37.1</protobuf.version>
-        <ratis.version>3.3.0</ratis.version>
+        <ratis.version>3.3.1</ratis.version>
         <slf4j.version>2.0.20</slf4j.version>
     </properties>
 
@@ -139,7 +141,7 @@
             <dependency>
                 <groupId>org.bitbucket.b_c</groupId>
                 <artifactId>jose4j</artifactId>
-                <version>0.9.6</version>
+                <version>0.9.7</version>
             </dependency>
             <dependency>
                 <groupId>com.webauthn4j</groupId>
@@ -233,36 +235,6 @@
                 </dependency>
             </dependencies>
         </profile>
-        <!-- The compiler would only say "release version 25 not supported". -->
-        <profile>
-            <id>old-jdk</id>
-            <activation>
-                <jdk>(,25)</jdk>
-            </activation>
-            <build>
-                <plugins>
-                    <plugin>
-                        <artifactId>maven-enforcer-plugin</artifactId>
-                        <version>3.6.3</version>
-                        <executions>
-                            <execution>
-                                <goals>
-                                    <goal>enforce</goal>
-                                </goals>
-                                <configuration>
-                                    <rules>
-                                        <requireJavaVersion>
-                                            <version>25</version>
-                                            <message>Panal needs a JDK 25, but Maven runs on ${java.version}: set JAVA_HOME to one, or use ./test, which finds or installs it.</message>
-                                        </requireJavaVersion>
-                                    </rules>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
     </profiles>
 
     <build>
@@ -270,7 +242,7 @@
             <plugins>
                 <plugin>
                     <artifactId>maven-compiler-plugin</artifactId>
-                    <version>3.14.1</version>
+                    <version>3.16.0</version>
                     <configuration>
                         <parameters>true</parameters>
                         <!-- setup/check has the warnings, Error Prone and NullAway; ./test and `mvn verify` run it. -->
@@ -279,9 +251,9 @@
                 </plugin>
                 <plugin>
                     <artifactId>maven-surefire-plugin</artifactId>
-                    <version>3.5.4</version>
+                    <version>3.7.0</version>
                     <configuration>
-                        <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx768m</argLine>
+                        <argLine>--enable-native-access=ALL-UNNAMED --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx768m</argLine>
                         <trimStackTrace>true</trimStackTrace>
                         <runOrder>alphabetical</runOrder>
                     </configuration>
@@ -289,7 +261,7 @@
                 <plugin>
                     <groupId>com.diffplug.spotless</groupId>
                     <artifactId>spotless-maven-plugin</artifactId>
-                    <version>3.11.0</version>
+                    <version>3.12.0</version>
                     <configuration>
                         <java>
                             <includes>
@@ -306,11 +278,11 @@
                 </plugin>
                 <plugin>
                     <artifactId>maven-resources-plugin</artifactId>
-                    <version>3.3.1</version>
+                    <version>3.5.0</version>
                 </plugin>
                 <plugin>
                     <artifactId>maven-jar-plugin</artifactId>
-                    <version>3.4.2</version>
+                    <version>3.5.1</version>
                 </plugin>
                 <plugin>
                     <artifactId>maven-clean-plugin</artifactId>
@@ -318,15 +290,40 @@
                 </plugin>
                 <plugin>
                     <artifactId>maven-dependency-plugin</artifactId>
-                    <version>3.8.1</version>
+                    <version>3.11.0</version>
                 </plugin>
                 <plugin>
                     <artifactId>maven-antrun-plugin</artifactId>
-                    <version>3.1.0</version>
+                    <version>3.2.0</version>
                 </plugin>
             </plugins>
         </pluginManagement>
         <plugins>
+            <!-- The compiler would only say "release version 25 not supported". -->
+            <plugin>
+                <artifactId>maven-enforcer-plugin</artifactId>
+                <version>3.8.0</version>
+                <inherited>false</inherited>
+                <executions>
+                    <execution>
+                        <goals>
+                            <goal>enforce</goal>
+                        </goals>
+                        <configuration>
+                            <rules>
+                                <requireJavaVersion>
+                                    <version>25</version>
+                                    <message>Panal needs a JDK 25, but Maven runs on ${java.version}: set JAVA_HOME to one, or use ./test, which finds or installs it.</message>
+                                </requireJavaVersion>
+                                <requireMavenVersion>
+                                    <version>3.10</version>
+                                    <message>Panal needs Maven 3.10, and this is ${maven.version}: ./panal build and ./test fetch it.</message>
+                                </requireMavenVersion>
+                            </rules>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>
                 <artifactId>spotless-maven-plugin</artifactId>

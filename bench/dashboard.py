@@ -7,7 +7,7 @@
     slow      through a relay that delays each answer and event: what the page says, and when it shows a change
     faults    a frozen manager, a lost quorum and a frozen dashboard: until the page says so, and until it is live again
 
-Needs root, a built tree, nft, a JDK 25, Chromium and `npm ci` in web/page. The swarm runs in network namespaces of its own.
+Needs root, a built tree, nft, a JDK 25, Chromium and `npm ci` in clients/web/page. The swarm runs in network namespaces of its own.
 """
 import argparse, contextlib, http.client, json, os, queue, re, signal, socket, statistics, subprocess, sys, threading, time
 from concurrent.futures import ThreadPoolExecutor

@@ -4,7 +4,7 @@
 Makes a lab of its own (three managers, three workers, the real nginx), and prints a table with ratios of one run:
 
   paths    requests on kept connections, new connections and bytes per second (wrk, iperf3): between two tasks directly and through
-           the service's virtual address, and through an encrypted network; from outside host to host, through the mesh by the task's own node and by another, and
+           the service's virtual address, and through WireGuard beside one that is set up by hand; from outside host to host, through the mesh by the task's own node and by another, and
            through docker-proxy and haproxy on the same two nodes, before the same task
   changes  from a request to the API until the kernels of all six nodes hold the change, as the kernels tell it
   names    the resolver of a task: time of an answer, answers in a second
@@ -280,6 +280,23 @@ def proxies(node, target, work):
     return found
 
 
+def tunnel_by_hand(pair, work):
+    """WireGuard between two nodes as wg-quick would set it up; the second node's address in it."""
+    keys = [run("wg", "genkey") for _ in pair]
+    for number, node in enumerate(pair):
+        device, other = f"byhand{number}", 1 - number
+        with open(f"{work}/{device}", "w") as file:
+            file.write(keys[number])
+        run(*enter(node.network, "sh", "-ec", f"""
+            ip link del {device} || :
+            ip link add {device} type wireguard || wireguard-go {device} >/dev/null 2>&1
+            wg set {device} listen-port 51820 private-key {work}/{device} peer {run("wg", "pubkey", input=keys[other])} \\
+                endpoint {pair[other].address}:51820 allowed-ips 192.168.243.{other + 1}/32
+            ip address add 192.168.243.{number + 1}/24 dev {device}
+            ip link set {device} mtu 1420 up"""))
+    return "192.168.243.2"
+
+
 def paths(work):
     home, entry = nodes[-1], nodes[0]
     task = tasks(WEB)[home.name]
@@ -288,9 +305,11 @@ def paths(work):
     start(*enter(home.network, "iperf3", "-s", "-p", str(PLAIN_BYTES)))
     address, vip, target, sealed = attached(task, NAME), virtual(WEB), attached(task, "ingress"), attached(task, SEALED)
     direct, plain = "direct, task to task on another host", "host to host, no overlay"
+    by_hand, tunnelled = "WireGuard by hand, host to host", tunnel_by_hand((entry, home), work)
     found = [Path(direct, caller, f"{address}:80", f"{address}:5201", direct),
              Path("virtual address, from another task", other_caller, f"{vip}:80", f"{vip}:5201", direct),
-             Path("encrypted network, task to task on another host", sealed_caller, f"{sealed}:80", f"{sealed}:5201", direct),
+             Path(by_hand, entry.network, f"{tunnelled}:{PLAIN_HTTP}", f"{tunnelled}:{PLAIN_BYTES}", by_hand),
+             Path("WireGuard, task to task on another host", sealed_caller, f"{sealed}:80", f"{sealed}:5201", by_hand),
              Path(plain, outside(0), f"{home.address}:{PLAIN_HTTP}", f"{home.address}:{PLAIN_BYTES}", plain)]
     for node, words in ((home, "the task's node"), (entry, "another node")):
         found.append(Path(f"mesh, by {words}", outside(len(clients)), f"{node.address}:{HTTP}", f"{node.address}:{BYTES}", plain))

@@ -66,7 +66,7 @@ class Swarm:
         self.env = {key: value for key, value in os.environ.items() if not key.startswith("DOCKER_")}
         self.env |= {"MACHINE_STORAGE_PATH": f"{self.place}/machines", "DOCKER_CONFIG": f"{self.place}/config"}
         cleanup.callback(subprocess.run, [launcher, "machine", "rm", "-f", "-y", *MACHINES], env=self.env, capture_output=True)
-        self.machine("create", "--cidr", f"{options.subnet}.1/24", *MACHINES)
+        self.machine("create", "--engine-insecure-registry", REGISTRY, "--cidr", f"{options.subnet}.1/24", *MACHINES)
         self.addresses = [self.machine("ip", name) for name in MACHINES]
 
     def run(self, *words, began=None):

@@ -20,7 +20,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-RESOURCES = "proxy/src/main/resources/io/panal/proxy/haproxy"
+RESOURCES = "daemon/proxy/src/main/resources/io/panal/proxy/haproxy"
 CLONE_NEWNET = 0x40000000
 VALUES = {"USER": "", "STRICT_SNI": "", "THREADS": 1, "CONNECTIONS": 4000, "PUBLIC_CONNECTIONS": 3000, "DETOURS": 500, "OF_ONE_CLIENT": 500, "WAITING": 1000}
 BROWSER = ["User-Agent: Mozilla/5.0 (X11; Linux x86_64) Firefox/140.0", "Accept: text/html,*/*", "Accept-Language: en", "Accept-Encoding: gzip, br",
@@ -32,7 +32,9 @@ APPLICATION = "frontend web\n mode http\n timeout client 1m\n bind :8080\n http-
 def read(version, name, directory=RESOURCES):
     if Path(version).is_dir():
         return Path(version, directory, name).read_text()
-    return subprocess.check_output(["git", "-C", ROOT, "show", f"{version}:{directory}/{name}"], text=True)
+    files = subprocess.check_output(["git", "-C", ROOT, "ls-tree", "-r", "--name-only", version], text=True).split()
+    path = next(file for file in files if file.endswith(f"{directory.removeprefix('daemon/')}/{name}"))
+    return subprocess.check_output(["git", "-C", ROOT, "show", f"{version}:{path}"], text=True)
 
 
 def configure(version, directory, address):

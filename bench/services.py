@@ -144,7 +144,7 @@ def host(name):
 
 
 def image(work):
-    """An OCI image of one static program, written by hand."""
+    """An OCI image of one static program, written without a builder."""
     import gzip, hashlib, io, tarfile
     os.makedirs(f"{work}/image/blobs/sha256")
 

@@ -149,7 +149,7 @@ class Database:
         # Without a log for replicas, loading the tables leaves no second gigabyte of WAL.
         panal("service", "create", "-d", "--name", name, "-p", f"{PORTS[name]}:5432", "--mount", f"{mount},target={DATA}",
               *placement, "--stop-grace-period", "120s", "-e", "POSTGRES_HOST_AUTH_METHOD=trust", "-e", "POSTGRES_INITDB_ARGS=--data-checksums",
-              "postgres", "-c", "wal_level=minimal", "-c", "max_wal_senders=0")
+              "-e", f"PGDATA={DATA}", "postgres", "-c", "wal_level=minimal", "-c", "max_wal_senders=0")
         Prober(self.address).is_over = True
         self.machine = panal("service", "ps", "--format", "{{.Node}}", name).split()[0]
         run("pgbench", *self.where, "-i", "-q", "-s", str(max(1, round(megabytes / 15.7))))

@@ -4,7 +4,7 @@
     <parent>
         <groupId>io.panal</groupId>
         <artifactId>panal</artifactId>
-        <version>0.4.0</version>
+        <version>0.5.0</version>
     </parent>
     <artifactId>panal-program</artifactId>
     <name>Panal program</name>

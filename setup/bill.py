@@ -18,7 +18,8 @@ PLUGIN = "org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeBom"
 
 
 def of_maven():
-    command = ["mvn", "-B", "-q", "-pl", "program", "-DskipTests", "package", PLUGIN, "-DoutputFormat=json", "-DprojectType=application",
+    command = ["sh", "-c", '. setup/host.sh && panal_use_maven && exec mvn "$@"', "sh",
+               "-B", "-q", "-pl", "program", "-DskipTests", "package", PLUGIN, "-DoutputFormat=json", "-DprojectType=application",
                "-DincludeProvidedScope=false", "-DincludeBomSerialNumber=false"]
     if subprocess.run(command, cwd=TREE, stdin=subprocess.DEVNULL, stdout=sys.stderr).returncode:
         sys.exit("bill: Maven could not list the libraries: see its messages above")
@@ -57,7 +58,7 @@ def of_page(built):
     """Reads the libraries that the page's build has bundled. `npm sbom` would add the bundler, and Debian's npm lacks that command."""
     found = re.findall(r"^={80}\n(\S+) (\S+) \((.*)\)$", (built / "page/licences.txt").read_text(), re.M)
     if not found:
-        sys.exit(f"bill: {built}/page/licences.txt names no library: has web/page/build.mjs changed its form?")
+        sys.exit(f"bill: {built}/page/licences.txt names no library: has clients/web/page/build.mjs changed its form?")
     return [component(f"pkg:npm/{urllib.parse.quote(name)}@{version}", name, version, licenses=[{"expression": licence}])
             for name, version, licence in found]
 

@@ -94,7 +94,8 @@ remove_unused() {
 }
 
 program_sources() {
-    cd "$tree" && panal_sources panal setup/host.sh setup/caches.sh ./*/src/main
+    # shellcheck disable=SC2046 # paths without spaces
+    cd "$tree" && panal_sources panal setup/host.sh setup/caches.sh $(panal_in_modules src/main)
 }
 
 is_current() {
@@ -104,10 +105,10 @@ is_current() {
 # Builds the page of playground and dashboard if its sources changed.
 build_page() {
     page=$tree/program/target/page
-    sources=$tree/web/page
+    sources=$tree/clients/web/page
     if has_page_changed; then
         panal_say "the page must be built first, with npm and Node.js"
-        panal_needs npm:npm
+        panal_use_node
         lock
     fi
     # Another call may have built it in the meantime.

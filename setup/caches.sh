@@ -16,7 +16,8 @@ make_cache() {
 }
 
 # learn FILE: sets $learns to the JVM option that dumps the loaded classes to FILE.new. A cache NAME.jsa contains only the classes that
-# its base cache lacks. This halves the disk space, and all processes share the memory of the base cache.
+# its base cache lacks. This halves the disk space, and all processes share the memory of the base cache. JDK 25 accepts
+# an AOT cache as the base, although that is not documented.
 learn() {
     case $1 in
         *.aot) learns=-XX:AOTCacheOutput=$dist/$1.new ;;

@@ -33,8 +33,8 @@ def newest_files():
 
 
 def place(path):
-    """Shortens a path as ARCHITECTURE.md names packages: core/src/main/java/io/panal/core/route/Route.java is in core/route."""
-    return re.sub(r"/src/main/\w+/io/panal/\w+", "", path)
+    """Shortens a path as ARCHITECTURE.md names packages: daemon/core/src/main/java/io/panal/core/route/Route.java is in core/route."""
+    return re.sub(r"^(base|daemon|clients|tools)/|/src/main/\w+/io/panal/\w+", "", path)
 
 
 def shuffled(items):

@@ -43,7 +43,7 @@ trap 'exit 130' INT TERM
 home=$work/panal-client
 mkdir -p "$home/lib"
 # Copy the jars that the launcher lists in the class path of the commands, and those of the dashboard without native code.
-for jar in $(grep '^ *cli_path=' "$built/panal" | grep -o '[a-z0-9-]*\.jar') panal-web.jar pcollections.jar; do
+for jar in $(grep '^ *cli_path=' "$built/panal" | grep -o '[a-z0-9-]*\.jar') panal-web.jar; do
     cp "$built/lib/$jar" "$home/lib/"
 done
 cp "$built"/lib/netty-*.jar "$home/lib/"

@@ -2,10 +2,18 @@
 # Runs Maven for the launcher and for ./test, so that neither compiles what the other has compiled. Sourced after host.sh;
 # its functions run in the root of the source tree.
 
+# The folders of the modules, as patterns.
+PANAL_MODULES='api program base/* daemon/* clients/* tools/*'
+
+# panal_in_modules PATH: prints this path in each module.
+panal_in_modules() {
+    for module in $PANAL_MODULES; do [ ! -e "$module/$1" ] || echo "./$module/$1"; done
+}
+
 # panal_sources PATH...: prints a checksum of the names, sizes and modification times of these sources and of the build's settings. The
 # checksum includes the tree's path, because a build contains absolute paths.
 panal_sources() {
-    { pwd -P; find pom.xml .mvn ./*/pom.xml ./*/*/pom.xml protocols/*/src "$@" -type f -printf '%p %s %T@\n' 2>/dev/null || :; } | sort | cksum
+    { pwd -P; find pom.xml .mvn ./*/pom.xml ./*/*/pom.xml base/protocols/*/pom.xml tools/tidy/*/pom.xml base/protocols/*/src "$@" -type f -printf '%p %s %T@\n' 2>/dev/null || :; } | sort | cksum
 }
 
 # panal_compile program|tests: compiles the program, or also its tests, if a source has changed. Both give the same jars.
@@ -16,12 +24,13 @@ panal_compile() (
     exec 8>target/compile.lock
     ! command -v flock >/dev/null 2>&1 || flock -n 8 || { panal_say "waiting for another build in this tree ..."; flock 8; }
     # Compute the checksums before Maven runs, so that the next call detects edits made during the build.
-    main=$(panal_sources ./*/src/main)
-    all=$(panal_sources ./*/src)
+    # shellcheck disable=SC2046 # paths without spaces
+    main=$(panal_sources $(panal_in_modules src/main)) all=$(panal_sources $(panal_in_modules src))
     if [ "$main" = "$(cat target/compiled-program 2>/dev/null)" ] && [ -s program/target/jars/panal-program.jar ]; then
         [ "$1" = tests ] || exit 0
-        [ "$all" != "$(cat target/compiled 2>/dev/null)" ] || [ ! -s tidy/target/class-path ] || exit 0
+        [ "$all" != "$(cat target/compiled 2>/dev/null)" ] || [ ! -s tools/tidy/target/class-path ] || exit 0
     fi
+    panal_use_maven
     rm -rf target/compiled target/compiled-program program/target/jars
     if [ "$1" = tests ]; then
         panal_say "building the program and its tests; the first time fetches libraries (log: target/build.log)"
@@ -46,9 +55,9 @@ panal_compile_and_install() {
 # Removes stale test classes. Maven recompiles unchanged tests only if the same run has compiled main code, and so would miss the
 # launcher's builds.
 panal_drop_stale_tests() {
-    for compiled in ./*/target/test-classes; do
+    for compiled in $(panal_in_modules target/test-classes); do
         classes=${compiled%/*}/classes
-        [ "$compiled" != ./tidy/target/test-classes ] || classes=program/target/classes
+        [ "$compiled" != ./tools/tidy/target/test-classes ] || classes=program/target/classes
         sample=$(find "$compiled" -name '*.class' -print -quit 2>/dev/null) || continue
         [ -z "$sample" ] || [ -z "$(find "$classes" -name '*.class' -newer "$sample" -print -quit 2>/dev/null)" ] || rm -rf "$compiled"
     done

@@ -153,6 +153,7 @@ else
     mount -t devpts -o newinstance,ptmxmode=0666,mode=620 devpts "\$root/dev/pts"
     ln -s pts/ptmx "\$root/dev/ptmx"
     ln -s /proc/self/fd "\$root/dev/fd"
+    ln -s /proc/self/fd/0 "\$root/dev/stdin"
     mount -t tmpfs -o mode=1777 tmpfs "\$root/dev/shm"
 fi
 mount -t tmpfs tmpfs "\$root/run"

@@ -4,13 +4,16 @@
 
 # Commands that Panal needs on a host, each with the Debian package that brings it.
 # shellcheck disable=SC2034 # for the scripts that source this one
-PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:iptables ps:procps nsenter:util-linux mount:mount tini-static:tini rsync:rsync restic:restic haproxy:haproxy keepalived:keepalived'
+PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:iptables ps:procps nsenter:util-linux mount:mount tini-static:tini rsync:rsync restic:restic haproxy:haproxy keepalived:keepalived wg:wireguard-tools wireguard-go:wireguard-go'
 
 PANAL_JDK=openjdk-25-jdk-headless
-# For distributions without that package. The checksums are those that Adoptium's own images verify (adoptium/containers).
-PANAL_TEMURIN_VERSION=25.0.3 PANAL_TEMURIN_BUILD=9
-PANAL_TEMURIN_X64=69264a7a211bf5029830d07bc3370f879769d62ebc5b5488e90c9343a2da0e1f
-PANAL_TEMURIN_AARCH64=3e4287cb98870ba824ed698854bdc27cff984254caf66dd12cc291e7bfdde26b
+# For distributions without that package. The checksums are those that the build of the image eclipse-temurin verifies.
+PANAL_TEMURIN_VERSION=25.0.5.1 PANAL_TEMURIN_BUILD=2
+PANAL_TEMURIN_X64=760f91b22c3efc9bd1b64ff950598231be82928cc807e30691a0e7a2995a62c0
+PANAL_TEMURIN_AARCH64=c37879e0d08eeb1baa69fcbb7758cd455b7b1c0ceab1e2a136ccb1713c530984
+PANAL_MAVEN_VERSION=3.10.3
+PANAL_MAVEN_SHA256=b1700e1b386c37af31b844749c33b478b7074646af6bd7f399eede47538176a1
+PANAL_NODE_MAJOR=26
 # The directory in which the playground expects the tools for its machines.
 PANAL_MACHINE_TOOLS=/var/cache/panal/machine-tools
 
@@ -99,6 +102,68 @@ panal_no_jdk() {
 LINES
     fi >&2
     exit 1
+}
+
+# panal_tool_place NAME: prints the directory for a build tool that Panal has fetched for this user.
+panal_tool_place() {
+    if [ "$(id -u)" -eq 0 ]; then echo "/var/cache/panal/$1"; else echo "${XDG_CACHE_HOME:-$HOME/.cache}/panal/$1"; fi
+}
+
+# panal_unpack_tool ARCHIVE SHA256 PLACE: verifies an archive, and unpacks it atomically. Of two calls at once, the first counts.
+panal_unpack_tool() (
+    found=$(sha256sum <"$1" | cut -d ' ' -f 1)
+    [ "$found" = "$2" ] || panal_fail "${1##*/} was not installed, because its SHA-256 is $found instead of $2"
+    mkdir "$1.files" && tar -xzf "$1" --no-same-owner --strip-components=1 -C "$1.files" && sync -f "$1.files" || exit 1
+    mv -T "$1.files" "$3" 2>/dev/null || [ -d "$3/bin" ]
+)
+
+# Puts Maven 3.10 on the PATH. Debian has an older one, which fetches the newer from the repository that it is set up for.
+panal_use_maven() {
+    panal_needs mvn:maven
+    maven_libraries=$(readlink -f "$(command -v mvn)" | sed 's,/bin/mvn$,/lib,')
+    # Starting Maven for its version would cost a second.
+    [ -n "$(find -L "$maven_libraries" -name 'maven-core-3.[0-9x].*' 2>/dev/null)" ] || return 0
+    maven_place=$(panal_tool_place "maven-$PANAL_MAVEN_VERSION")
+    [ -d "$maven_place" ] || (
+        umask 022
+        mkdir -p "${maven_place%/*}" && draft=$(mktemp -d "$maven_place.XXXXXX") || exit 1
+        trap 'rm -rf "$draft"' EXIT
+        trap 'exit 130' INT TERM HUP
+        panal_say "fetching Maven $PANAL_MAVEN_VERSION into $maven_place"
+        cd "$draft" && mvn -B -q dependency:3.11.0:copy -DoutputDirectory=. \
+            -Dartifact="org.apache.maven:apache-maven:$PANAL_MAVEN_VERSION:tar.gz:bin" >log 2>&1 </dev/null ||
+            { tail -n 5 log >&2; panal_fail "could not fetch Maven"; }
+        panal_unpack_tool "$draft/apache-maven-$PANAL_MAVEN_VERSION-bin.tar.gz" "$PANAL_MAVEN_SHA256" "$maven_place"
+    ) || exit 1
+    export PATH="$maven_place/bin:$PATH"
+}
+
+# Puts Node.js 26 and its npm on the PATH. Debian has an older one, so it comes from its makers, with their list of checksums.
+# PANAL_NODE_URL names a mirror's copy of their directory.
+panal_use_node() {
+    node_major=$(node --version 2>/dev/null | sed 's/^v\([0-9]*\).*/\1/') || :
+    [ "${node_major:-0}" -lt "$PANAL_NODE_MAJOR" ] || ! command -v npm >/dev/null 2>&1 || return 0
+    node_place=$(panal_tool_place "node-$PANAL_NODE_MAJOR")
+    [ -d "$node_place" ] || (
+        umask 022
+        url=${PANAL_NODE_URL:-https://nodejs.org/dist/latest-v$PANAL_NODE_MAJOR.x}
+        panal_needs curl:curl
+        ! command -v apt-get >/dev/null 2>&1 || panal_needs update-ca-certificates:ca-certificates "/usr/share/doc/libatomic1:libatomic1"
+        mkdir -p "${node_place%/*}" && draft=$(mktemp -d "$node_place.XXXXXX") || exit 1
+        trap 'rm -rf "$draft"' EXIT
+        trap 'exit 130' INT TERM HUP
+        panal_say "fetching Node.js $PANAL_NODE_MAJOR into $node_place"
+        download() {
+            curl -fsSL --connect-timeout 20 --speed-limit 1000 --speed-time 60 -o "$draft/$1" --url "$url/$1" ||
+                panal_fail "could not fetch Node.js: put version $PANAL_NODE_MAJOR on the PATH, then run this again"
+        }
+        download SHASUMS256.txt
+        line=$(grep -m 1 -E "  node-v[0-9.]+-linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')[.]tar[.]gz\$" "$draft/SHASUMS256.txt") ||
+            panal_fail "there is no Node.js $PANAL_NODE_MAJOR for this host"
+        download "${line##* }"
+        panal_unpack_tool "$draft/${line##* }" "${line%% *}" "$node_place"
+    ) || exit 1
+    export PATH="$node_place/bin:$PATH"
 }
 
 # Installs packages without starting their services: Panal runs its own containerd, under its own directories.
@@ -194,6 +259,18 @@ panal_https_programs() (
         chmod 755 "$programs/haproxy"
     fi
     echo "$programs"
+)
+
+# panal_containerd_programs SUITE: prints a directory with containerd and its shim from a release of Debian, for tests of upgrades.
+panal_containerd_programs() (
+    programs=/var/cache/panal/containerd-$1
+    umask 022
+    mkdir -p "${programs%/*}" && exec 8>"$programs.lock" && flock 8 || exit 1
+    if [ ! -e "$programs/whole" ]; then
+        panal_say "taking containerd out of the packages of Debian $1"
+        PANAL_NEWER_SUITE=$1 panal_unpack_newer "$programs" containerd >&2 && : >"$programs/whole" || exit 1
+    fi
+    echo "$programs/usr/bin"
 )
 
 # panal_unpack DIR PACKAGE...: unpacks packages of this host's release under DIR; installs nothing.

@@ -137,8 +137,11 @@ glibc=${glibc%%)*}
 ln -s ../lib/panal/panal "$root/usr/bin/panal"
 cp "$tree/setup/package/panal.service" "$tree/setup/package/panal.socket" "$root/usr/lib/systemd/system/"
 cp "$tree/setup/package/panal.default" "$root/etc/default/panal"
+install -D -m 644 -t "$root/usr/lib/udev/rules.d" "$tree/setup/package/85-panal.rules"
+install -D -m 644 -t "$root/usr/lib/systemd/network" "$tree/setup/package/00-panal.network"
+install -D -m 644 "$tree/setup/package/needrestart.conf" "$root/etc/needrestart/conf.d/panal.conf"
 # Keep an unmodified copy of the settings, for the packages that an installed host builds for other hosts.
-mkdir -p "$home/delivered/etc" && cp -R "$root/etc/default" "$home/delivered/etc/"
+mkdir -p "$home/delivered" && cp -R "$root/etc" "$home/delivered/"
 cp "$tree/setup/package/copyright" "$root/usr/share/doc/panal/copyright"
 cp "$tree/setup/package/prometheus-rules.yml" "$root/usr/share/doc/panal/"
 "$tree/setup/manual/build" "$root/usr/share/doc/panal/manual"
@@ -175,7 +178,7 @@ find "$root" -newermt "@$moment" -exec touch -h -d "@$moment" {} +
 
 sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@LIBRARIES@/$libraries/" \
     -e "s/@SIZE@/$(du -sk --exclude=DEBIAN "$root" | cut -f 1)/" "$tree/setup/package/control" >"$root/DEBIAN/control"
-echo /etc/default/panal >"$root/DEBIAN/conffiles"
+(cd "$root" && find etc -type f -printf '/%p\n' | sort) >"$root/DEBIAN/conffiles"
 for script in preinst postinst prerm postrm; do install -m 755 "$tree/setup/package/$script" "$root/DEBIAN/$script"; done
 
 dpkg-deb --root-owner-group -Zzstd -z12 --build "$root" "$work/$name.deb" >&2

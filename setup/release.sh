@@ -17,7 +17,7 @@ changed=$(git status --porcelain)
 $changed"
 
 version=$(sed -n 's|.*<version>\(.*\)</version>.*|\1|p' "$tree/pom.xml" | head -n 1)
-source=core/src/main/java/io/panal/core/codec/Release.java
+source=api/src/main/java/io/panal/api/codec/Release.java
 grep -q -F " = \"$version\";" "$tree/$source" || fail "pom.xml has the version $version, and $source has another"
 heading=$(grep -m 1 '^## ' "$tree/CHANGELOG.md")
 case $heading in

@@ -3,7 +3,7 @@
 
 With --plan it only checks the words, says what will run, and prints what that needs: nothing, root, or also the built program;
 then Debian's packages. --suites lists the suites.
-docs/decisions/test-suites.md says why Maven does not run the tests.
+.github/CONTRIBUTING.md#suites says why Maven does not run the tests.
 """
 import argparse
 import collections
@@ -11,6 +11,7 @@ import ctypes
 import dataclasses
 import difflib
 import fnmatch
+import functools
 import os
 import pathlib
 import re
@@ -25,6 +26,8 @@ import changes
 import pace
 
 TREE = pathlib.Path(__file__).resolve().parent.parent
+# The need that Debian cannot meet.
+NODE = "node"
 USUAL = ["core", "modules", "lab"]
 # These suites depend on neither time nor the host, so they need no root and are never retried.
 PURE = ["core", "seeds"]
@@ -44,7 +47,7 @@ TIMEOUT_SECONDS = 30 * 60
 SET_PARENT_DEATH_SIGNAL = 1
 JAVA_OPTIONS = """
     -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages
-    --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+    --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED
     -Djunit.jupiter.extensions.autodetection.enabled=true -Djunit.jupiter.testclass.order.default=org.junit.jupiter.api.ClassOrderer$ClassName
     -Djunit.platform.discovery.issue.severity.critical=WARNING
     """.split()
@@ -71,7 +74,7 @@ class Job:
         return "-".join(filter(None, [self.suite, self.module, subject, self.method, "again" * self.is_retry]))
 
     def source(self, name):
-        return "setup/check" if self.module == CHECK else f"{self.module}/src/test/java/{name.replace('.', '/')}.java"
+        return "setup/check" if self.module == CHECK else f"{folder_of(self.module).relative_to(TREE)}/src/test/java/{name.replace('.', '/')}.java"
 
     @property
     def is_filler(self):
@@ -85,6 +88,16 @@ class Job:
         if self.suite == KERNELS:
             return pace.SLOTS // pace.CORES
         return 2 if any(name.endswith("IT") for name in self.classes) else 1
+
+
+@functools.cache
+def module_folders():
+    """Returns the folders of the modules with tests, which are in the top folder or in one of its groups."""
+    return sorted(tests.parents[2] for depth in ("*", "*/*") for tests in TREE.glob(depth + "/src/test/java"))
+
+
+def folder_of(module):
+    return next(folder for folder in module_folders() if folder.name == module)
 
 
 def simple(name):
@@ -117,7 +130,7 @@ def read_suites():
         elif line.strip()[:1].isdigit():
             seconds, module, *patterns = line.split()
             lines.append((Job(suite, int(seconds.removesuffix("!")), module, [], is_exclusive=seconds.endswith("!")), patterns))
-    sources = [path.relative_to(TREE).with_suffix("").parts for path in sorted(TREE.glob("*/src/test/java/**/*.java"))]
+    sources = [path.relative_to(folder.parent).with_suffix("").parts for folder in module_folders() for path in sorted(folder.glob("src/test/java/**/*.java"))]
     left = {".".join(parts[4:]): parts[0] for parts in sources if re.search(r"^Test|(Tests?|IT)$", parts[-1])}
     left |= {patterns[0]: CHECK for job, patterns in lines if job.module == CHECK}
     for job, patterns in sorted(lines, key=lambda line: line[1] == ["*"]):
@@ -163,7 +176,7 @@ def touched_suites(suites, jobs):
 
     def touches(path, name):
         is_helper = "/src/test/" in path and re.search(rf"\b{re.escape(pathlib.Path(path).stem)}\b", texts[name]) \
-            and any(source.startswith(path.partition("/")[0] + "/") for source in sources[name])
+            and any(source.startswith(path.partition("/src/")[0] + "/") for source in sources[name])
         is_covered = "/src/test/" not in path and any(fnmatch.fnmatchcase(changes.place(path) + "/", pattern + "/*") for pattern in suites[name].covers)
         return path in sources[name] or is_helper or is_covered
 
@@ -248,15 +261,15 @@ class Process:
         self.timeout_seconds = TIMEOUT_SECONDS * max(pace.current(), 1)
         self.job, self.log, self.reports, self.began = job, logs / f"{job.name}.log", logs / job.name, time.monotonic()
         with open(self.log, "w") as log:
-            self.child = subprocess.Popen(self.command(properties), cwd=TREE if job.module == CHECK else TREE / job.module,
+            self.child = subprocess.Popen(self.command(properties), cwd=TREE if job.module == CHECK else folder_of(job.module),
                                           stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=end_with_parent)
 
     def command(self, properties):
         job = self.job
         if job.module == CHECK:
             return ["setup/check", *job.classes]
-        target = TREE / job.module / "target"
-        path = f"{target}/test-classes:{target}/classes:" + (TREE / "tidy/target/class-path").read_text().strip()
+        target = folder_of(job.module) / "target"
+        path = f"{target}/test-classes:{target}/classes:" + (TREE / "tools/tidy/target/class-path").read_text().strip()
         return ["nice", "-n", "12" if job.is_filler else "0", os.environ["JAVA_HOME"] + "/bin/java", *JAVA_OPTIONS, *properties, "-cp", path,
                 "org.junit.platform.console.ConsoleLauncher", "execute", "--disable-banner", "--disable-ansi-colors", "--details=testfeed",
                 f"--reports-dir={self.reports}", *(f"--select-class={name}" for name in job.classes),
@@ -401,7 +414,16 @@ def is_installed(need):
 
 
 def missing(suites, jobs, common=()):
-    return [need for need in dict.fromkeys([*common, *(need for job in jobs for need in suites[job.suite].needs)]) if not is_installed(need)]
+    return [need for need in dict.fromkeys([*common, *(need for job in jobs for need in suites[job.suite].needs)]) if need != NODE and not is_installed(need)]
+
+
+def use_node(suites, jobs):
+    """Puts Node.js on the PATH, and fetches it if it is missing or too old."""
+    if any(NODE in suites[job.suite].needs for job in jobs):
+        found = subprocess.run(["sh", "-c", '. setup/host.sh && panal_use_node && printf %s "$PATH"'], cwd=TREE, stdout=subprocess.PIPE, text=True)
+        if found.returncode:
+            sys.exit(1)
+        os.environ["PATH"] = found.stdout
 
 
 def install(needs):
@@ -415,7 +437,7 @@ def plan(options, suites, whole, jobs):
     # Under a budget, each later round installs its own packages.
     certain = [job for job in jobs if options.minutes is None or is_certain(job, options, whole)]
     needs = missing(suites, certain, os.environ.get("PANAL_NEEDS", "").split() * (level != "nothing"))
-    steps = {"target/compiled-program": PROGRAM_SECONDS, "tidy/target/class-path": TESTS_SECONDS, "program/target/panal": CACHES_SECONDS * (level == "program")}
+    steps = {"target/compiled-program": PROGRAM_SECONDS, "tools/tidy/target/class-path": TESTS_SECONDS, "program/target/panal": CACHES_SECONDS * (level == "program")}
     before = len(needs) * PACKAGE_SECONDS + sum(seconds for made, seconds in steps.items() if not (TREE / made).exists())
     if options.minutes is None:
         took = minutes((before + pace.nominal(jobs)) * pace.current()) + " on this host" + ", installing and building included" * (before > 30)
@@ -450,6 +472,7 @@ def test(options, suites, whole, jobs):
         if options.minutes is not None:
             print(announce(title, some, whole, jobs))
             install(missing(suites, some))
+            use_node(suites, some)
         began, before = time.monotonic(), len(ended)
         for process, results in run(some, logs, options.properties, may_start):
             ended.append((process.job, results))

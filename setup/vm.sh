@@ -74,6 +74,7 @@ mount -t cgroup2 -o nsdelegate cgroup2 /root/sys/fs/cgroup
 mount -t tmpfs -o mode=755 tmpfs /root/run
 mkdir -p /root/dev/pts /root/dev/shm /root/run/netns /root/lib/modules '/root$tree' /tree
 ln -s /proc/self/fd /root/dev/fd
+ln -s /proc/self/fd/0 /root/dev/stdin
 mount -t devpts devpts /root/dev/pts
 mount -t tmpfs tmpfs /root/dev/shm
 mount --bind '/host$kernel/lib/modules' /root/lib/modules

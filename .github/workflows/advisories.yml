@@ -19,10 +19,12 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: actions/setup-node@v5
+        with: {node-version: "26"}
       - name: Bill of this branch
         run: |
           ./panal build
-          (cd web/page && npm ci --no-audit --no-fund && node build.mjs ../../program/target/panal/page)
+          (cd clients/web/page && npm ci --no-audit --no-fund && node build.mjs ../../../program/target/panal/page)
           mkdir bills
           setup/bill.py program/target/panal >bills/branch.cdx.json
       - name: Bill of the latest release

@@ -1,4 +1,4 @@
-"""What mkdocs does beside its own work when it builds the manual; docs/decisions/manual.md says why.
+"""What mkdocs does beside its own work when it builds the manual; see .github/CONTRIBUTING.md#the-manual.
 
 A warning fails the build, because mkdocs.yml says strict.
 """
@@ -15,16 +15,11 @@ from mkdocs.structure.files import File
 TREE = pathlib.Path(__file__).resolve().parents[2]
 # Pages whose sources are outside docs, where the repository's readers expect them.
 BORROWED = {
-    "ARCHITECTURE.md": "internals/architecture.md",
     "CHANGELOG.md": "reference/changelog.md",
-    "CONTRIBUTING.md": "internals/contributing.md",
-    "SECURITY.md": "internals/reporting.md",
-    "STYLE.md": "internals/style.md",
-    "bench/README.md": "internals/benchmarks.md",
-    "findings/README.md": "internals/findings.md",
+    ".github/SECURITY.md": "reference/reporting.md",
 }
-# Their words would hide the pages for users among the results.
-UNSEARCHED = ("decisions/", "internals/measurements", "internals/findings", "internals/benchmarks", "reference/changelog")
+# Its words would hide the other pages among the results.
+UNSEARCHED = "reference/changelog"
 # The text of a link may contain one level of brackets, as in [`panal events [STACK]`](events.md).
 CODE_OR_LINK = re.compile(r"^```.*?^```|`[^`\n]*`|\[((?:[^\[\]]|\[[^\[\]]*\])*)\]\(([^)\s]+)\)", re.M | re.S)
 SEARCH = pathlib.Path(__file__).with_name("search.js")
@@ -82,6 +77,10 @@ def check_anchors(site):
 
 
 def search_without_server(site):
+    """Writes the index and the worker's code into a script: a page from the disk may neither fetch a file nor start a worker from one.
+
+    The theme's own plugin for this needs version 9, and fetches a script from the internet; Debian 12 has version 8.2.
+    """
     file = site / "search/search_index.json"
     index = json.loads(file.read_text())
     index["docs"] = [entry for entry in index["docs"] if not entry["location"].startswith(UNSEARCHED)]

@@ -380,7 +380,8 @@ def send_vxlan(sender, server, vni, task):
 
 @check("swarm")
 def vxlan():
-    """Panal drops VXLAN from addresses that are no node, also where the firewall lets it in."""
+    """On a trusted network, Panal drops VXLAN from addresses that are no node, also where the firewall lets it in."""
+    THREE.sh("panal swarm update --trusted-network")
     THREE.docker("network create -d overlay --attachable -o com.docker.network.driver.overlay.vxlanid_list=5000 tunnel")
     ONE.sh("ufw allow 4789/udp")
     THREE.sh("nft insert rule inet own input udp dport 4789 accept")
@@ -391,6 +392,7 @@ def vxlan():
         def arrived():
             return int(re.findall(r"^Udp: \d+ (\d+)", server.docker("exec target cat /proc/net/snmp"), re.M)[0])
 
+        eventually(lambda: expect(server.sh("ss -Hlun 'sport = :4789'").strip(), "the node has no socket of plain VXLAN"), 120)
         before = arrived()
         # The node's comes last, and shows that the others would have arrived by now.
         for sender in (STRANGER, server.gateway, TWO.address):
@@ -399,6 +401,8 @@ def vxlan():
         same(arrived() - before, 1, f"datagrams that reached a container of {server.name}")
         server.docker("rm -f target")
     ONE.sh("ufw delete allow 4789/udp")
+    THREE.sh("panal swarm update --trusted-network=false")
+    eventually(lambda: same(THREE.sh("ss -Hlun 'sport = :4789'").strip(), "", "the socket of plain VXLAN"), 120)
 
 
 def watch(action):
@@ -416,11 +420,11 @@ def watch(action):
 
 @check("swarm")
 def encryption():
-    """An encrypted overlay is ESP on the wire, and a plain one is readable there."""
+    """Every overlay is WireGuard on the wire, with `--opt encrypted` or without."""
     ONE.needs_kernel()
     word = secrets.token_hex(16)
     page = f"$(yes {word} | head -n 1000)"
-    for name, option in (("clear", ""), ("secret", "--opt encrypted")):
+    for name, option in (("usual", ""), ("secret", "--opt encrypted")):
         THREE.docker(f"network create -d overlay --attachable {option} {name}")
         each((ONE, TWO), lambda server: server.docker(f"run -d --name {name}-{server.name} --network {name} {serving(page)}"))
 
@@ -429,11 +433,9 @@ def encryption():
 
         def travels():
             packets = watch(fetch)
-            is_readable = any(word.encode() in packet for packet in packets)
-            assert not (option and is_readable), "the page crossed an encrypted network in clear"
-            # Until the nodes have agreed on their kernels' keys, their daemons encrypt.
-            esp = sum(len(packet) for packet in packets if packet[9] == socket.IPPROTO_ESP)
-            expect(esp > 1000 * len(word) if option else is_readable, f"on the network {name}, {esp} bytes were ESP; readable: {is_readable}")
+            assert not any(word.encode() in packet for packet in packets), f"the page crossed the network {name} in clear"
+            tunnelled = sum(len(packet) for packet in packets if packet[9] == socket.IPPROTO_UDP and packet[22:24] == struct.pack("!H", 7946))
+            expect(tunnelled > 1000 * len(word), f"on the network {name}, {tunnelled} bytes were WireGuard's")
 
         eventually(travels, 180)
         each((ONE, TWO), lambda server: server.docker(f"rm -f {name}-{server.name}"))

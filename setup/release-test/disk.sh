@@ -25,7 +25,7 @@ if [ "$place" = --inside ]; then
 
     # The servers have no internet, and an emulated apt reads Debian's whole list for minutes: their mirror is a directory.
     apt clean
-    apt install --download-only nftables procps tini rsync openssl docker.io firewalld haproxy keepalived curl
+    apt install --download-only nftables procps tini rsync openssl docker.io firewalld haproxy keepalived wireguard-tools wireguard-go curl
     mkdir -p /srv/mirror
     cd /srv/mirror
     for file in /var/cache/apt/archives/*.deb; do

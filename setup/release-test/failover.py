@@ -1,4 +1,4 @@
-"""The part `failover`: the stack and the commands of README.md, through a power cut.
+"""The part `failover`: the stack and the commands of examples/apps/site, through a power cut.
 
 The three managers run on this host's kernel, because emulated ones lose their elections. The worker is a virtual machine with
 an old kernel, cgroup v2, AppArmor and ufw. It has the database and the moving address when QEMU is killed, so all that its
@@ -11,27 +11,23 @@ import re
 import time
 
 import repository
-from servers import LAN, STRANGER, TREE, WORK, Failed, Server, each, eventually, expect, is_open, run, same, say, start
+from servers import LAN, STRANGER, TREE, WORK, Failed, Server, each, eventually, expect, fetch_pebble, is_open, run, same, say, start
 
 MANAGERS = FIRST, *_ = [Server(number, is_virtual=False, is_on_lan=True) for number in (11, 12, 13)]
 OWNER = Server(14, is_virtual=True, is_on_lan=True)
 SERVERS = [*MANAGERS, OWNER]
 
-STACK, COMMANDS = re.search(r"```yaml\n(.*?)```\s*```sh\n(.*?)```", (TREE / "README.md").read_text(), re.S).groups()
+STACK = (TREE / "examples/apps/site/compose.yaml").read_text()
+COMMANDS = "".join(re.findall(r"(?m)^#   (panal .*\n)", STACK))
 DOMAIN = re.search(r"io\.panal\.https: ([\w.]+)", STACK)[1]
 ADDRESS = re.search(r"panal address add (\S+)", COMMANDS)[1]
 ACME = WORK / "acme"
-# The README promises "within seconds" and "in about a minute".
+# The manual promises the page "within seconds", and the database after a failover (docs/performance.md).
 PAGE_SECONDS_MAX, DATABASE_SECONDS_MAX = 15, 120
 
 
-def fetch_pebble():
-    """Returns the directory with Pebble's programs. Only the first call needs the internet."""
-    return run("sh", "-c", '. "$0" && panal_https_programs', TREE / "setup/host.sh") + "/usr/bin"
-
-
 def create_swarm():
-    expect(ipaddress.ip_address(ADDRESS) in LAN, f"the README's address {ADDRESS} is not in {LAN}")
+    expect(ipaddress.ip_address(ADDRESS) in LAN, f"the example's address {ADDRESS} is not in {LAN}")
     each(SERVERS, repository.boot_and_install)
     # With the default of 5 s, a busy emulated node is marked down.
     FIRST.docker(f"swarm init --advertise-addr {FIRST.lan_address} --dispatcher-heartbeat 15s")
@@ -75,7 +71,7 @@ def provide_bucket():
 
 
 def deploy():
-    """Runs the README's commands. Meanwhile the managers have more tasks than the worker, so that the worker gets the database."""
+    """Runs the example's commands. Meanwhile the managers have more tasks than the worker, so that the worker gets the database."""
     FIRST.docker("service create -q --name ballast --replicas 6 --constraint node.role==manager --init busybox sleep 9999")
     FIRST.write("/root/compose.yaml", STACK)
     try:
@@ -157,7 +153,7 @@ def check_cut(successor):
     for _ in range(20):
         fetch_page()
     FIRST.panal("volume backup shop_db")
-    expect(page_seconds <= PAGE_SECONDS_MAX and database_seconds <= DATABASE_SECONDS_MAX, f"slower than the README says: {figures}")
+    expect(page_seconds <= PAGE_SECONDS_MAX and database_seconds <= DATABASE_SECONDS_MAX, f"slower than the manual says: {figures}")
     return figures
 
 

@@ -4,8 +4,8 @@
 #   former.sh CACHE DIRECTORY     builds in DIRECTORY, unless CACHE has the package
 set -eu
 
-# 0.3.0 has no tag. A tag may stand here too.
-FORMER=e08227fe960c8579da1b55eaef175d58c0a0e253
+# 0.4.0 has no tag. A tag may stand here too.
+FORMER=b1a2da01fa34aa3551118503d4d366c4e18cc3f3
 
 tree=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 . "$tree/setup/host.sh"

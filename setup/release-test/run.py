@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Tests what `./test` has no time for. The last two parts take about an hour each, the others 10 to 30 minutes:
 
-  fuzz      feeds the hand-written parsers with Jazzer
+  fuzz      feeds Panal's own parsers with Jazzer
   streams   sends every kind of stream over every route, with the program of this tree
   arm64     runs the self-test of the package for arm64 in an emulated machine
   upgrade   upgrades a swarm of the former release node by node, under load and without virtual machines
   selftest  runs the self-test of the installed package on two servers, one of them a virtual machine
-  failover  deploys the stack of README.md, and cuts the power of the virtual machine that has its database
+  failover  deploys the stack of examples/apps/site, and cuts the power of the virtual machine that has its database
+  cloud     follows "Your first application" on a server as clouds deliver it, and upgrades libc, HAProxy and containerd
   server    installs the package on three servers with Debian 13, two of them virtual machines, and checks them
   faults    applies real faults to a swarm of five machines (bench/chaos.py)
 
@@ -21,26 +22,28 @@ import os
 import pathlib
 import shutil
 import signal
-import socket
 import sys
 import time
 import traceback
 
 import checks
+import cloud
 import failover
+import images
 import repository
 import selftest
 import upgrade
-from servers import (CACHE, DEBIAN, LAN, LOGS, MIRROR, STRANGER, TREE, WORK, Failed, Server, Skipped, each, eventually, expect, has_kvm, is_open,
-                     note, run, say, start, start_registry)
+from servers import (CACHE, CLOUD, DEBIAN, LAN, LOGS, MIRROR, STRANGER, TREE, WORK, Failed, Server, Skipped, each, expect, fetch_pebble,
+                     has_kvm, note, run, say, start, start_registry)
 
 HERE = pathlib.Path(__file__).resolve().parent
 IMAGES = ["busybox:latest", "nginx:latest", "postgres:latest", "postgres:15", "registry:2"]
+CLOUD_IMAGES = ["busybox:latest", "eclipse-temurin:25"]
 PANAL = WORK / "program/usr/lib/panal/panal"
 HOST_PARTS = ["fuzz", "streams", "arm64"]
 # The parts with servers of their own: what each runs, and these servers.
 SCENARIOS = {"upgrade": (upgrade.upgrade, upgrade.SERVERS), "selftest": (selftest.check_servers, selftest.SERVERS),
-             "failover": (failover.failover, failover.SERVERS)}
+             "failover": (failover.failover, failover.SERVERS), "cloud": (cloud.cloud, cloud.SERVERS)}
 PARTS = [*HOST_PARTS, *SCENARIOS, "server", "faults"]
 WEEK = 7 * 24 * 3600
 INSIDE = [sys.executable, HERE / "run.py", "--inside", *sys.argv[1:]]
@@ -57,7 +60,7 @@ def parse():
     parser = argparse.ArgumentParser("./test release", description=__doc__, epilog="checks of the part `server`:\n" + listed,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="parts or checks; default: all")
-    parser.add_argument("--package", type=pathlib.Path, help="tests this .deb; default: a new one of this tree")
+    parser.add_argument("--package", type=pathlib.Path, help="tests this .deb, and the client beside it; default: a new one of this tree")
     parser.add_argument("--package-arm64", type=pathlib.Path, metavar="PACKAGE", help="the same for the part arm64")
     parser.add_argument("--minutes", type=float, default=60, help="how long the faults go on (default: 60)")
     parser.add_argument("--native", action="store_true", help="uses no virtual machines, and skips the checks that need them")
@@ -94,6 +97,16 @@ def prepare_package(package):
     shutil.copy(package, WORK / repository.PACKAGE)
     run("dpkg-deb", "-x", package, WORK / "program")
     say(f"testing Panal {run('dpkg-deb', '--field', package, 'Version')}")
+    return package
+
+
+def prepare_downloads(package):
+    """Provides what the manual expects in ~/Downloads."""
+    version = run("dpkg-deb", "--field", package, "Version")
+    clients = list(package.parent.glob(f"panal-client_{version}_*amd64.tar.gz"))
+    expect(clients, f"the client's archive is not beside {package}; ./panal package makes both")
+    (WORK / "downloads").mkdir()
+    run("cp", WORK / repository.PACKAGE, clients[0], WORK / "downloads")
 
 
 def prepare_former():
@@ -101,37 +114,21 @@ def prepare_former():
     shutil.copy(run(HERE / "former.sh", CACHE, WORK / "former", timeout=3600), upgrade.FORMER)
 
 
-def prepare_disk():
-    made, recipe = DEBIAN / "made", hashlib.sha256((HERE / "disk.sh").read_bytes()).hexdigest()
+def prepare_disk(place, script, *inputs):
+    """Runs the script if it or its inputs have changed, or if the files in `place` are a week old."""
+    made, recipe = place / "made", hashlib.sha256(b"".join(file.read_bytes() for file in (script, *inputs))).hexdigest()
     if not made.exists() or made.read_text() != recipe or time.time() - made.stat().st_mtime > WEEK:
-        say(f"installing Debian 13 and an old kernel into {DEBIAN}: 2 GB, kept for a week")
-        run(HERE / "disk.sh", WORK, timeout=3600)
-        shutil.rmtree(DEBIAN, ignore_errors=True)
-        DEBIAN.mkdir()
-        run("mv", *(WORK / name for name in ("disk.img", "vmlinuz", "initrd", "key", "server")), DEBIAN)
+        say(f"installing Debian 13 and a kernel into {place}: up to 2 GB, kept for a week")
+        (WORK / place.name).mkdir()
+        run(script, WORK / place.name, timeout=3600)
+        shutil.rmtree(place, ignore_errors=True)
+        run("mv", WORK / place.name, place)
         made.write_text(recipe)
 
 
-def prepare_images():
-    """The lab's registry fetches them, or makes them of Debian's packages."""
-    missing = [image for image in IMAGES if not (folder_of(image) / "manifest.json").exists()]
-    if not missing:
-        return
-    say(f"fetching images into {CACHE / 'images'}: {' '.join(missing)}")
-    (CACHE / "images").mkdir(exist_ok=True)
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    registry = start("images", PANAL, "lab", "registry", f"127.0.0.1:{port}", WORK / "fetched")
-    try:
-        eventually(lambda: expect(is_open("127.0.0.1", port, "127.0.0.1"), "the lab's registry does not start"), 60)
-        for image in missing:
-            run("skopeo", "copy", "--src-tls-verify=false", f"docker://127.0.0.1:{port}/library/{image}", f"dir:{folder_of(image)}")
-    finally:
-        registry.kill()
-
-
-def folder_of(image):
-    return CACHE / "images" / image.replace(":", "-")
+def list_images(options):
+    has_others = set(options.names) - {*HOST_PARTS, "cloud"}
+    return sorted({*(IMAGES if has_others else []), *(CLOUD_IMAGES if "cloud" in options.names else [])})
 
 
 def tests(name, *arguments):
@@ -163,14 +160,17 @@ def outside(options):
         return any(outcome != "passed" for outcome, _ in results.values())
     (WORK / "results.json").write_text(json.dumps(results))
     try:
-        prepare_package(options.package)
-        prepare_images()
+        package = prepare_package(options.package)
+        images.fetch(list_images(options))
         if "upgrade" in options.names:
             prepare_former()
-        if "failover" in options.names:
-            failover.fetch_pebble()
-        if SCENARIOS.keys() & options.names or selected(options):
-            prepare_disk()
+        if {"failover", "cloud"} & set(options.names):
+            fetch_pebble()
+        if "cloud" in options.names:
+            prepare_downloads(package)
+            prepare_disk(CLOUD, HERE / "cloud-disk.sh", TREE / "setup/package/control")
+        if (SCENARIOS.keys() - {"cloud"}) & set(options.names) or selected(options):
+            prepare_disk(DEBIAN, HERE / "disk.sh")
     except Failed as failure:
         sys.exit(f"./test release could not set itself up: {failure}")
     (CACHE / "lock").write_text(f"{os.getpid()} {os.environ['PANAL_TEST_RUN']}")
@@ -260,8 +260,7 @@ def inside(options):
         run("sh", "-ec", f"ip link set lo up; ip address add {STRANGER}/32 dev lo; echo 1 >/proc/sys/net/ipv4/ip_forward")
         run("sh", "-ec", f"ip link add lan address 02:00:00:00:00:01 up type bridge; ip address add {LAN[1]}/24 dev lan")
         start_registry("mirror", MIRROR)
-        for image in IMAGES:
-            run("skopeo", "copy", "--dest-tls-verify=false", f"dir:{folder_of(image)}", f"docker://{MIRROR}/library/{image}")
+        images.push(list_images(options))
         repository.serve()
         for name in SCENARIOS:
             if name in options.names:
@@ -272,7 +271,7 @@ def inside(options):
     if "faults" in options.names:
         attempt("faults", lambda: faults(options.minutes), results)
 
-    has_machines = not options.native and (selected(options) or {"selftest", "failover"} & set(options.names))
+    has_machines = not options.native and (selected(options) or {"selftest", "failover", "cloud"} & set(options.names))
     machines = "no virtual machines" if not has_machines else "KVM" if has_kvm() else "emulated processors"
     print(f"\n{time.strftime('%Y-%m-%d')}, {os.cpu_count()} cores, {machines}, {(time.monotonic() - began) / 60:.0f} minutes")
     for _, line in results.values():
@@ -280,7 +279,7 @@ def inside(options):
     passed, failed, skipped = ([outcome for outcome, _ in results.values()].count(kind) for kind in ("passed", "FAILED", "skipped"))
     print(f"{passed} passed, {failed} failed, {skipped} skipped" + (f"; the logs are in {LOGS}" if failed else ""), flush=True)
     if options.keep:
-        print(f"The servers run until Ctrl-C. A shell: nsenter -t {os.getpid()} -n -m ssh -S /run/server-1.ssh server-1", flush=True)
+        print(f"The servers run until Ctrl-C. A shell: nsenter -t {os.getpid()} -n -m ssh -S /run/server-N.ssh server-N", flush=True)
         signal.pause()
     return 1 if failed else 0
 

@@ -10,15 +10,19 @@ import kernel_test
 SERVERS = [Server(15, is_virtual=False), Server(16, is_virtual=True, counts_instructions=True)]
 
 
+def check_server(server: Server) -> int:
+    """Runs the self-test beside the package's own daemon, and returns the number of its checks."""
+    daemon = server.sh("systemctl is-active panal; systemctl show -P MainPID panal").split()[1]
+    report = kernel_test.validate(server.sh(f"panal {' '.join(kernel_test.ARGUMENTS)}", timeout=3600))
+    same(server.sh("systemctl show -P MainPID panal"), daemon, "the process of the server's daemon")
+    return len(report["Checks"])
+
+
 def check_servers():
-    """Runs the self-test beside the package's own daemon, on one server after the other."""
     remarks = []
     for server in SERVERS:
         repository.boot_and_install(server)
-        kernel, daemon = server.describe_kernel(), server.sh("systemctl is-active panal; systemctl show -P MainPID panal").split()[1]
-        report = kernel_test.validate(server.sh(f"panal {' '.join(kernel_test.ARGUMENTS)}", timeout=3600))
-        same(server.sh("systemctl show -P MainPID panal"), daemon, "the process of the server's daemon")
-        remarks.append(f"{len(report['Checks'])} checks on {kernel}")
+        remarks.append(f"{check_server(server)} checks on {server.describe_kernel()}")
     return "; ".join(remarks)
 
 

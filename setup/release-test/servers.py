@@ -16,7 +16,7 @@ import time
 
 TREE = pathlib.Path(__file__).resolve().parents[2]
 CACHE = pathlib.Path(os.environ.get("PANAL_CACHE", "/var/cache/panal")) / "release-test"
-DEBIAN, LOGS = CACHE / "debian-13", TREE / "target/release-test"
+DEBIAN, CLOUD, LOGS = CACHE / "debian-13", CACHE / "cloud", TREE / "target/release-test"
 WORK = pathlib.Path(f"/var/tmp/panal-it-{os.environ.get('PANAL_TEST_RUN')}release")
 STRANGER, MIRROR = "198.51.100.1", "198.51.100.1:5000"
 # The subnet of the bridge `lan`, where servers that share a moving address have a second interface.
@@ -111,14 +111,15 @@ class Server:
     """A Debian 13 with systemd: a virtual machine with an old kernel of Debian, or namespaces on this host's.
 
     `counts_instructions` gives an emulated CPU the clock that setup/vm.sh describes. It suits only a server without peers.
+    `files` is the directory with a virtual machine's disk, kernel and key.
     """
 
-    def __init__(self, number, is_virtual, is_on_lan=False, counts_instructions=False):
+    def __init__(self, number, is_virtual, is_on_lan=False, counts_instructions=False, files=DEBIAN):
         self.name, self.is_virtual, self.network = f"server-{number}", is_virtual, f"10.107.{number}."
         self.address, self.gateway, self.place = self.network + "2", self.network + "1", WORK / self.name
         self.lan_address, self.lan_port = LAN[100 + number] if is_on_lan else None, f"lan-{number}"
-        self.emulator, self.counts_instructions = None, counts_instructions
-        self.ssh = ["ssh", "-F", "none", "-i", DEBIAN / "key", "-S", f"/run/{self.name}.ssh", "-o", "StrictHostKeyChecking=no",
+        self.emulator, self.counts_instructions, self.files = None, counts_instructions, files
+        self.ssh = ["ssh", "-F", "none", "-i", files / "key", "-S", f"/run/{self.name}.ssh", "-o", "StrictHostKeyChecking=no",
                     "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=error", "-o", "BatchMode=yes", f"root@{self.address}"]
 
     def boot(self):
@@ -144,7 +145,7 @@ class Server:
         self.sh(f"ip address add {self.lan_address}/24 dev eth1; ip link set eth1 up")
 
     def boot_machine(self):
-        run("qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b", DEBIAN / "disk.img", f"{self.place}.disk")
+        run("qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b", self.files / "disk.img", f"{self.place}.disk")
         run("sh", "-ec", f"ip tuntap add {self.name} mode tap; ip address add {self.gateway}/24 dev {self.name}; ip link set {self.name} up")
         if self.lan_address:
             run("sh", "-ec", f"ip tuntap add {self.lan_port} mode tap; ip link set {self.lan_port} master lan up")
@@ -158,10 +159,10 @@ class Server:
             "-netdev", f"tap,id={tap},ifname={tap},script=no,downscript=no", "-device", f"virtio-net-pci,netdev={tap},romfile=")]
         # These defences only slow an emulated processor down; it translates a program anew at each random address.
         line = (f"console=ttyS0 quiet mitigations=off norandmaps init_on_alloc=0 cryptomgr.notests net.ifnames=0 systemd.hostname={self.name} "
-                f"address={self.address} gateway={self.gateway} lan={self.lan_address or ''}")
+                f"root=/dev/vda address={self.address} gateway={self.gateway} lan={self.lan_address or ''}")
         self.emulator = start(
             self.name, "qemu-system-x86_64", "-machine", "q35", *processor, "-m", "2G", "-nodefaults", "-display", "none", "-serial", "stdio",
-            "-kernel", DEBIAN / "vmlinuz", "-initrd", DEBIAN / "initrd", "-append", line, "-device", "virtio-rng-pci",
+            "-kernel", self.files / "vmlinuz", "-initrd", self.files / "initrd", "-append", line, "-device", "virtio-rng-pci",
             "-drive", f"file={self.place}.disk,if=virtio,cache=unsafe", *cards)
         self.connect()
 
@@ -226,6 +227,11 @@ class Server:
 def has_kvm():
     # Some clouds' machines have a /dev/kvm without the processor's help, which takes only kernels that are made for it.
     return os.access("/dev/kvm", os.W_OK) and not {"vmx", "svm"}.isdisjoint(pathlib.Path("/proc/cpuinfo").read_text().split())
+
+
+def fetch_pebble():
+    """Returns the directory with Pebble's programs. Only the first call needs the internet."""
+    return run("sh", "-c", '. "$0" && panal_https_programs', TREE / "setup/host.sh") + "/usr/bin"
 
 
 def start_registry(name, address, tls=""):

@@ -226,15 +226,8 @@ def wake(server):
     visit(server.address, 443, "blog.test")
 
 
-def check_refusals(manager):
-    """What a node of the former release would pass over."""
-    for line in (f"dashboard serve {dashboard.NAME}", "user update deployer --build", "swarm update --copy-nodes node.role==manager"):
-        output = manager.sh(f"panal {line}", fails=True)
-        expect("upgrade it first" in output, f"panal {line}: {output}")
-
-
 def check_skipped_release(server):
-    """The package refuses to replace a release before the former one, which dpkg's database claims here."""
+    """On a running worker, the package refuses to replace a release before the former one, which dpkg's database claims here."""
     def record(version):
         server.sh(f"sed -i '/^Package: panal$/,/^$/s/^Version: .*/Version: {version}/' /var/lib/dpkg/status")
 
@@ -308,7 +301,6 @@ def upgrade_nodes(version):
     install_newer(second, version)
     elect([first])
     update_service(second, 1)
-    check_refusals(second)
     install_newer(first, version)
     elect([first, second])
     elect([third])
@@ -318,7 +310,6 @@ def upgrade_nodes(version):
     mixed = back_up()
     install_newer(third, version)
     failover.await_standby(SERVERS)
-    check_refusals(third)
     install_newer(WORKER, version)
     return mixed
 

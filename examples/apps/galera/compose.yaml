@@ -2,12 +2,15 @@
 #
 #   openssl rand -hex 16 | docker secret create galera_password -
 #   panal stack deploy galera
+x-members: &members 3
+
 services:
   db:
     image: mariadb:10.11
     hostname: "db-{{.Task.Slot}}"
     entrypoint: [bash, /member.sh]
     environment:
+      MEMBERS: *members
       MARIADB_RANDOM_ROOT_PASSWORD: "yes"
       MARIADB_DATABASE: shop
       MARIADB_USER: shop
@@ -23,7 +26,7 @@ services:
       - ./member.sh:/member.sh:ro
     stop_grace_period: 1m
     deploy:
-      replicas: 3
+      replicas: *members
       placement: {max_replicas_per_node: 1}
       labels:
         io.panal.max-unavailable: "1"

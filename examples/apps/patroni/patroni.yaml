@@ -33,7 +33,7 @@ postgresql:
   data_dir: /var/lib/postgresql/data
   pgpass: /tmp/pgpass
   use_unix_socket: true
-  # Otherwise the first replica, and so the first commit, waits 90 seconds for a slow checkpoint.
+  # Otherwise the first replica, and so the first commit, waits 90 seconds for a slow checkpoint of PostgreSQL 15.
   basebackup: {checkpoint: fast}
   pg_hba:
     - local all postgres peer

@@ -12,12 +12,24 @@ primary() {
     for slot in 1 2 3; do ask "sentinel-$slot" get-master-addr-by-name & done | grep '^redis-' | sort | uniq -d | grep .
 }
 
+# A server has the priority 0, with which no Sentinel promotes it, until it has the data.
+others_are_empty() {
+    for slot in 1 2 3; do
+        [ "redis-$slot" = "$HOSTNAME" ] ||
+            [ "$(printf '%s\n' 'config get replica-priority' dbsize | timeout 1 redis-cli -h "redis-$slot" 2>/dev/null | xargs)" = "replica-priority 0 0" ] ||
+            return 1
+    done
+}
+
 case $1 in
 server)
-    until primary=$(primary); do
-        echo "waiting for two Sentinels"
+    [ -d /data/appendonlydir ] || touch /data/empty
+    # The replicas would copy an empty primary. So it stays away until Sentinel has promoted another, unless all are empty.
+    until primary=$(primary) && { [ "$primary" != "$HOSTNAME" ] || [ ! -e /data/empty ] || others_are_empty; }; do
+        echo "waiting for two Sentinels to name a primary that has the data, or for all servers to be empty"
         sleep 1
     done
+    [ "$primary" != "$HOSTNAME" ] || rm -f /data/empty
     exec redis-server - <<END
 dir /data
 appendonly yes
@@ -25,6 +37,7 @@ appendfsync always
 requirepass $password
 masterauth $password
 replica-announce-ip $HOSTNAME
+replica-priority $([ -e /data/empty ] && echo 0 || echo 100)
 repl-diskless-sync-delay 0
 min-replicas-to-write 1
 min-replicas-max-lag 3
@@ -46,6 +59,12 @@ END
     exec redis-server /data/sentinel.conf --sentinel
     ;;
 check-server)
+    # A new replica has the data when it follows the primary, and has written the copy to its disk.
+    if [ -e /data/empty ]; then
+        [ "$(redis-cli info | grep -cE '^(master_link_status:up|aof_rewrite_in_progress:0|aof_rewrite_scheduled:0)')" = 3 ]
+        redis-cli config set replica-priority 100 | grep -x OK
+        rm /data/empty
+    fi
     # Sentinel promotes only a replica that it knows.
     redis-cli info replication | grep role:master ||
         { redis-cli info replication | grep master_link_status:up && ask sentinel replicas | grep -x "$HOSTNAME"; }
@@ -55,7 +74,7 @@ check-sentinel)
     ;;
 hand-over)
     [ "$(primary)" = "$HOSTNAME" ] && redis-cli info replication | grep -q state=online || exit 0
-    # During SENTINEL FAILOVER the primary would acknowledge writes that its successor never gets.
+    # During SENTINEL FAILOVER a primary of Redis 7.0 would acknowledge writes that its successor never gets.
     printf '%s\n' 'config set min-replicas-to-write 99' 'publish hand-over now' 'wait 2 2000' | redis-cli
     until ask sentinel failover | grep -x OK; do sleep 1; done
     until primary | grep -vx "$HOSTNAME"; do sleep 0.2; done

@@ -5,6 +5,7 @@
 #   SITE=blog.example.com panal stack deploy blog
 services:
   web:
+    # The image makes new keys for cookies in each task, which signs users out, unless WORDPRESS_AUTH_KEY and its siblings are set.
     image: wordpress:6
     depends_on:
       db: {condition: service_healthy}

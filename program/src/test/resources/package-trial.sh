@@ -24,10 +24,11 @@ step "installed"
 apt-get update -q >/dev/null
 first=./panal.deb
 [ ! -e former.deb ] || first=./former.deb
-apt-get install -y -q wget "$first" >install.log 2>&1 || fail "$(tail -n 20 install.log)"
+apt-get install -y -q wget busybox-static "$first" >install.log 2>&1 || fail "$(tail -n 20 install.log)"
 docker version --format '{{.Server.Version}}' | grep -q panal || fail "$(docker version 2>&1)"
+tar -C /usr/bin -c busybox | docker import --change 'ENTRYPOINT ["/busybox"]' - small >/dev/null
 docker swarm init >/dev/null
-docker service create --quiet --detach --name web --replicas 2 --publish 8080:80 busybox httpd -f -p 80 -h / >/dev/null
+docker service create --quiet --detach --name web --replicas 2 --publish 8080:80 small httpd -f -p 80 -h / >/dev/null
 holds 120 runs 2
 holds 20 answers
 before=$(programs)
@@ -47,7 +48,21 @@ panal dashboard serve panal.test >serve.log 2>&1 || fail "$(cat serve.log)"
 for path in / /api/sign-in; do
     curl -fsSk --noproxy '*' --resolve panal.test:443:127.0.0.1 "https://panal.test$path" >/dev/null || fail "no $path"
 done
-panal dashboard stop >/dev/null
+
+step "gets security updates, and is restarted once for them"
+outdated() { needrestart -b -l -r l | grep -q 'NEEDRESTART-SVC: panal.service'; }
+is_current() { pids=$(pgrep -f "$1") && for pid in $pids; do ! grep -q ' /usr/lib/.*(deleted)' "/proc/$pid/maps" || return 1; done; }
+export NEEDRESTART_SUSPEND=1
+apt-get install -y -q needrestart >install.log 2>&1 || fail "$(tail -n 20 install.log)"
+! outdated || fail "needrestart would restart a daemon that is up to date"
+apt-get install -y -q --reinstall libc6 >install.log 2>&1 || fail "$(tail -n 20 install.log)"
+outdated || fail "needrestart would not restart a daemon with a replaced libc"
+holds 60 is_current '^containerd --config /run/panal/'
+holds 60 is_current 'haproxy -db -f /run/panal/'
+systemctl restart panal
+! outdated || fail "needrestart would restart the daemon again"
+[ "$(programs)" = "$before" ] || fail "containers were restarted"
+holds 60 panal dashboard stop
 
 step "stopped"
 systemctl stop panal

@@ -3,7 +3,7 @@
 set -euo pipefail
 mkdir -p www
 echo bound >www/index.html
-printf 'FROM %s/busybox\nRUN echo built >/version; rm -rf /sbin; mkdir /queue /spool /setup; touch /queue/sample /spool/sample /setup/once\n' "$REGISTRY" | DOCKER_BUILDKIT=0 docker build -q -t shop-web -
+printf 'FROM %s/busybox\nRUN echo built >/version; rm -rf /sbin; mkdir /queue /spool /setup; touch /queue/sample /spool/sample /setup/once; mkdir -p /tree/gone/deep /tree/anew/inner /tree/to-file /tree/later; cd /tree; touch gone/deep/file anew/old anew/inner/old to-file/old to-directory to-link later/old\n' "$REGISTRY" | DOCKER_BUILDKIT=0 docker build -q -t shop-web -
 cat >db.env <<'END'
 POSTGRES_PASSWORD=pa$word
 NAME="shop"
@@ -50,3 +50,4 @@ docker compose up -d --quiet-pull
 docker wait shop-seed-1
 docker exec front sh -c 'mkdir /state; echo unmounted >/state/file; chown -R 70:71 /state; chmod 640 /state/file'
 docker exec front sh -ec 'mkfifo /pipe /state/pipe; rm /queue/sample /spool/sample /setup/once; chown 70 /app /setup'
+docker exec -w /tree front sh -ec 'rm -r gone anew to-*; mkdir -p anew/inner to-directory; touch anew/new to-file to-directory/new; ln -s anew to-link'

@@ -83,7 +83,7 @@ final class DaemonCommand implements Subcommand.Action {
             --log-format string   The daemon's own log: text or json (default "text")
             -l, --log-level string   The daemon's own log: debug, info, warn, error or fatal (default "info")
             --log-opt map   Options of that log driver
-            --made-images   Panal's own: make nginx, postgres and a few more from Debian's packages when no registry responds (default true)
+            --made-images   Panal's own: a local machine makes nginx, postgres and a few more from Debian's packages when no registry responds; a server never does (default true)
             --max-concurrent-downloads int   Ignored: three layers at once
             --max-concurrent-uploads int   Ignored: five layers at once
             --max-download-attempts int   Ignored: a download goes on where it broke off
@@ -105,7 +105,7 @@ final class DaemonCommand implements Subcommand.Action {
             -s, --storage-driver string   Not supported: images lie in containerd's overlayfs
             --storage-opt list   Not supported: images lie in containerd's overlayfs, which takes none
             --swarm-default-advertise-addr string   Address or interface that swarm init and join advertise when they name none
-            --swarm-transfer-port int   Panal's own: TCP port on which other nodes of the swarm fetch images and volumes from this one (default 7946)
+            --swarm-transfer-port int   Panal's own: port for other nodes of the swarm: TCP for images and volumes, UDP for WireGuard (default 7946)
             --tls   TLS on TCP sockets; implied by tlsverify
             --tlscacert string   Certificate of who signs the clients' certificates
             --tlscert string   This server's certificate

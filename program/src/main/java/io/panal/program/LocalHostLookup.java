@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /// Ratis 3.3.0 gets the text for a lock file from JMX, which tolerates a failed lookup. On a host that is missing
 /// from `/etc/hosts`, each unresponsive name server would delay a manager's start by ten seconds.
 ///
-/// Java uses only the first resolver provider on the class path, and dnsjava has a provider too. This class is
-/// therefore in the first jar (`findings/dnsjava-hides-other-resolver-providers.sh`).
+/// Java uses only the first resolver provider on the class path, and dnsjava 3.7.1 has a provider too, which
+/// hides later ones even while it is switched off. This class is therefore in the first jar.
 public final class LocalHostLookup extends InetAddressResolverProvider {
     /// The time limit for the hostname lookup of Java's management beans.
     private static final Duration TIMEOUT = Duration.ofMillis(300);

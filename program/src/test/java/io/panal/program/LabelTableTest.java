@@ -3,13 +3,13 @@ package io.panal.program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.panal.api.codec.Codec;
+import io.panal.api.model.Settings;
+import io.panal.api.setting.LabelPlace;
+import io.panal.api.setting.Setting;
+import io.panal.api.setting.ValueType;
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session;
-import io.panal.core.codec.Codec;
-import io.panal.core.model.Settings;
-import io.panal.core.setting.LabelPlace;
-import io.panal.core.setting.Setting;
-import io.panal.core.setting.ValueType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -43,7 +43,7 @@ class LauncherTest {
             echo "$*" >>target/maven-calls
             echo '[INFO] Building Panal core 0.2.0       [2/22]'
             ! grep ERROR program/src/main/source || exit 1
-            mkdir -p program/target/jars tidy/target && echo >tidy/target/class-path
+            mkdir -p program/target/jars tools/tidy/target && echo >tools/tidy/target/class-path
             cp program/src/main/source program/target/jars/panal-program.jar
             """;
 
@@ -283,7 +283,8 @@ class LauncherTest {
         heap = "1500m";
         assertThat(readJavaArguments(launch("daemon"))).contains("-Xmx1500m").doesNotContain("TieredStopAtLevel=4");
         heap = "4g";
-        assertThat(readJavaArguments(launch("daemon"))).contains("-Xmx4g", "TieredStopAtLevel=4");
+        assertThat(readJavaArguments(launch("daemon")))
+                .contains("-Xmx4g", "TieredStopAtLevel=4", "-XX:-UseBASE64Intrinsics");
         heap = "4 GB";
         assertThat(launch("daemon").errorReader().readLine()).contains("must be a size such as 512m or 4g");
     }

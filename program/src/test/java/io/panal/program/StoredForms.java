@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.panal.core.codec.Codec;
+import io.panal.api.codec.Codec;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -29,10 +29,10 @@ final class StoredForms {
     private static final String ROOTS = """
             log core.store.Batch
             snapshot core.store.Snapshot$Contents
-            dependencies core.model.ServiceExtensions$Dependencies
-            hooks core.model.ServiceExtensions$Hooks
-            schedule core.model.ServiceExtensions$Schedule
-            wishes core.model.ServiceHostOptions
+            dependencies api.model.ServiceExtensions$Dependencies
+            hooks api.model.ServiceExtensions$Hooks
+            schedule api.model.ServiceExtensions$Schedule
+            wishes api.model.ServiceHostOptions
             membership node.swarm.MembershipFile$Details
             intent node.swarm.SwarmFiles$StoredIntent
             container containers.lifecycle.ContainerRecords$StoredPlan
@@ -43,7 +43,7 @@ final class StoredForms {
             expiry volumes.keeper.VolumeCopies$Expiry
             network network.local.LocalNetwork
             attachment network.plan.TaskPlan
-            arrival core.model.Node$JoinInfo
+            arrival api.model.Node$JoinInfo
             proxy proxy.haproxy.HaproxyFiles$StoredLayout
             address proxy.keepalived.KeepalivedFiles$StoredOrder
             upward core.agent.Upward

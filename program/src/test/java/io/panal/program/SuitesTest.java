@@ -60,7 +60,7 @@ class SuitesTest {
         String junit = Stream.of(System.getProperty("java.class.path").split(":"))
                 .filter(entry -> entry.matches(".*/(junit|open-?test|apiguardian)[^/]*"))
                 .collect(Collectors.joining(":"));
-        write("tidy/target/class-path", junit);
+        write("tools/tidy/target/class-path", junit);
         for (String name : List.of("QuickTest", "SlowTest", "OtherTest")) {
             Path source = write("sample/src/test/java/sample/%s.java".formatted(name), SAMPLE.formatted(name));
             String[] words = {"-cp", junit, "-d", tree + "/sample/target/test-classes", source.toString()};

@@ -2,7 +2,7 @@ package io.panal.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.codec.Codec;
+import io.panal.api.codec.Codec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;

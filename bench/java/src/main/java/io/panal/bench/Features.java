@@ -1,14 +1,14 @@
-package io.panal.bench;
+package src.main.java.io.panal.bench;
 
-import io.panal.core.codec.Codec;
+import io.panal.api.codec.Codec;
+import io.panal.api.model.Config;
+import io.panal.api.model.Id;
+import io.panal.api.model.Network;
+import io.panal.api.model.Node;
+import io.panal.api.model.Secret;
+import io.panal.api.model.Service;
+import io.panal.api.model.ServiceSpec;
 import io.panal.core.manager.control.Command;
-import io.panal.core.model.Config;
-import io.panal.core.model.Id;
-import io.panal.core.model.Network;
-import io.panal.core.model.Node;
-import io.panal.core.model.Secret;
-import io.panal.core.model.Service;
-import io.panal.core.model.ServiceSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -57,7 +57,8 @@ final class Features {
         PHASES.forEach(phase -> System.out.printf("%14s", phase));
         System.out.println("  growth");
         for (String line : FEATURE_TABLE.lines().toList()) {
-            List<String> feature = Arrays.stream(line.split("\\|", -1)).map(String::strip).toList();
+            List<String> feature =
+                    Arrays.stream(line.split("\\|", -1)).map(String::strip).toList();
             if (!feature.getFirst().matches(namePattern)) {
                 continue;
             }
@@ -93,12 +94,21 @@ final class Features {
         double swept = finishPhase(leader, 60, lacking);
         leader.update(WEB, spec(feature, replicas, 2));
         double updated = finishPhase(leader, 20, lacking);
-        Node node = leader.view().nodes().all().stream().filter(candidate -> !candidate.isManager()).findFirst().orElseThrow();
+        Node node = leader.view().nodes().all().stream()
+                .filter(candidate -> !candidate.isManager())
+                .findFirst()
+                .orElseThrow();
         var drain = new Node.NodeSpec("", node.spec().labels(), node.spec().role(), Node.Availability.DRAIN);
         leader.submit(new Command.UpdateNode(node.id(), node.meta().version().index(), drain));
         double drained = finishPhase(leader, 10, () -> 0);
         leader.submit(new Command.RemoveService(WEB));
-        return new double[] {created, swept, updated, drained, finishPhase(leader, 20, () -> leader.view().tasksOf(WEB).size())};
+        return new double[] {
+            created,
+            swept,
+            updated,
+            drained,
+            finishPhase(leader, 20, () -> leader.view().tasksOf(WEB).size())
+        };
     }
 
     /// Advances simulated time, verifies that no task is unfinished, and returns the CPU milliseconds since the
@@ -118,7 +128,8 @@ final class Features {
         createNetwork(leader, "ingress", 200, "'Ingress': true,");
         createNetwork(leader, "net", 204, "");
         createNetwork(leader, "sealed", 208, "'Options': {'encrypted': ''},");
-        leader.submit(new Command.CreateSecret(new Id<>("key"), parseSingleQuotedJson("{'Name': 'key', 'Data': 'eA=='}", Secret.SecretSpec.class)));
+        leader.submit(new Command.CreateSecret(
+                new Id<>("key"), parseSingleQuotedJson("{'Name': 'key', 'Data': 'eA=='}", Secret.SecretSpec.class)));
         String text = "{'Name': 'text', 'Data': 'e3suVGFzay5TbG90fX0=', 'Templating': {'Name': 'golang'}}";
         leader.submit(new Command.CreateConfig(new Id<>("text"), parseSingleQuotedJson(text, Config.ConfigSpec.class)));
         leader.submit(new Command.CreateService(new Id<>("db"), Fleet.spec("db", 1), ""));
@@ -129,7 +140,9 @@ final class Features {
 
     private static void createNetwork(Leader leader, String name, int octet, String extraFields) {
         String json = "{'Name': '%s', 'Driver': 'overlay', %s 'IPAM': {'Config': [{'Subnet': '10.%d.0.0/14'}]}}";
-        leader.submit(new Command.CreateNetwork(new Id<>(name), parseSingleQuotedJson(json.formatted(name, extraFields, octet), Network.NetworkSpec.class)));
+        leader.submit(new Command.CreateNetwork(
+                new Id<>(name),
+                parseSingleQuotedJson(json.formatted(name, extraFields, octet), Network.NetworkSpec.class)));
     }
 
     private static ServiceSpec spec(List<String> feature, int replicas, int imageTag) {
@@ -138,7 +151,8 @@ final class Features {
                 : "'Mode': {'Replicated': {'Replicas': %d}}, 'UpdateConfig': {'Parallelism': 0, 'Order': '%s'}"
                         .formatted(replicas, feature.getFirst().equals("start-first") ? "start-first" : "stop-first");
         String json = "{'Name': 'web', %s, %s 'TaskTemplate': {%s 'ContainerSpec': {%s 'Image': 'nginx:%d'}}}";
-        return parseSingleQuotedJson(json.formatted(mode, feature.get(1), feature.get(2), feature.get(3), imageTag), ServiceSpec.class);
+        return parseSingleQuotedJson(
+                json.formatted(mode, feature.get(1), feature.get(2), feature.get(3), imageTag), ServiceSpec.class);
     }
 
     private static <T> T parseSingleQuotedJson(String json, Class<T> type) {

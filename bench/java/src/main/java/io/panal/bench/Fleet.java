@@ -1,18 +1,18 @@
-package io.panal.bench;
+package src.main.java.io.panal.bench;
 
-import io.panal.core.codec.Codec;
-import io.panal.core.model.Cluster;
-import io.panal.core.model.Id;
-import io.panal.core.model.Meta;
-import io.panal.core.model.Node;
-import io.panal.core.model.Revision;
-import io.panal.core.model.Service;
-import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.Stored;
-import io.panal.core.model.Task;
-import io.panal.core.model.TaskSpec;
-import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus;
+import io.panal.api.codec.Codec;
+import io.panal.api.model.Cluster;
+import io.panal.api.model.Id;
+import io.panal.api.model.Meta;
+import io.panal.api.model.Node;
+import io.panal.api.model.Revision;
+import io.panal.api.model.Service;
+import io.panal.api.model.ServiceSpec;
+import io.panal.api.model.Stored;
+import io.panal.api.model.Task;
+import io.panal.api.model.TaskSpec;
+import io.panal.api.model.TaskState;
+import io.panal.api.model.TaskStatus;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
@@ -78,7 +78,7 @@ final class Fleet {
                 new Node.Engine("29.0.0", Map.of(), List.of()),
                 new Node.TlsInfo("", "", ""),
                 List.of());
-        }
+    }
 
     private static Node readyNode(Id<Node> id, Node.Role role, String address) {
         return Node.create(id, role, address).markReady(description("host-" + id), address);

@@ -1,5 +1,14 @@
-package io.panal.bench;
+package src.main.java.io.panal.bench;
 
+import io.panal.api.model.Id;
+import io.panal.api.model.Node;
+import io.panal.api.model.Service;
+import io.panal.api.model.ServiceSpec;
+import io.panal.api.model.Task;
+import io.panal.api.model.TaskState;
+import io.panal.api.model.TaskStatus;
+import io.panal.api.model.Volume;
+import io.panal.api.model.Voters;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Downward;
 import io.panal.core.agent.LastOrders;
@@ -9,17 +18,8 @@ import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
-import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Command;
-import io.panal.core.model.Id;
-import io.panal.core.model.Node;
-import io.panal.core.model.Service;
-import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.Task;
-import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus;
-import io.panal.core.model.Volume;
-import io.panal.core.model.Voters;
+import io.panal.core.manager.control.Response;
 import io.panal.core.store.View;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -48,7 +48,7 @@ final class Leader {
     Leader(View view) {
         this.view = view;
         events.add(new ManagerEvent.MembersSeen(Voters.of(List.of(Fleet.MANAGER))));
-        events.add(new ManagerEvent.Led(1, view, Fleet.MANAGER, new ManagerEvent.RandomSeeds(42, "a seed of the bench")));
+        events.add(new ManagerEvent.Led(1, view, Fleet.MANAGER, 42));
         runUntilIdle();
         resetCounters();
     }
@@ -91,7 +91,10 @@ final class Leader {
         for (Node node : view.nodes().all()) {
             sessions.put(node.id(), new LastOrders());
             events.add(new ManagerEvent.SessionOpened(
-                    node.id(), node.id().value(), node.description().orElseThrow(), node.status().addr()));
+                    node.id(),
+                    node.id().value(),
+                    node.description().orElseThrow(),
+                    node.status().addr()));
         }
         runUntilIdle();
     }
@@ -101,7 +104,8 @@ final class Leader {
     void advanceTime(int seconds) {
         for (int i = 0; i < seconds; i++) {
             for (Id<Node> node : sessions.keySet()) {
-                manager.on(new ManagerEvent.HeartbeatReceived(node, node.value()), now).forEach(this::perform);
+                manager.on(new ManagerEvent.HeartbeatReceived(node, node.value()), now)
+                        .forEach(this::perform);
             }
             now = now.plusSeconds(1);
             runUntilIdle();
@@ -116,7 +120,8 @@ final class Leader {
         List<Assignment> changedTasks = message instanceof Downward.Changes delta
                 ? delta.changes().tasks().put()
                 : order.assignments().tasks();
-        events.add(new ManagerEvent.Connected(order.node(), order.session(), order.assignments().generation()));
+        events.add(new ManagerEvent.Connected(
+                order.node(), order.session(), order.assignments().generation()));
         confirmVolumes(order);
         if (!changedTasks.isEmpty()) {
             events.add(new ManagerEvent.Reported(
@@ -128,11 +133,15 @@ final class Leader {
 
     private void confirmVolumes(ManagerEffect.Assign order) {
         List<VolumeOrder> volumes = order.assignments().volumes();
-        if (volumes.stream().anyMatch(volume -> volume.role() instanceof VolumeOrder.Own ownership && ownership.state() == Volume.State.EXPECTED)) {
+        if (volumes.stream()
+                .anyMatch(volume -> volume.role() instanceof VolumeOrder.Own ownership
+                        && ownership.state() == Volume.State.EXPECTED)) {
             List<VolumeReports.Report> reports = volumes.stream()
-                    .map(volume -> new VolumeReports.Report(volume.volume(), volume.epoch(), new VolumeReports.Kept(volume.epoch(), 0, "")))
+                    .map(volume -> new VolumeReports.Report(
+                            volume.volume(), volume.epoch(), new VolumeReports.Kept(volume.epoch(), 0, "")))
                     .toList();
-            events.add(new ManagerEvent.VolumesReported(order.node(), order.session(), new VolumeReports(reports, Map.of())));
+            events.add(new ManagerEvent.VolumesReported(
+                    order.node(), order.session(), new VolumeReports(reports, Map.of())));
         }
     }
 
@@ -142,7 +151,8 @@ final class Leader {
     }
 
     void update(Id<Service> id, ServiceSpec spec) {
-        submit(new Command.UpdateService(id, view.services().require(id).meta().version().index(), spec, false, ""));
+        submit(new Command.UpdateService(
+                id, view.services().require(id).meta().version().index(), spec, false, ""));
     }
 
     void reportCompleted(Task task) {
@@ -177,7 +187,8 @@ final class Leader {
             events.add(new ManagerEvent.Committed(number, view));
         } else if (effect instanceof ManagerEffect.Assign order) {
             simulateNode(order);
-        } else if (effect instanceof ManagerEffect.Reply(long _, Response response) && !(response instanceof Response.Done)) {
+        } else if (effect instanceof ManagerEffect.Reply(long _, Response response)
+                && !(response instanceof Response.Done)) {
             throw new IllegalStateException("refused: " + response);
         }
     }

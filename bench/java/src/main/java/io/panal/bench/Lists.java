@@ -1,13 +1,13 @@
-package io.panal.bench;
+package src.main.java.io.panal.bench;
 
-import io.panal.core.api.ApiRequest;
-import io.panal.core.api.ApiResult;
-import io.panal.core.api.ClusterApi;
-import io.panal.core.api.KeyMaker;
-import io.panal.core.api.SwarmStanding;
-import io.panal.core.codec.Codec;
-import io.panal.core.model.Cluster;
-import io.panal.core.model.ExternalCa;
+import io.panal.api.codec.Codec;
+import io.panal.api.model.Cluster;
+import io.panal.api.model.ExternalCa;
+import io.panal.core.engine.ApiRequest;
+import io.panal.core.engine.ApiResult;
+import io.panal.core.engine.ClusterApi;
+import io.panal.core.engine.KeyMaker;
+import io.panal.core.engine.SwarmStanding;
 import io.panal.core.store.View;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -55,11 +55,15 @@ final class Lists {
             String path = paths.get(round % paths.size());
             System.out.printf(
                     "round %d: service ls %s; what-if %s; of a drain %s%n",
-                    round, measureRequest(view, "/services", "status=true"), measureRequest(view, path, ""), measureRequest(view, path, "drain=1"));
+                    round,
+                    measureRequest(view, "/services", "status=true"),
+                    measureRequest(view, path, ""),
+                    measureRequest(view, path, "drain=1"));
         }
         long begin = threads.getCurrentThreadCpuTime();
         paths.forEach(path -> measureRequest(view, path, "brief=1"));
-        System.out.printf("what-if of all %,d nodes: %.1f s%n", paths.size(), (threads.getCurrentThreadCpuTime() - begin) / 1e9);
+        System.out.printf(
+                "what-if of all %,d nodes: %.1f s%n", paths.size(), (threads.getCurrentThreadCpuTime() - begin) / 1e9);
     }
 
     /// Handles one GET request, and returns the CPU time and response size as text.
@@ -72,11 +76,15 @@ final class Lists {
                 view,
                 new SwarmStanding.Manager(Fleet.MANAGER, Optional.of(Fleet.MANAGER)));
         if (result instanceof ApiResult.StreamedList(var elements)) {
-            int bytes = elements.mapToInt(element -> Codec.JSON.write(element).length + 1).sum();
+            int bytes = elements.mapToInt(element -> Codec.JSON.write(element).length + 1)
+                    .sum();
             return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);
         }
         if (result instanceof ApiResult.Costly(var response)) {
-            int bytes = Codec.JSON.write(response.apply(Fleet.START_TIME.plusSeconds(60)).body().orElseThrow()).length;
+            int bytes = Codec.JSON.write(response.apply(Fleet.START_TIME.plusSeconds(60))
+                            .body()
+                            .orElseThrow())
+                    .length;
             return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);
         }
         throw new IllegalStateException("%s got the response %s".formatted(path, result));

@@ -1,30 +1,28 @@
-package io.panal.bench;
+package src.main.java.io.panal.bench;
 
-import org.openjdk.jmh.annotations.Warmup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.OperationsPerInvocation;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Benchmark;
-import java.util.concurrent.TimeUnit;
-import java.util.SplittableRandom;
-import java.util.Optional;
-import java.util.List;
-import java.time.OffsetDateTime;
-import java.time.Instant;
-import io.panal.core.store.View;
-import io.panal.core.store.Change;
+import io.panal.api.codec.Codec;
+import io.panal.api.model.Task;
+import io.panal.api.model.TaskState;
 import io.panal.core.store.Batch;
-import io.panal.core.model.TaskState;
-import io.panal.core.model.Task;
-import io.panal.core.model.Id;
-import io.panal.core.codec.Codec;
+import io.panal.core.store.Change;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OperationsPerInvocation;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Warmup;
 
 /// JMH microbenchmarks of the per-task costs in a leader's turn (lookup, apply, encode, decode), in a small and a
 /// large cluster state.

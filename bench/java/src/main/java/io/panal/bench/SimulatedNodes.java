@@ -1,5 +1,11 @@
-package io.panal.bench;
+package src.main.java.io.panal.bench;
 
+import io.panal.api.codec.Codec;
+import io.panal.api.model.Id;
+import io.panal.api.model.Node;
+import io.panal.api.model.Task;
+import io.panal.api.model.TaskState;
+import io.panal.api.model.TaskStatus;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.SigningRequest;
@@ -13,12 +19,6 @@ import io.panal.core.agent.Downward;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
-import io.panal.core.codec.Codec;
-import io.panal.core.model.Id;
-import io.panal.core.model.Node;
-import io.panal.core.model.Task;
-import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus;
 import io.panal.kernel.time.Deadline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -55,7 +55,8 @@ public final class SimulatedNodes {
     public static void main(String[] arguments) throws InterruptedException {
         JoinToken token = JoinToken.parse(arguments[1]).orElseThrow();
         List<String> managers = List.of(arguments).subList(2, arguments.length);
-        var joining = Executors.newFixedThreadPool(CONCURRENT_JOINS_MAX, Thread.ofVirtual().factory());
+        var joining = Executors.newFixedThreadPool(
+                CONCURRENT_JOINS_MAX, Thread.ofVirtual().factory());
         for (int i = 0; i < Integer.parseInt(arguments[0]); i++) {
             int number = i;
             joining.execute(() -> runExpectingNoInterrupt(() -> new Worker(number, token, managers).start()));
@@ -94,7 +95,12 @@ public final class SimulatedNodes {
             description = Fleet.description("simulated-" + number);
             address = "192.168.%d.%d".formatted(128 + number / 250, 1 + number % 250);
             byte[] arrival = Codec.JSON.write(new Node.JoinInfo(description, Node.Availability.ACTIVE, address));
-            var joined = CertificateRequests.join(managers.getFirst(), SigningRequest.newKey(), token, new String(arrival, StandardCharsets.UTF_8), Duration.ofMinutes(2));
+            var joined = CertificateRequests.join(
+                    managers.getFirst(),
+                    SigningRequest.newKey(),
+                    token,
+                    new String(arrival, StandardCharsets.UTF_8),
+                    Duration.ofMinutes(2));
             if (!(joined instanceof CertificateRequests.CertificateResult.Admitted admitted)) {
                 throw new IllegalStateException("node %d could not join: %s".formatted(number, joined));
             }
@@ -155,15 +161,25 @@ public final class SimulatedNodes {
                     reportDesiredStates(all.tasks());
                 }
                 case Downward.Changes(String _, var changes, var _, var _) -> {
-                    boolean hasSettings = changes.settings().filter(difference -> !difference.put().isEmpty() || !difference.gone().isEmpty()).isPresent();
-                    if (hasSettings || !changes.overlays().isEmpty() || !changes.rest().network().equals(network)) {
+                    boolean hasSettings = changes.settings()
+                            .filter(difference -> !difference.put().isEmpty()
+                                    || !difference.gone().isEmpty())
+                            .isPresent();
+                    if (hasSettings
+                            || !changes.overlays().isEmpty()
+                            || !changes.rest().network().equals(network)) {
                         network = changes.rest().network();
                         send(new Upward.Connected(changes.rest().generation()));
                     }
                     changes.tasks().gone().forEach(lastReports::remove);
                     reportDesiredStates(changes.tasks().put());
                 }
-                case Downward.Hosted _, Downward.OfImages _, Downward.Released _, Downward.OfLeases _, Downward.Taken _, Downward.Surroundings _ -> {}
+                case Downward.Hosted _,
+                        Downward.OfImages _,
+                        Downward.Released _,
+                        Downward.OfLeases _,
+                        Downward.Taken _,
+                        Downward.Surroundings _ -> {}
             }
         }
 
@@ -171,17 +187,22 @@ public final class SimulatedNodes {
         private void reportDesiredStates(List<Assignment> orders) {
             List<Report> reports = new ArrayList<>();
             for (Assignment order : orders) {
-                TaskState state = order.desired().compareTo(TaskState.RUNNING) > 0 ? TaskState.SHUTDOWN : order.desired();
+                TaskState state =
+                        order.desired().compareTo(TaskState.RUNNING) > 0 ? TaskState.SHUTDOWN : order.desired();
                 Report known = lastReports.get(order.task());
                 if (known == null || known.status().state() != state) {
                     byte[] container = new byte[32];
                     ThreadLocalRandom.current().nextBytes(container);
-                    reports.add(new Report(order.task(), TaskStatus.of(Instant.now(), state, "started")
-                            .withContainer(new TaskStatus.ContainerStatus(HexFormat.of().formatHex(container), 4711, 0))));
+                    reports.add(new Report(
+                            order.task(),
+                            TaskStatus.of(Instant.now(), state, "started")
+                                    .withContainer(new TaskStatus.ContainerStatus(
+                                            HexFormat.of().formatHex(container), 4711, 0))));
                     lastReports.put(order.task(), reports.getLast());
                     if (state == TaskState.RUNNING && order.service().name().equals("crashing")) {
                         Report started = reports.getLast();
-                        Thread.startVirtualThread(() -> runExpectingNoInterrupt(() -> reportFailureAfterDelay(started)));
+                        Thread.startVirtualThread(
+                                () -> runExpectingNoInterrupt(() -> reportFailureAfterDelay(started)));
                     }
                 }
             }
@@ -190,9 +211,11 @@ public final class SimulatedNodes {
 
         private void reportFailureAfterDelay(Report started) throws InterruptedException {
             Thread.sleep(Duration.ofSeconds(1));
-            TaskStatus failed = TaskStatus.of(Instant.now(), TaskState.FAILED, "started").withError(TaskStatus.Reason.OTHER, "task: non-zero exit (1)");
+            TaskStatus failed = TaskStatus.of(Instant.now(), TaskState.FAILED, "started")
+                    .withError(TaskStatus.Reason.OTHER, "task: non-zero exit (1)");
             String container = started.status().containerStatus().orElseThrow().containerId();
-            report(List.of(new Report(started.task(), failed.withContainer(new TaskStatus.ContainerStatus(container, 0, 1)))));
+            report(List.of(
+                    new Report(started.task(), failed.withContainer(new TaskStatus.ContainerStatus(container, 0, 1)))));
         }
 
         private void report(List<Report> reports) {

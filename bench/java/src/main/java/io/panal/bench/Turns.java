@@ -1,12 +1,12 @@
-package io.panal.bench;
+package src.main.java.io.panal.bench;
 
-import io.panal.core.codec.Codec;
+import io.panal.api.codec.Codec;
+import io.panal.api.model.Id;
+import io.panal.api.model.Network;
+import io.panal.api.model.Service;
+import io.panal.api.model.ServiceSpec;
+import io.panal.api.model.Task;
 import io.panal.core.manager.control.Command;
-import io.panal.core.model.Id;
-import io.panal.core.model.Network;
-import io.panal.core.model.Service;
-import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.Task;
 import io.panal.core.store.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,7 +22,8 @@ import java.util.TreeMap;
 /// `more`, `waiting`, `network`, `what-if` and `lists` with `NODES SERVICES TASKS_OF_EACH`.
 public final class Turns {
     private static final String NETWORK_ATTACHMENT_JSON = "\"Networks\": [{\"Target\": \"net\"}],";
-    private static final String UNSATISFIABLE_PLACEMENT_JSON = "\"Placement\": {\"Constraints\": [\"node.labels.zone==none\"]},";
+    private static final String UNSATISFIABLE_PLACEMENT_JSON =
+            "\"Placement\": {\"Constraints\": [\"node.labels.zone==none\"]},";
 
     private Turns() {}
 
@@ -39,10 +40,14 @@ public final class Turns {
             case "network" -> measureOverlayUpdates(numbers[0], numbers[1], numbers[2]);
             case "features" -> Features.measure(numbers[0], numbers[1], numbers[2], System.getProperty("only", ".*"));
             case "steps" -> measureIncrementalSteps(numbers[0], numbers[1]);
-            case "what-if" -> Lists.measureWhatIf(new Fleet(numbers[0]).addRunningServices(numbers[1], numbers[2]).view());
+            case "what-if" ->
+                Lists.measureWhatIf(new Fleet(numbers[0])
+                        .addRunningServices(numbers[1], numbers[2])
+                        .view());
             case "lists" ->
-                Lists.measure(
-                        new Fleet(numbers[0]).addRunningServices(numbers[1], numbers[2]).view());
+                Lists.measure(new Fleet(numbers[0])
+                        .addRunningServices(numbers[1], numbers[2])
+                        .view());
             default -> throw new IllegalArgumentException("no measurement is called " + arguments[0]);
         }
     }
@@ -61,7 +66,8 @@ public final class Turns {
                     tasksPerNode.merge(task.nodeId().orElseThrow().value(), 1, Integer::sum);
                 }
             }
-            int placed = tasksPerNode.values().stream().mapToInt(Integer::intValue).sum();
+            int placed =
+                    tasksPerNode.values().stream().mapToInt(Integer::intValue).sum();
             double seconds = (leader.turnMillis() + leader.commitMillis()) / 1_000;
             System.out.printf(
                     "round %d: %,d tasks on %,d nodes (%d to %d on each) in %d batches: turns %.0f ms, commits %.0f ms,"
@@ -81,7 +87,8 @@ public final class Turns {
     /// Measures the heap per task in a large cluster, and the CPU time for adding one service.
     private static void measureOneMoreService(int nodes, int services, int tasksPerService) {
         long before = usedHeapBytes();
-        View view = new Fleet(nodes).addRunningServices(services, tasksPerService).view();
+        View view =
+                new Fleet(nodes).addRunningServices(services, tasksPerService).view();
         long after = usedHeapBytes();
         System.out.printf(
                 "%,d tasks run: %d bytes of heap for each%n",
@@ -104,9 +111,17 @@ public final class Turns {
         Leader leader = new Leader(new Fleet(nodes).view());
         createNetwork(leader, "10.200.0.0/29");
         for (int i = 0; i < services; i++) {
-            createService(leader, "waiting" + i, tasksPerService, i % 2 == 0 ? UNSATISFIABLE_PLACEMENT_JSON : NETWORK_ATTACHMENT_JSON);
+            createService(
+                    leader,
+                    "waiting" + i,
+                    tasksPerService,
+                    i % 2 == 0 ? UNSATISFIABLE_PLACEMENT_JSON : NETWORK_ATTACHMENT_JSON);
         }
-        System.out.printf("%,d tasks wait%n", leader.view().tasks().all().stream().filter(task -> !task.isAssigned()).count());
+        System.out.printf(
+                "%,d tasks wait%n",
+                leader.view().tasks().all().stream()
+                        .filter(task -> !task.isAssigned())
+                        .count());
         for (int round = 0; round < 4; round++) {
             leader.resetCounters();
             for (int i = 0; i < 10; i++) {
@@ -150,14 +165,19 @@ public final class Turns {
     /// completes while all other tasks stay unchanged.
     private static void measureIncrementalSteps(int nodes, int tasks) {
         String update = "\"UpdateConfig\": {\"Parallelism\": 1, \"Delay\": 500000000}, ";
-        measureStep("an update of %,d replicas".formatted(tasks), nodes, update, "{\"Replicated\": {\"Replicas\": %d}}".formatted(tasks));
+        measureStep(
+                "an update of %,d replicas".formatted(tasks),
+                nodes,
+                update,
+                "{\"Replicated\": {\"Replicas\": %d}}".formatted(tasks));
         measureStep("an update of a global service on %,d nodes".formatted(nodes), nodes, update, "{\"Global\": {}}");
         String job = "{\"ReplicatedJob\": {\"MaxConcurrent\": %d, \"TotalCompletions\": %d}}";
         measureStep("a job with %,d tasks".formatted(tasks), nodes, "", job.formatted(tasks - 100, tasks));
     }
 
     private static void measureStep(String description, int nodes, String update, String mode) {
-        String json = "{\"Name\": \"web\", %s\"Mode\": %s, \"TaskTemplate\": {\"ContainerSpec\": {\"Image\": \"nginx:%d\"}}}";
+        String json =
+                "{\"Name\": \"web\", %s\"Mode\": %s, \"TaskTemplate\": {\"ContainerSpec\": {\"Image\": \"nginx:%d\"}}}";
         Id<Service> id = new Id<>("web");
         Leader leader = new Leader(new Fleet(nodes).view());
         leader.submit(new Command.CreateService(id, spec(json.formatted(update, mode, 1)), ""));
@@ -178,7 +198,9 @@ public final class Turns {
             leader.advanceTime(1);
             millis.add(leader.turnMillis());
         }
-        System.out.printf("%s: %.2f ms for each step, with %.1f changes%n", description, median(millis), (leader.view().version() - versions) / 40.0);
+        System.out.printf(
+                "%s: %.2f ms for each step, with %.1f changes%n",
+                description, median(millis), (leader.view().version() - versions) / 40.0);
     }
 
     private static ServiceSpec spec(String json) {

@@ -30,8 +30,7 @@ record NginxImage(LabSettings site) {
     String fetch(Consumer<String> progress) throws IOException {
         try (RegistryClient client =
                 new RegistryClient("panal-lab", List.of(), List.of(site.mirror()), OutboundSettings.direct())) {
-            Repository mirror =
-                    client.mirrors(Reference.parse(NAME).withDefaultTag()).getFirst();
+            Repository mirror = client.mirror(site.registry(), Reference.parse(NAME));
             Manifest image = awaitManifest(mirror, progress);
             String description = image.descriptor().annotations().getOrDefault(DESCRIPTION_ANNOTATION, "");
             progress.accept(

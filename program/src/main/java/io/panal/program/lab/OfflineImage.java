@@ -44,8 +44,7 @@ public final class OfflineImage {
             var _ = lookup.get(REGISTRY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return false;
         } catch (ExecutionException failed) {
-            return failed.getCause() instanceof RegistryException refusal
-                    && refusal.kind() == RegistryException.Kind.UNREACHABLE;
+            return failed.getCause() instanceof RegistryException refusal && refusal.isSilent();
         } catch (TimeoutException _) {
             return true;
         }

@@ -1,10 +1,11 @@
 package io.panal.program.lab;
 
+import io.panal.api.ProgressTimeout;
 import io.panal.client.session.CommandFailure;
-import io.panal.core.ProgressTimeout;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.mirror.MirrorDiskLimits;
 import io.panal.images.mirror.PublicImages;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.registry.RegistryServer;
 import io.panal.kernel.crypto.OpenSsl;
 import io.panal.kernel.system.CommandLines;
@@ -46,7 +47,9 @@ record RegistryProcess(LabSettings site) {
         var address = new InetSocketAddress(
                 words.get(1).substring(0, colon), Integer.parseInt(words.get(1).substring(colon + 1)));
         Path directory = Files.createDirectories(Path.of(words.get(2)));
-        try (RegistryClient client = new RegistryClient("panal-lab");
+        // The mirror fills itself by pushing to its own address.
+        try (var client = new RegistryClient(
+                        "panal-lab", List.of(words.get(1)), List.of(), OutboundSettings.ofProcess());
                 RegistryServer _ = RegistryServer.start(
                         address,
                         directory,

@@ -1,7 +1,7 @@
 package io.panal.program.lab;
 
+import io.panal.api.ProgressTimeout;
 import io.panal.client.session.CommandFailure;
-import io.panal.core.ProgressTimeout;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;

@@ -13,6 +13,8 @@ enum Check {
     EXEC("a command runs in a container"),
     /// Tests building a Dockerfile with `COPY` and `RUN`.
     BUILD("a Dockerfile with COPY and RUN is built"),
+    /// Tests that containers and build steps reach a DNS server that listens only on the host's loopback.
+    DNS("containers and builds use the host's resolver"),
     /// Tests that a new volume is populated from the image.
     VOLUME("a new volume is filled from the image"),
     /// Tests `docker cp` in both directions, and `docker export`.
@@ -33,7 +35,7 @@ enum Check {
     RESTIC("a volume is backed up and restored"),
     /// Tests that HAProxy serves a service over HTTPS.
     HAPROXY("a route serves HTTPS with its certificate"),
-    /// Tests that a floating IP address responds.
+    /// Tests that a moving address responds.
     KEEPALIVED("a moving address responds"),
     /// Tests the split-brain protection: a task is cut off and killed when the leader's lease expires.
     FENCE("an expired lease cuts off and kills its task");
@@ -65,7 +67,7 @@ enum Check {
             case DAEMON -> List.of();
             case RUN, SWARM -> List.of(DAEMON);
             case EXEC, BUILD, VOLUME, MEMORY, PAUSE -> List.of(RUN);
-            case COPY -> List.of(EXEC);
+            case COPY, DNS -> List.of(EXEC);
             case OVERLAY -> List.of(EXEC, SWARM);
             case PORT, HAPROXY -> List.of(RUN, SWARM);
             case STANDBY, RESTIC -> List.of(VOLUME, SWARM);
@@ -90,6 +92,7 @@ enum Check {
             case EXEC -> "upgrade runc and containerd, and look for denials of AppArmor or SELinux in `journalctl -k`";
             case BUILD, VOLUME, COPY ->
                 "put the data root on ext4, XFS or btrfs with free space; if it is there already, upgrade Panal and the kernel";
+            case DNS -> MISSING_MODULES_REMEDY.formatted("nf_conntrack nft_chain_nat nft_nat");
             case MEMORY -> "add cgroup_enable=memory to the kernel's command line, and reboot";
             case PAUSE -> "boot with cgroup v2, or mount the freezer of cgroup v1";
             case SWARM ->

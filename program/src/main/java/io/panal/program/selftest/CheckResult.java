@@ -1,6 +1,6 @@
 package io.panal.program.selftest;
 
-import io.panal.core.text.Durations;
+import io.panal.api.text.Durations;
 import java.time.Duration;
 
 /// The outcome of one self-test check.

@@ -108,6 +108,7 @@ final class CheckRunner {
             case RUN -> containers.checkRun();
             case EXEC -> containers.checkExec();
             case BUILD -> containers.checkBuild();
+            case DNS -> containers.checkDns();
             case VOLUME -> containers.checkVolume();
             case COPY -> containers.checkCopy();
             case MEMORY -> containers.checkMemoryLimit();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
 import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.NetworkNamespace;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,6 +62,20 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
         String container = node.startContainer("built", "built", Map.of(), "idle");
         expectFile(container, "/copied");
         expectFile(container, "/written");
+    }
+
+    /// Verifies that a container on the default bridge and a `RUN` step resolve a name through the host's server.
+    void checkDns() throws IOException {
+        String name = "outside.selftest.example.";
+        try (var _ = new LoopbackNameServer(new NetworkNamespace(Path.of("/proc/%d/ns/net".formatted(node.pid()))))) {
+            String address = node.execute(IDLE_CONTAINER, "resolve " + name).output();
+            CheckProgress.expect("the address that a container resolves", LoopbackNameServer.RESOLVED_ADDRESS, address);
+            String dockerfile = """
+                    FROM %s
+                    RUN ["/probe", "resolve", "%s"]
+                    """.formatted(ProbeImage.NAME, name);
+            node.upload("/build?t=resolved", ProbeImage.pack(Map.of("Dockerfile", dockerfile.getBytes(UTF_8))));
+        }
     }
 
     /// Verifies that a new volume is populated with the image's files.

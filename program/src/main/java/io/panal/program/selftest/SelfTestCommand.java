@@ -1,11 +1,11 @@
 package io.panal.program.selftest;
 
+import io.panal.api.text.Durations;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.session.CommandFailure;
-import io.panal.core.text.Durations;
 import io.panal.kernel.system.Interrupts;
 import io.panal.node.configuration.Configuration;
 import java.io.IOException;
@@ -29,7 +29,7 @@ public final class SelfTestCommand implements Subcommand.Action {
             It needs root, but neither a registry nor a running daemon. Checks run in parallel, after their prerequisites.
 
             Checks:
-              daemon run exec build volume copy memory pause
+              daemon run exec build dns volume copy memory pause
               swarm overlay port standby restic haproxy keepalived fence
 
             Examples:

@@ -1,8 +1,8 @@
 package io.panal.program.selftest;
 
+import io.panal.api.codec.Release;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
-import io.panal.core.codec.Release;
 import io.panal.kernel.system.MountTable;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;

@@ -2,11 +2,13 @@ package io.panal.program.selftest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.panal.api.request.Operation;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.StandbyView;
+import io.panal.client.view.TaskView;
 import io.panal.containers.fence.LeaseExpiry;
-import io.panal.core.access.Operation;
 import io.panal.kernel.crypto.ColdStartHandshake;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
@@ -88,13 +90,12 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         String mount = "--mount src=database,dst=/data,volume-label=io.panal.volume.standby=5s";
         startService("database", mount, "tick /data/ticks");
         progress.await("the standby's copy", () -> {
-            JsonObject standby =
-                    cluster.manager().get("/panal/volumes/database").tree("Standby");
-            if (!standby.has("CopiedAt")) {
+            StandbyView standby = new StandbyView(
+                    cluster.manager().get("/panal/volumes/database").tree("Standby"));
+            if (!standby.hasCopiedAt()) {
                 throw new IOException("its state is " + Json.compact(standby.map()));
             }
-            boolean isOnWorker =
-                    standby.text("Hostname").equals(cluster.worker().name());
+            boolean isOnWorker = standby.hostname().equals(cluster.worker().name());
             return hasStandbyCopy(isOnWorker ? cluster.worker() : cluster.manager());
         });
     }
@@ -142,7 +143,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         });
     }
 
-    /// Adds a floating IP address, and waits until the manager is reachable there.
+    /// Adds a moving address, and waits until the manager is reachable there.
     void checkMovingAddress() throws IOException {
         String address = TestCluster.SUBNET + 100;
         cluster.manager().panal("address add --detach --constraint node.role==manager", address);
@@ -197,7 +198,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
                 "service create --detach --no-resolve-image --name %s %s %s".formatted(name, options, ProbeImage.NAME);
         cluster.manager().panal(create, ProbeImage.command(arguments).toArray(String[]::new));
         progress.await("its task to start", () -> {
-            JsonObject status = readFirstTask(name).tree("Status");
+            JsonObject status = readFirstTask(name).status();
             if (!Set.of("running", "failed", "rejected").contains(status.text("State"))) {
                 throw new IOException("it is %s %s"
                         .formatted(status.text("State"), status.text("Err"))
@@ -205,7 +206,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
             }
             return true;
         });
-        JsonObject status = readFirstTask(name).tree("Status");
+        JsonObject status = readFirstTask(name).status();
         if (!status.text("State").equals("running")) {
             throw new IOException("its task has failed: " + status.text("Err"));
         }
@@ -213,11 +214,11 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
     }
 
     /// Returns the JSON of a service's oldest task.
-    private JsonObject readFirstTask(String service) throws IOException {
+    private TaskView readFirstTask(String service) throws IOException {
         String path =
                 RequestPath.of(Operation.TASK_LIST).filter("service", service).toString();
-        return JsonObject.list(Json.read(cluster.manager().download(path))).stream()
-                .min(Comparator.comparing(task -> Instant.parse(task.text("CreatedAt"))))
+        return TaskView.listOf(JsonObject.list(Json.read(cluster.manager().download(path)))).stream()
+                .min(Comparator.comparing(task -> Instant.parse(task.createdAtText())))
                 .orElseThrow(() -> new IOException("the service has no task"));
     }
 

@@ -1,5 +1,6 @@
 package io.panal.program.web;
 
+import io.panal.api.text.Utf8;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
@@ -61,7 +62,7 @@ record CreateSession(Playground playground) implements Subcommand.Action {
             throw new IOException("the template's file %s does not exist".formatted(text));
         }
         return Files.exists(file)
-                ? Templates.parse(Files.readString(file))
+                ? Templates.parse(Utf8.decode(Files.readAllBytes(file), text, IOException::new))
                 : playground.templates().requireByName(text);
     }
 }

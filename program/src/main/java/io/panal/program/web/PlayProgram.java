@@ -1,12 +1,12 @@
 package io.panal.program.web;
 
+import io.panal.api.text.Durations;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.session.CommandFailure;
-import io.panal.core.text.Durations;
 import io.panal.machines.model.MachineLimits;
 import io.panal.web.play.Playground;
 import io.panal.web.play.SessionLimits;

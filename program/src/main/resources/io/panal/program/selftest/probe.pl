@@ -35,6 +35,9 @@ if ($command eq 'write') {
         syswrite($client, "HTTP/1.0 200 OK\r\nContent-Length: " . length($argument) . "\r\n\r\n$argument");
         exit 0;
     }
+} elsif ($command eq 'resolve') {
+    my $address = gethostbyname($argument) or die "the name $argument does not resolve\n";
+    print join('.', unpack('C4', $address));
 } elsif ($command eq 'fetch') {
     my $address = gethostbyname($argument) or die "the name $argument does not resolve\n";
     $SIG{ALRM} = sub { die "the name $argument resolves, but its address does not respond\n" };

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +18,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests a moving address (a floating IP) on three managers with real keepalived. Node `one` is not a candidate
+/// Tests a moving address on three managers with real keepalived. Node `one` is not a candidate
 /// for the address, and runs the service's task.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AddressIT {
@@ -66,7 +69,7 @@ class AddressIT {
     private List<String> holders(String ip) {
         return CANDIDATES.stream()
                 .filter(machine -> place.isRunning(machine)
-                        && !place.runInside(machine, "ip -o address show to " + ip)
+                        && !place.runInside(machine, "ip -o address show dev eth0 to " + ip)
                                 .out()
                                 .isBlank())
                 .toList();
@@ -162,6 +165,29 @@ class AddressIT {
         panal("service rm everywhere").requireSuccess();
     }
 
+    /// Replaces keepalived on both candidates at once, by a mount that only the machine sees.
+    @Test
+    void anUpgradeOfKeepalivedReachesAllCandidatesAndFailsNoRequest() throws InterruptedException {
+        panal("service create -q --name everywhere --mode global -p 8081:80 " + swarm.image())
+                .requireSuccess();
+        assertNoRequestFails(() -> {
+            CANDIDATES.forEach(machine -> place.runInside(
+                            machine,
+                            "cp /usr/sbin/keepalived /run/keepalived.new; mount --bind /run/keepalived.new /usr/sbin/keepalived")
+                    .requireSuccess());
+            for (String machine : CANDIDATES) {
+                Eventually.awaitEqual(
+                        machine,
+                        "new new",
+                        () -> place.runInside(machine, """
+                        echo $(for pid in $(pgrep -x keepalived); do [ /proc/$pid/exe -ef /run/keepalived.new ] && echo new || echo old; done)
+                        """).out().strip());
+            }
+            awaitTwoCandidates();
+        });
+        panal("service rm everywhere").requireSuccess();
+    }
+
     @Test
     void movesWithoutQuorumOrDaemonAndNotToANodeThatHasJustBooted() {
         String first = awaitHolder();
@@ -214,16 +240,84 @@ class AddressIT {
         }
     }
 
-    @Test
-    void twoHoldersAreAProblemUntilTheFirewallIsOpened() {
-        CANDIDATES.forEach(machine -> place.runInside(
-                        machine,
-                        "nft 'table ip deaf { chain in { type filter hook prerouting priority 0; ip protocol 112 drop; }; }'")
-                .requireSuccess());
-        awaitProblem("2 holders: three, two", "protocol 112");
-        CANDIDATES.forEach(
-                machine -> place.runInside(machine, "nft delete table ip deaf").requireSuccess());
+    private long countYields(String machine) {
+        return Long.parseLong(place.runInside(
+                        machine, "cat /run/panal/addresses/%s/log | grep -c 'another host keeps'".formatted(address))
+                .out()
+                .strip());
+    }
+
+    private String readHolderSince(String machine) {
+        return place.runInside(machine, "stat -c %%y /run/panal/addresses/%s/state".formatted(address))
+                .requireSuccess();
+    }
+
+    /// A connection that lasts would be reset if the deaf node announced the address even for a moment.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"ip protocol 112 drop", "iif eth0 ip saddr != HOST drop", "iif eth0 meta nfproto ipv4 drop"})
+    void aNodeThatHearsNoPeerLeavesTheAddressToItsHolder(String rule) throws IOException {
+        String holder = awaitHolder();
+        String deaf = otherCandidate(holder);
+        String since = readHolderSince(holder);
+        long yields = countYields(deaf);
+        awaitServedBy(holder);
+        String neighbour = "ip neighbour show to %s | grep -o 'lladdr [^ ]*'".formatted(address);
+        String mac = Commands.run("sh", "-c", neighbour).requireSuccess();
+        try (var client = new Socket(address, 8080)) {
+            replaceFirewall(deaf, "prerouting", rule.replace("HOST", place.host()));
+            Eventually.awaitMatch("the deaf node's yields", () -> countYields(deaf), count -> count > yields);
+            assertThat(Commands.run("sh", "-c", neighbour).requireSuccess()).isEqualTo(mac);
+            client.setSoTimeout(30_000);
+            client.getOutputStream().write("HEAD / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(client.getInputStream()).asString(StandardCharsets.UTF_8).contains(" 200 ");
+            if (rule.contains("112")) {
+                awaitProblem("on %s, it does not stand by for node %s".formatted(deaf, holder), "protocol 112");
+            } else {
+                awaitProblem("a single candidate");
+            }
+            assertThat(panal("doctor").output()).doesNotContain("another host", "2 holders");
+            assertThat(holders(address)).containsExactly(holder);
+        } finally {
+            place.runInside(deaf, "nft delete table inet other");
+        }
         awaitTwoCandidates();
+        assertThat(readHolderSince(holder)).isEqualTo(since);
+    }
+
+    @Test
+    void aHolderThatHearsNobodyGivesTheAddressUp() {
+        String deaf = awaitHolder();
+        try {
+            replaceFirewall(deaf, "prerouting", "iif eth0 meta nfproto ipv4 drop");
+            awaitServedBy(otherCandidate(deaf));
+        } finally {
+            place.runInside(deaf, "nft delete table inet other");
+        }
+        awaitTwoCandidates();
+        assertThat(awaitHolder()).isEqualTo(otherCandidate(deaf));
+    }
+
+    @Test
+    void aNodeThatHearsNoPeerTakesTheAddressOfADeadHolder() {
+        String holder = awaitHolder();
+        String deaf = otherCandidate(holder);
+        long yields = countYields(deaf);
+        try {
+            replaceFirewall(deaf, "prerouting", "ip protocol 112 drop");
+            Eventually.awaitMatch("the deaf node's yields", () -> countYields(deaf), count -> count > yields);
+            place.machine("kill", holder).requireSuccess();
+            awaitServedBy(deaf);
+        } finally {
+            place.runInside(deaf, "nft delete table inet other");
+            place.machine("start", holder).requireSuccess();
+        }
+        Eventually.awaitEqual(
+                "the previous holder's state",
+                "BACKUP",
+                () -> place.runInside(holder, "cat /run/panal/addresses/%s/state".formatted(address))
+                        .out()
+                        .strip());
     }
 
     private void replaceFirewall(String machine, String hook, String rules) {

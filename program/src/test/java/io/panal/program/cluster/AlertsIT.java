@@ -3,6 +3,7 @@ package io.panal.program.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.panal.api.model.AlertFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -16,8 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that three managers deliver alerts to a real Alertmanager and three webhooks, while another receiver
-/// never responds.
+/// Tests that three managers deliver alerts to a real Alertmanager, three webhooks and two chats, while another
+/// receiver never responds.
 class AlertsIT {
     private static final Path RULES =
             Path.of("..", "setup", "package", "prometheus-rules.yml").toAbsolutePath();
@@ -43,6 +44,7 @@ class AlertsIT {
                     "http://%s:%d".formatted(place.host(), hooks.getAddress().getPort());
             Process alertmanager = startAlertmanager(place.host(), base);
             try (var deaf = new ServerSocket(0, 1, address.getAddress());
+                    var chats = new ChatServer(place.host());
                     ImageRegistry registry = ImageRegistry.start(place, "busybox")) {
                 formSwarm(place, registry);
                 for (String receiver : List.of(
@@ -54,12 +56,41 @@ class AlertsIT {
                     panal(place, "alert add " + receiver.formatted(base, place.host(), deaf.getLocalPort()))
                             .requireSuccess();
                 }
+                addChats(place, chats);
                 killNodeAndAssertAlerts(place);
+                assertChatsShowTheLostNode(place, chats);
             } finally {
                 alertmanager.destroyForcibly().waitFor();
                 hooks.stop(0);
             }
         }
+    }
+
+    /// Adds Teams and Discord without a format, the latter from an existing secret.
+    private static void addChats(MachineFixture place, ChatServer chats) {
+        panal(place, "alert add --after=5s teams " + chats.url(AlertFormat.TEAMS))
+                .requireSuccess();
+        place.runInside("two", "echo '%s' | panal secret create discord -".formatted(chats.url(AlertFormat.DISCORD)))
+                .requireSuccess();
+        panal(place, "alert add --after=5s discord").requireSuccess();
+        panal(place, "alert add gone " + chats.url(AlertFormat.DISCORD) + "x").requireSuccess();
+
+        assertThat(panal(place, "alert test gone").output()).contains("status 401: Invalid Webhook Token");
+        assertThat(panal(place, "alert add bot http://%s/bot1:a/sendMessage".formatted(place.host()))
+                        .output())
+                .contains("sendMessage?chat_id=ID");
+        panal(place, "alert rm gone").requireSuccess();
+    }
+
+    private static void assertChatsShowTheLostNode(MachineFixture place, ChatServer chats) {
+        for (AlertFormat chat : List.of(AlertFormat.TEAMS, AlertFormat.DISCORD)) {
+            Eventually.untilAsserted(() -> assertThat(String.join("\n", chats.messages(chat)))
+                    .containsSubsequence("CRITICAL: node lost is down", "RESOLVED: node lost is down"));
+        }
+        assertThat(panal(place, "alert ls").out()).containsPattern("teams +teams .* accepted");
+        panal(place, "alert rm json chat watch am deaf teams discord").requireSuccess();
+        assertThat(panal(place, "secret ls --format {{.Name}}").requireSuccess())
+                .isEqualTo("discord");
     }
 
     private void killNodeAndAssertAlerts(MachineFixture place) {
@@ -106,8 +137,6 @@ class AlertsIT {
                     .contains("volume/rows");
             assertThat(bodiesContaining(path, ": volume rows")).isEmpty();
         }
-        panal(place, "alert rm json chat watch am deaf").requireSuccess();
-        assertThat(panal(place, "secret ls -q").requireSuccess()).isEmpty();
     }
 
     private static void formSwarm(MachineFixture place, ImageRegistry registry) {

@@ -25,7 +25,8 @@ class ComposeMigrationIT {
     private static final String SQL = "docker exec $(docker ps -qf name=shop.db) psql -U postgres -Atc ";
     private static final String DESCRIBE = """
             docker exec front sh -ec 'env | sort; cat /version /settings/* /state/file /www/seeds /disk/seeds
-                stat -c "%F %u %a" /pipe /state/pipe /app /setup; ls /queue /spool
+                stat -c "%F %u %a" /pipe /state/pipe /app /setup; ls /queue /spool /setup
+                find /tree | sort | xargs stat -c "%n %F"
                 stat -c "%u %g %a" /state /state/file; ! touch /www/file 2>/dev/null'
             docker exec shop-sidecar-1 wget -qO- http://front
             docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' shop-db-1
@@ -49,7 +50,9 @@ class ComposeMigrationIT {
         run(SQL + "'create table rows (name text)'");
         write(DOCKER, "before");
         description = run(DESCRIBE);
-        assertThat(description).contains("pa$word \"{{.Node.ID}}\"", "built", "from-the-file", "70 71 640", "always");
+        assertThat(description)
+                .contains("pa$word \"{{.Node.ID}}\"", "built", "from-the-file", "70 71 640", "always", "/tree/anew/new")
+                .doesNotContain("once", "/tree/gone", "/tree/anew/old");
     }
 
     @AfterAll
@@ -75,8 +78,9 @@ class ComposeMigrationIT {
     }
 
     private String readGuideBlock(int number) throws IOException {
-        String block =
-                Files.readString(Guide.page("guides/migrate-from-compose.md")).split("```sh\n")[number];
+        String block = Files.readString(Guide.page("guides/migrate.md"))
+                .split("\n## Migrate from Docker Compose\n", 2)[1]
+                .split("```sh\n")[number];
         return block.substring(0, block.indexOf("```")).replace("10.0.0.1", place.address("one"));
     }
 
@@ -137,6 +141,11 @@ class ComposeMigrationIT {
         assertThat(run("docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' shop-db-1"))
                 .isEqualTo("no");
         assertThat(run(PANAL + "docker compose up -d web 2>&1")).doesNotContain("Recreate");
+
+        run(PANAL + "docker exec front sh -c 'rm -r /tree/later /tree/anew/new; mkdir /tree/later'");
+        assertThat(expectRefusal("panal stack move --back shop"))
+                .contains("would return", ": /tree/anew/new, /tree/later/old");
+        run(PANAL + "docker exec front touch /tree/later/old /tree/anew/new");
 
         write(PANAL, "meanwhile");
         killAfter("panal stack move --back shop", "Starting container front");

@@ -71,7 +71,7 @@ class DashboardServingIT {
     @Test
     @Order(0)
     void theGuideWorksAndItsStopLeavesNothing() throws IOException {
-        Path page = Guide.page("guides/serve-the-dashboard.md");
+        Path page = Guide.page("guides/dashboard.md");
         place.runInside(MANAGER, Guide.script(Guide.read(page).lines().toList(), Path.of("/root"), line -> line))
                 .requireSuccess();
 

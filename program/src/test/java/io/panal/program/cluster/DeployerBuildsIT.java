@@ -2,7 +2,7 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.Hashes;
+import io.panal.api.Hashes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,14 +153,12 @@ class DeployerBuildsIT {
         String id =
                 shell("docker image inspect -f {{.Id}} panal.internal/bank/web").requireSuccess();
         String onManager = "--constraint node.role==manager ";
-        for (String image : List.of(
-                "--constraint node.role==worker " + bankImage.replace("/bank/", "/blog/"),
-                onManager + "panal.internal/bank/web",
-                onManager + id)) {
-            shell(
-                            "docker -c ana service create -d --name blog_copy -l com.docker.stack.namespace=blog --limit-cpu 0.1 --limit-memory 8M --restart-condition none %s true"
-                                    .formatted(image))
-                    .requireSuccess();
+        String create =
+                "docker -c ana service create -d --name blog_copy -l com.docker.stack.namespace=blog --limit-cpu 0.1 --limit-memory 8M --restart-condition none %s true";
+        assertThat(shell(create.formatted("panal.internal/bank/web")).err()).contains("built for another stack");
+        for (String image :
+                List.of("--constraint node.role==worker " + bankImage.replace("/bank/", "/blog/"), onManager + id)) {
+            shell(create.formatted(image)).requireSuccess();
             Eventually.untilAsserted(() -> assertThat(
                             panal("ana", "service ps --no-trunc blog_copy").output())
                     .contains("built for another stack"));
@@ -251,7 +249,7 @@ class DeployerBuildsIT {
         assertThat(listContext("ana")).startsWith("403");
 
         shell("mkdir -p library; truncate -s 2049M library/large").requireSuccess();
-        assertThat(deploy("ana", "library", "").err()).contains("the limit is 2GiB");
+        assertThat(deploy("ana", "library", "COPY large /").err()).contains("the limit is 2GiB");
     }
 
     /// Lists the stored context of the stack `bank`, and returns the response's status and size.
@@ -288,7 +286,7 @@ class DeployerBuildsIT {
     void aContextAboveATenthOfTheDiskIsNotKept() throws IOException {
         addUser("mia", "--deploy bank --build");
         shell("truncate -s 210M bank/large").requireSuccess();
-        ProcessResult result = deploy("mia", "bank", "RUN false");
+        ProcessResult result = deploy("mia", "bank", "RUN false\nCOPY large /");
         Files.delete(home.resolve("bank/large"));
 
         assertThat(result.output()).contains("non-zero code: 1");

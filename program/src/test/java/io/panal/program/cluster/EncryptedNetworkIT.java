@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests that services communicate over an encrypted overlay, and that a connection survives a killed daemon.
+/// Tests that services communicate over an encrypted overlay also where the network is trusted, and that a
+/// connection survives a killed daemon.
 @OnSharedCluster
 class EncryptedNetworkIT {
     private static final String NAME = "encrypted";
@@ -38,7 +39,9 @@ class EncryptedNetworkIT {
         createService(CALLER, "worker-2", ECHO_CLIENT_SCRIPT.formatted(NAME));
         awaitMoreEchoes();
 
-        assertThat(place.runInside("worker-1", "cat /proc/net/udp").out()).contains(":12B6 ");
+        assertThat(place.runInside("worker-1", "nsenter --net=/run/panal/network/wireguard wg show all endpoints")
+                        .out())
+                .contains(cluster.address("worker-2") + ":7946");
         place.restartDaemon("worker-1", "KILL");
         awaitMoreEchoes();
 

@@ -185,20 +185,16 @@ class FaultIT {
         String member = "tail -c +13 /var/lib/panal/swarm/raft/member";
         String before = place.runInside(damaged, member).requireSuccess();
 
-        // The task stays only if its daemon is back within three heartbeats.
-        place.withCpuPriority(() -> {
-            place.runInside(
-                            damaged,
-                            "for f in /var/lib/panal/swarm/raft/log/*/current/log_*; do"
-                                    + " printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done; "
-                                    + signalDaemonScript("KILL"))
-                    .requireSuccess();
+        place.runInside(
+                        damaged,
+                        "for f in /var/lib/panal/swarm/raft/log/*/current/log_*; do"
+                                + " printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done; "
+                                + signalDaemonScript("KILL"))
+                .requireSuccess();
 
-            Eventually.untilAsserted(() -> {
-                assertThat(place.runInside(damaged, member).requireSuccess()).isNotEqualTo(before);
-                assertThat(place.panal(damaged, "service", "ls").requireSuccess())
-                        .contains(NAME);
-            });
+        Eventually.untilAsserted(() -> {
+            assertThat(place.runInside(damaged, member).requireSuccess()).isNotEqualTo(before);
+            assertThat(place.panal(damaged, "service", "ls").requireSuccess()).contains(NAME);
         });
         place.docker(damaged, "service", "update", "-d", "--label-add", "after=damage", NAME)
                 .requireSuccess();

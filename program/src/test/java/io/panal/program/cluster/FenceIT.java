@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Tests fencing: PostgreSQL on a volume shared by all nodes loses no committed row when the task's node is
+/// Tests the default fence: PostgreSQL on a volume shared by all nodes loses no committed row when the task's node is
 /// partitioned or hangs.
 ///
 /// A client for each machine inserts rows continuously, including on the partitioned machine.
@@ -44,17 +44,20 @@ class FenceIT {
 
     @BeforeAll
     void deploy() throws Exception {
-        swarm = ThreeManagers.create("postgres");
+        swarm = ThreeManagers.create(ImageRegistry.postgres());
         place = swarm.place();
         device = runOnTestHost("truncate -s 1G %1$s && mkfs.ext4 -q %1$s && losetup --find --show %1$s"
                 .formatted(place.storage().resolve("shared")));
         String numbers = runOnTestHost("stat -c '0x%t 0x%T' " + device);
         for (String machine : ThreeManagers.MACHINES) {
-            runOn(machine, "mknod /dev/shared b %s && docker pull -q %s".formatted(numbers, swarm.image()));
+            runOn(
+                    machine,
+                    "mkdir -p /dev/disk/by-id && mknod /dev/disk/by-id/shared b %s && docker pull -q %s"
+                            .formatted(numbers, swarm.image()));
         }
         assertThat(place.panal("one", "stack", "deploy", "--detach", "-c", writeComposeFile(), "shop")
                         .output())
-                .contains("a second task starts while the first still writes");
+                .contains("without a quorum of managers, its task stops");
         Eventually.untilAsserted(
                 () -> query(databaseNode("one"), "create table if not exists orders (id bigint primary key)"));
         ThreeManagers.MACHINES.forEach(
@@ -79,19 +82,16 @@ class FenceIT {
                     ports: [{target: 5432, published: 5432, mode: host}]
                     volumes: ["db:/shared"]
                 volumes:
-                  db: {driver_opts: {type: ext4, device: /dev/shared}}
+                  db: {driver_opts: {type: ext4, device: /dev/disk/by-id/shared}}
                 """.formatted(swarm.image()))
                 .toString();
     }
 
     @Test
     @Order(1)
-    void addingTheFenceLabelAndRestartingAllDaemonsStopsNoTask() {
+    void restartingAllDaemonsStopsNoTask() {
         String home = databaseNode("one");
         List<String> started = query(home, "select pg_postmaster_start_time()");
-        assertThat(place.docker("one", "service", "update", "-d", "--label-add", "io.panal.fence=true", "shop_db")
-                        .output())
-                .contains("without a quorum of managers, its tasks stop");
         Eventually.untilAsserted(() -> runOn(home, "kill -9 " + WATCHER));
         Eventually.untilAsserted(() -> runOn(home, "kill -0 " + WATCHER));
         for (String machine : ThreeManagers.MACHINES) {
@@ -154,12 +154,12 @@ class FenceIT {
 
     @Test
     @Order(5)
-    void withoutTheLabelTheTaskRunsOnWithoutALease() {
+    void aLabelLetsTheTaskRunOnWithoutALease() {
         String home = databaseNode("one");
         String tables = "nsenter -n -t $(pgrep -ox postgres) nft list tables";
         assertThat(runOn(home, tables)).contains("panal_fence");
         String container = runOn(home, "docker ps -q");
-        place.panal("one", "service", "update", "-d", "--label-rm", "io.panal.fence", "shop_db")
+        place.panal("one", "service", "update", "-d", "--label-add", "io.panal.fence=false", "shop_db")
                 .requireSuccess();
         Eventually.untilAsserted(() -> runOn(home, "! kill -0 " + WATCHER));
         assertThat(runOn(home, tables)).doesNotContain("panal_fence");

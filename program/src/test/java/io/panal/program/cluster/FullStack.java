@@ -2,15 +2,15 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.access.Operation;
+import io.panal.api.model.Deployment;
+import io.panal.api.model.Label;
+import io.panal.api.model.User;
+import io.panal.api.request.Operation;
+import io.panal.api.setting.Access;
+import io.panal.api.setting.Grant;
+import io.panal.api.setting.LabelPlace;
+import io.panal.api.setting.ValueType;
 import io.panal.core.access.StackLimit;
-import io.panal.core.model.Deployment;
-import io.panal.core.model.Label;
-import io.panal.core.model.User;
-import io.panal.core.setting.Access;
-import io.panal.core.setting.Grant;
-import io.panal.core.setting.LabelPlace;
-import io.panal.core.setting.ValueType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,8 +29,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Simulates a deployer (a non-admin user) who fills each [StackLimit] of a stack until the leader rejects more,
-/// and then calls each permitted [Operation].
+/// Simulates a deployer who fills each [StackLimit] of a stack until the leader rejects more, and then calls each
+/// permitted [Operation].
 ///
 /// The limits on values and memory cannot be filled with every kind of content at once. Each of [#COUNT] stacks
 /// therefore fills the limits differently, and uses a share of the [LargeSpecs].
@@ -131,6 +131,8 @@ final class FullStack {
     /// compile without a case here.
     private void fillLimit(StackLimit limit) {
         Runnable filling = switch (limit) {
+            // This limit is a user's, and takes nothing from one stack.
+            case STACKS -> () -> {};
             case NETWORKS ->
                 () -> fillDownFrom(
                         1,
@@ -251,7 +253,7 @@ final class FullStack {
                 .map(service -> service.path("Spec"))
                 .max(Comparator.comparingInt(
                         spec -> spec.findValues("VolumeOptions").size()))
-                .orElseThrow()
+                .orElseThrow(() -> new AssertionError(name + " has no service: " + refusedShapes))
                 .path("Name")
                 .asString();
     }
@@ -342,8 +344,8 @@ final class FullStack {
         return api.send("POST", target, text);
     }
 
-    /// Creates the stack whose rollback blocked the leader of release 0.3.0 for 75 s: three templated configs of 1
-    /// MB, six services without replicas that use the configs, and three small services.
+    /// Creates a stack whose rollback takes much of the leader's time: three templated configs of
+    /// 1 MB, six services without replicas that use the configs, and three small services.
     void createTemplatedStack() {
         Map<String, String> configs = new TreeMap<>();
         for (String config : List.of("a", "b", "c")) {

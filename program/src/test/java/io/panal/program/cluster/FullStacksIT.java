@@ -2,12 +2,12 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.api.codec.Codec;
+import io.panal.api.setting.Grant;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.DockerContexts;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
-import io.panal.core.codec.Codec;
-import io.panal.core.setting.Grant;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;

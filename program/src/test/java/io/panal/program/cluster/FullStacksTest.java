@@ -2,10 +2,10 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.access.Operation;
+import io.panal.api.request.Operation;
+import io.panal.api.setting.Setting;
 import io.panal.core.access.StackLimit;
 import io.panal.core.access.StackMemory;
-import io.panal.core.setting.Setting;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.time.Duration;

@@ -58,6 +58,21 @@ class GaleraIT {
         });
     }
 
+    /// Restarts a machine's member without its files, and waits until it has decided twice not to start a cluster.
+    private void restartEmpty(String machine) {
+        String member = "$(docker ps -qf name=galera_db)";
+        Eventually.untilAsserted(() -> swarm.place()
+                .runInside(
+                        machine,
+                        "docker exec %1$s find /var/lib/mysql -mindepth 1 -delete && docker kill %1$s"
+                                .formatted(member))
+                .requireSuccess());
+        Eventually.untilAsserted(() -> assertThat(swarm.place()
+                        .runInside(machine, "docker logs " + member)
+                        .output())
+                .startsWith("waiting for another member\nwaiting for another member"));
+    }
+
     @AfterAll
     void tearDown() throws InterruptedException {
         try (var _ = swarm;
@@ -116,15 +131,21 @@ class GaleraIT {
 
     @Test
     @Order(6)
-    void theGuidesCommandsRestartGaleraAfterAllNodesLosePower() throws IOException {
-        String[] blocks = Files.readString(Guide.page("guides/galera.md"))
+    void anEmptyFirstMemberWaitsUntilTheGuidesCommandsRestartGaleraAfterAllNodesLosePower() throws IOException {
+        String[] blocks = Files.readString(Guide.page("guides/clustered-databases.md"))
                 .split("## Bootstrap the cluster", 2)[1]
                 .split("```(bash)?", -1);
+        String emptied =
+                swarm.panal("service ps -f desired-state=running -f name=galera_db.1 --format {{.Node}} galera_db");
         client.failuresDuring("a power cut of all", () -> {
             swarm.place().machine("kill", "one", "two", "three").requireSuccess();
             swarm.place().machine("start", "one", "two", "three").requireSuccess();
+            restartEmpty(emptied);
             var byPosition = new TreeMap<Long, String>();
             for (String machine : ApplicationSwarm.MACHINES) {
+                if (machine.equals(emptied)) {
+                    continue;
+                }
                 String line = Eventually.awaitMatch(
                                 "a position",
                                 () -> swarm.place().runInside(machine, blocks[1]),

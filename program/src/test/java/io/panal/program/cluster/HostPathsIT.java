@@ -56,15 +56,75 @@ class HostPathsIT extends OnApplicationSwarm {
 
         swarm.panal("node update --availability drain " + home);
         try {
-            awaitTask("s_db", "its data in /srv/rows is on the disk of " + home);
+            awaitTask("s_db", "its data in volume s_rows is on the disk of " + home);
+            swarm.panal("stack rm s");
+            swarm.panal("service create -d --name s_db --mount src=s_rows,dst=/data busybox sleep 9999");
+            awaitTask("s_db", "its data in volume s_rows is on the disk of " + home);
+            swarm.panal("service rm s_db");
+            deploy(file);
+            awaitTask("s_db", "its data in volume s_rows is on the disk of " + home);
         } finally {
             swarm.panal("node update --availability active " + home);
         }
 
         assertThat(awaitRunning("s_db")).isEqualTo(home);
         assertThat(runOn("one", "docker exec s_db.1 ls /data")).isEqualTo("row");
-        assertThat(deploy(file.replace("/srv/rows", "/srv/other")).output())
+        assertThat(deploy(file.replace("/srv/rows", "/srv/other"), "--leave-data=s_rows")
+                        .output())
                 .contains("keeps the previous driver_opts of volume s_rows");
+    }
+
+    @Test
+    void aNodeThatLacksAPremadeShareRejectsTheTask() throws IOException {
+        runOn(
+                "three",
+                mountShare("made") + " && docker volume create -o type=none -o o=bind -o device=/mnt/made premade");
+        runOn("two", "docker volume create premade");
+        deploy("""
+                services: {db: {<<: *idle, volumes: ["premade:/data"]}}
+                volumes: {premade: {external: true}}
+                """);
+        assertThat(awaitRunning("s_db")).isEqualTo("three");
+
+        swarm.panal("service update -d --constraint-add node.hostname==one s_db");
+        awaitTask("s_db", "volume premade was made with driver options, but this node lacks it");
+        swarm.panal("service update -d --constraint-rm node.hostname==one --constraint-add node.hostname==two s_db");
+        awaitTask("s_db", "this node has a local volume of that name");
+        swarm.panal("service create -d --name other --constraint node.hostname==two"
+                + " --mount src=premade,dst=/data,volume-opt=type=nfs,volume-opt=device=:/made busybox sleep 9999");
+        awaitTask("other", "this node has a local volume of that name");
+
+        assertThat(runOn("one", "docker volume ls -q")).doesNotContain("premade");
+    }
+
+    @Test
+    void withOneManagerTheWriterOfAShareBehindALinkWaitsForItsLostNode() throws IOException {
+        for (String machine : List.of("two", "three")) {
+            runOn(machine, mountShare("nas") + " && ln -s /mnt/nas /srv/link");
+        }
+        deploy(
+                "services: {db: {<<: *idle, volumes: ['/srv/link:/data'], deploy: {placement: {constraints: [node.role==worker]}}}}");
+        String home = awaitRunning("s_db");
+        awaitOutput("node what-if " + home, "may still write to its share");
+
+        runOn(home, """
+                nft 'add table inet cut; add chain inet cut out { type filter hook output priority -10; };
+                    add rule inet cut out tcp dport 2377 drop'
+                """);
+        try {
+            awaitTask("s_db", "if %1$s is switched off, run `docker node rm %1$s`".formatted(home));
+            awaitOutput("doctor", "its previous task may still write to its share");
+            assertThat(runOn(home, "docker ps -qf name=s_db")).isNotEmpty();
+        } finally {
+            runOn(home, "nft delete table inet cut");
+        }
+        awaitRunning("s_db");
+    }
+
+    /// Returns the command that mounts a FUSE file system at `/mnt/NAME`, which a node takes for a share.
+    private static String mountShare(String name) {
+        return "mkdir /srv/%1$s /mnt/%1$s; [ -e /dev/fuse ] || mknod /dev/fuse c 10 229; bindfs /srv/%1$s /mnt/%1$s"
+                .formatted(name);
     }
 
     @Test
@@ -172,7 +232,7 @@ class HostPathsIT extends OnApplicationSwarm {
         deploy(file.formatted("old"));
         String home = awaitRunning("s_db");
         runOn("one", "docker exec s_db.1 touch /data/row");
-        deploy(file.formatted("new"));
+        deploy(file.formatted("new"), "--leave-data=s_old");
         awaitOutput("service inspect s_db", "update completed");
         String task = swarm.panal("service ps -q -f desired-state=running s_db");
         assertThat(runOn(home, "docker ps -aq -f volume=s_old -f status=exited"))

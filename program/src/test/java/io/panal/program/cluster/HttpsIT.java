@@ -2,7 +2,9 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -31,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HttpsIT {
     private static final List<String> MACHINES = List.of("a", "b", "c");
     private static final String HAPROXY = "pgrep -f '[-]db -f /run/panal/https/haproxy'";
+    private static final String UNAVAILABLE = "This site is not available right now";
 
     private final MachineFixture place = MachineFixture.make();
     private final Path rootCaFile = place.storage().resolve("root.pem");
@@ -67,6 +70,16 @@ class HttpsIT {
                 Eventually.awaitMatch("the root", () -> panal("route ca"), ProcessResult::isSuccess)
                         .out());
         awaitResponse("web.test", "/", "\"name\":\"web\"");
+        assertThat(curl("a", rootCaFile, "https://web.test/cut").isSuccess()).isFalse();
+        // From here on the tests use HTTP/2 with both versions of HAProxy.
+        panal("route settings --always-http2").requireSuccess();
+        for (String machine : MACHINES) {
+            Eventually.awaitEqual(
+                    machine,
+                    "2",
+                    () -> curl(machine, rootCaFile, "https://web.test/", "-o", "/dev/null", "-w", "%{http_version}")
+                            .out());
+        }
     }
 
     @AfterAll
@@ -242,7 +255,7 @@ class HttpsIT {
                 .forEach(id -> place.docker(machine, "kill", id).requireSuccess()));
         for (String machine : MACHINES) {
             assertThat(curl(machine, rootCaFile, "https://pay.test/").requireSuccess())
-                    .contains("no task");
+                    .contains(UNAVAILABLE);
         }
         docker("service rm pay").requireSuccess();
     }
@@ -305,7 +318,7 @@ class HttpsIT {
                 .contains("route web.test/api is already in use by service 'api'");
 
         docker("service scale -d api=0").requireSuccess();
-        awaitResponse("web.test", "/api", "This service has no task that is ready");
+        awaitResponse("web.test", "/api", UNAVAILABLE);
         awaitListed("web.test/api +api +8080 +0 +this swarm .* no task is ready");
         docker("service rm api").requireSuccess();
         awaitResponse("web.test", "/api", "\"name\":\"web\"");
@@ -427,7 +440,7 @@ class HttpsIT {
                     .toList();
             List<String> first = processes.get();
             create("one", "--replicas=0 --label=io.panal.https=one.test:80").requireSuccess();
-            awaitResponse("one.test", "/", "no task");
+            awaitResponse("one.test", "/", UNAVAILABLE);
             X509Certificate previous = TlsClient.certificate(place.address("a"), "web.test", rootCaFile);
             panal("route renew https://web.test/").requireSuccess();
             for (String machine : MACHINES) {
@@ -439,7 +452,7 @@ class HttpsIT {
             restartDaemon("c", "TERM");
             docker("service update -d --no-resolve-image --label-add=io.panal.https=two.test:80 one")
                     .requireSuccess();
-            awaitResponse("two.test", "/", "no task");
+            awaitResponse("two.test", "/", UNAVAILABLE);
             assertThat(processes.get()).as("none of this needs a reload").isEqualTo(first);
 
             List<TlsClient> kept = List.of(
@@ -465,11 +478,11 @@ class HttpsIT {
                                             .mapToObj(n -> "many.test/%d:%d".formatted(n, n))
                                             .collect(Collectors.joining(",")))
                     .requireSuccess();
-            awaitResponse("many.test", "/60", "no task");
+            awaitResponse("many.test", "/60", UNAVAILABLE);
             assertThat(processes.get()).isNotEqualTo(first);
             docker("service update -d --no-resolve-image --label-add=io.panal.https=web.test/moved:80 one")
                     .requireSuccess();
-            awaitResponse("web.test", "/moved", "no task");
+            awaitResponse("web.test", "/moved", UNAVAILABLE);
             for (TlsClient client : kept) {
                 try (client) {
                     assertThat(client.send("GET", "/moved", ""))
@@ -555,10 +568,16 @@ class HttpsIT {
                         .requireSuccess())
                 .contains("https://a.example.com leads to own_a");
 
-        awaitResponse(files.resolve("own.crt"), "https://a.example.com/", "no task");
+        awaitResponse(files.resolve("own.crt"), "https://a.example.com/", UNAVAILABLE);
         awaitResponse("web.test", "/", "web");
         assertThat(docker("secret rm own_tls").err()).contains("in use by the following service: own_a");
-        docker("service rm own_a weak").requireSuccess();
+
+        create("star", labels.formatted("*.example.com", "own")).requireSuccess();
+        create("below", "--replicas=0 --label=io.panal.https=below.example.com:80")
+                .requireSuccess();
+        awaitListed("below.example.com +below +80 +0 +own ");
+        awaitResponse(files.resolve("own.crt"), "https://below.example.com/", UNAVAILABLE);
+        docker("service rm own_a weak star below").requireSuccess();
     }
 
     /// Verifies that every node receives a route's passwords and reaches the route's auth service. `GuardsTest`
@@ -613,7 +632,7 @@ class HttpsIT {
         awaitListed("\\(no route\\) +admin .*no service defines the middleware password");
         awaitListed("\\(no route\\) +inner .*under deploy.labels");
         assertThat(curl("a", rootCaFile, "http://admin.test/").requireSuccess()).contains("No route");
-        awaitResponse("blog.test", "/admin", "no task");
+        awaitResponse("blog.test", "/admin", UNAVAILABLE);
 
         create("any", labels.replace("Host(`%s`)", "PathPrefix(`/anywhere`)")).requireSuccess();
         awaitResponse("blog.test", "/anywhere", "\"name\":\"any\"");
@@ -636,6 +655,7 @@ class HttpsIT {
         docker("service create -d --no-resolve-image --name=edge --replicas=0 --network=host"
                         + " --mount=type=bind,src=/run,dst=/run --config=src=rules,target=/rules/a.toml traefik:v3"
                         + " --providers.swarm --providers.file.directory=/rules --entrypoints.safe.address=:443"
+                        + " --entrypoints.safe.http.tls.domains[0].main=*.example.org"
                         + " --entrypoints.safe.http.middlewares=password@file")
                 .requireSuccess();
         create("judge", "--replicas=1").requireSuccess();
@@ -653,7 +673,8 @@ class HttpsIT {
                 .contains("wiki.test leads to wiki");
         panal("route settings --traefik-labels=false").requireSuccess();
         assertThat(panal("route settings --traefik-service=edge").requireSuccess())
-                .containsPattern("labels: +no");
+                .containsPattern("labels: +no")
+                .containsPattern("Wildcards: +\\*.example.org");
         docker("service rm edge").requireSuccess();
         panal("route settings --traefik-labels").requireSuccess();
 
@@ -718,7 +739,7 @@ class HttpsIT {
             place.runInside(leader, "pkill -KILL -x java").requireSuccess();
             place.runInside(validated, "nft delete table ip slow").requireSuccess();
 
-            awaitResponse(pebble.root(), "https://shop.example.net/", "no task");
+            awaitResponse(pebble.root(), "https://shop.example.net/", UNAVAILABLE);
             assertThat(pebble.countLogLines("Added order")).isEqualTo(1);
             assertThat(pebble.countLogLines("Issued certificate")).isEqualTo(1);
             assertThat(pebble.countLogLines("renewalInfo")).isPositive();
@@ -733,8 +754,22 @@ class HttpsIT {
             docker("service rm shop").requireSuccess();
             create("shop", "--replicas=0 --label=io.panal.https=shop.example.net:80")
                     .requireSuccess();
-            awaitResponse(pebble.root(), "https://shop.example.net/", "no task");
+            awaitResponse(pebble.root(), "https://shop.example.net/", UNAVAILABLE);
             assertThat(pebble.countLogLines("Issued certificate")).isEqualTo(2);
+
+            // Like a CDN, this front sends the leader's test to HTTPS, where a node serves the token.
+            HttpServer front = HttpServer.create(new InetSocketAddress(place.host(), 80), 0, "/", exchange -> {
+                exchange.getResponseHeaders().add("Location", "https://shop.example.net" + exchange.getRequestURI());
+                exchange.sendResponseHeaders(301, -1);
+            });
+            front.start();
+            try {
+                docker("service update -d --label-add=io.panal.https=shop.example.net:80,stray.example.net:80 shop")
+                        .requireSuccess();
+                awaitResponse(pebble.root(), "https://stray.example.net/", UNAVAILABLE);
+            } finally {
+                front.stop(0);
+            }
         } finally {
             docker("service rm shop");
         }

@@ -1,13 +1,13 @@
 package io.panal.program.cluster;
 
-import io.panal.core.codec.Codec;
-import io.panal.core.model.Deployment;
-import io.panal.core.model.Label;
-import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.Settings;
-import io.panal.core.setting.Access;
-import io.panal.core.setting.LabelPlace;
-import io.panal.core.setting.Setting;
+import io.panal.api.codec.Codec;
+import io.panal.api.model.Deployment;
+import io.panal.api.model.Label;
+import io.panal.api.model.ServiceSpec;
+import io.panal.api.model.Settings;
+import io.panal.api.setting.Access;
+import io.panal.api.setting.LabelPlace;
+import io.panal.api.setting.Setting;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;

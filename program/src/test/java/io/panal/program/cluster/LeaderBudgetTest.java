@@ -2,10 +2,10 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.api.model.Deployment;
+import io.panal.api.model.Service;
+import io.panal.api.model.Task;
 import io.panal.core.access.StackMemory;
-import io.panal.core.model.Deployment;
-import io.panal.core.model.Service;
-import io.panal.core.model.Task;
 import io.panal.core.store.Footprint;
 import io.panal.core.store.StackHistory;
 import java.time.Duration;
@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Tests the limits on the leader's CPU time and memory for individual requests of deployers (non-admin users),
-/// with ten deployers and 256 MB of heap.
+/// Tests the limits on the leader's CPU time and memory for individual requests of deployers, with ten deployers
+/// and 256 MB of heap.
 class LeaderBudgetTest {
     private final MeteredLeader leader = new MeteredLeader();
     private final List<FullStack> stacks = leader.addStacks();

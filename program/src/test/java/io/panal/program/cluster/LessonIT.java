@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 /// Tests the lab's lessons on real machines: each step's check fails before the solution and passes afterwards,
 /// and the commands offered in the step's text and hint succeed.
 ///
-/// Covers the lessons that the web page's tests (`web/page/test/lesson.test.mjs`) do not solve by clicking. The
-/// lessons share the same machines, as for a student who keeps the machines between lessons.
+/// Covers the lessons that the web page's tests (`clients/web/page/test/lesson.test.mjs`) do not solve by
+/// clicking. The lessons share the same machines, as for a student who keeps the machines between lessons.
 class LessonIT {
     /// The lessons to test. For example, `-Dpanal.lessons=what-if` selects a single lesson.
     private static final List<String> LESSONS =

@@ -50,7 +50,8 @@ class ManualIT {
         place.create(SERVERS.toArray(String[]::new));
         // Caches the addresses, because a powered-off machine reports no address.
         SERVERS.forEach(place::address);
-        registry = ImageRegistry.start(place, "library/nginx", "library/postgres");
+        registry =
+                ImageRegistry.start(place, "library/nginx", "library/postgres", "library/" + ImageRegistry.postgres());
         s3 = new ProcessBuilder(
                         "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -92,19 +93,15 @@ class ManualIT {
                 "guides/rotate-a-secret.md",
                 "guides/troubleshoot.md",
                 "guides/https.md",
-                "guides/certificates.md",
-                "guides/protect-a-route.md",
                 "guides/scale.md",
                 "guides/share-images.md",
                 "guides/schedule-a-job.md",
                 "guides/database.md",
-                "guides/move-a-volume.md",
                 "guides/back-up-a-volume.md",
-                "guides/maintenance.md",
+                "guides/environments.md",
+                "guides/change-a-database.md",
                 "guides/alerts.md",
-                "guides/prometheus.md",
-                "guides/remove-a-server.md",
-                "guides/add-a-server.md"
+                "guides/servers.md"
             })
     void aGuideWorks(String page) throws IOException {
         runGuide(page);
@@ -159,7 +156,7 @@ class ManualIT {
 
     @Test
     @Order(3)
-    void aShopWithoutAStandbyIsRestoredAfterTheLossOfItsDatabasesServer() throws IOException {
+    void theSwarmRecoversFromALostNodeAndThenFromALostQuorum() throws IOException {
         place.machine("start", "server-3").requireSuccess();
         String withoutStandby = "sed '/standby:/d; /takeover:/d' /root/compose.yaml | panal stack deploy -c - shop";
         place.runInside(FIRST, withoutStandby, Duration.ofMinutes(5)).requireSuccess();
@@ -170,15 +167,7 @@ class ManualIT {
         moveToLastServer("shop_db");
         place.machine("kill", "server-3").requireSuccess();
 
-        runGuide("guides/lost-node.md");
-    }
-
-    @Test
-    @Order(4)
-    void theSwarmSurvivesTheLossOfItsQuorum() throws IOException {
-        place.machine("kill", "server-2").requireSuccess();
-
-        runGuide("guides/lost-quorum.md");
+        runGuide("guides/recovery.md", () -> place.machine("kill", "server-2").requireSuccess());
 
         assertThat(runOnManager("node", "ls", "-q")).hasLineCount(1);
     }
@@ -239,6 +228,6 @@ class ManualIT {
                 .replaceFirst("https://(chat|watch)\\.example\\.com/", hooks)
                 .replace("10.0.0.10", place.host().replaceFirst("\\d+$", "10"))
                 .replace("YOUR_PASSWORD", UUID.randomUUID().toString())
-                .replace("postgres:15", "postgres");
+                .replace("postgres:15", ImageRegistry.postgres());
     }
 }

@@ -2,6 +2,22 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.api.codec.Codec;
+import io.panal.api.codec.Release;
+import io.panal.api.model.Cluster;
+import io.panal.api.model.Deployment;
+import io.panal.api.model.Id;
+import io.panal.api.model.Membership;
+import io.panal.api.model.Meta;
+import io.panal.api.model.Node;
+import io.panal.api.model.Problem;
+import io.panal.api.model.TaskSpec;
+import io.panal.api.model.TaskState;
+import io.panal.api.model.TaskStatus;
+import io.panal.api.model.User;
+import io.panal.api.model.Volume;
+import io.panal.api.model.Voters;
+import io.panal.api.request.Query;
 import io.panal.core.access.Visibility;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Assignments;
@@ -9,13 +25,10 @@ import io.panal.core.agent.LastOrders;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
-import io.panal.core.api.ApiRequest;
-import io.panal.core.api.ApiResult;
-import io.panal.core.api.ClusterApi;
-import io.panal.core.api.Query;
-import io.panal.core.api.SwarmStanding;
-import io.panal.core.codec.Codec;
-import io.panal.core.codec.Release;
+import io.panal.core.engine.ApiRequest;
+import io.panal.core.engine.ApiResult;
+import io.panal.core.engine.ClusterApi;
+import io.panal.core.engine.SwarmStanding;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
 import io.panal.core.manager.Manager;
@@ -23,19 +36,6 @@ import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
-import io.panal.core.model.Cluster;
-import io.panal.core.model.Deployment;
-import io.panal.core.model.Id;
-import io.panal.core.model.Membership;
-import io.panal.core.model.Meta;
-import io.panal.core.model.Node;
-import io.panal.core.model.Problem;
-import io.panal.core.model.TaskSpec;
-import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus;
-import io.panal.core.model.User;
-import io.panal.core.model.Volume;
-import io.panal.core.model.Voters;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
@@ -127,7 +127,7 @@ final class MeteredLeader {
     private void startLeader() {
         manager = new Manager().useCpuClock(() -> Duration.ofNanos(NANOS_PER_BYTE * readAllocatedBytes()));
         processEvent(new ManagerEvent.MembersSeen(Voters.of(NODES.subList(0, 1))));
-        processEvent(new ManagerEvent.Led(++ids, view, NODES.getFirst(), new ManagerEvent.RandomSeeds(ids, "seed")));
+        processEvent(new ManagerEvent.Led(++ids, view, NODES.getFirst(), ids));
     }
 
     /// Starts a new leader from a snapshot. The new leader reconciles all objects, and sends each node the full
@@ -209,7 +209,8 @@ final class MeteredLeader {
             case ApiResult.Submit submit ->
                 submit.toHttpResult(submit(user.map(caller -> attributeToUser(submit.command(), caller))
                         .orElse(submit.command())));
-            case ApiResult.Costly _, ApiResult.ForHost _ -> ApiResult.HttpResult.error(404, "not the leader's work");
+            case ApiResult.Costly _, ApiResult.Timed _, ApiResult.Probed _, ApiResult.ForHost _ ->
+                ApiResult.HttpResult.error(404, "not the leader's work");
         };
         return new FullStack.Reply(response.status(), response.body().orElse(JsonNodeFactory.instance.objectNode()));
     }
@@ -223,7 +224,7 @@ final class MeteredLeader {
                         create.withDeployment(create.deployment().orElseThrow().withAuthor(author));
                     case Command.UpdateService update ->
                         update.withDeployment(update.deployment().orElseThrow().withAuthor(author));
-                    case Command.RollBackStack(String stack, int release, Deployment run) ->
+                    case Command.RollBackStack(String stack, int release, Deployment run, boolean _) ->
                         new Command.RollBackStack(stack, release, run.withAuthor(author));
                     case Command other -> other;
                 });
@@ -333,8 +334,7 @@ final class MeteredLeader {
             }
         }
         if (!reports.isEmpty()) {
-            events.add(new ManagerEvent.VolumesReported(
-                    node, node.value(), new VolumeReports(reports, Map.of(), Optional.empty(), List.of())));
+            events.add(new ManagerEvent.VolumesReported(node, node.value(), new VolumeReports(reports, Map.of())));
         }
     }
 }

@@ -72,10 +72,9 @@ class MigrationIT {
     }
 
     private static List<String> commands(int step) {
-        String section = Commands.run(
-                        "cat", Guide.page("guides/migrate-from-docker.md").toString())
+        String section = Commands.run("cat", Guide.page("guides/migrate.md").toString())
                 .requireSuccess()
-                .split("\n## ")[step];
+                .split("\n### ")[step];
         return Pattern.compile("(?s)```(?:ba)?sh\n(.*?)```")
                 .matcher(section)
                 .results()
@@ -240,11 +239,14 @@ class MigrationIT {
         assertThat(runGuideStep(3)).doesNotContain("gets no route");
         assertThat(runExpectingFailure("panal stack deploy -c notes.yml notes"))
                 .contains("names no node of this swarm");
+        assertThat(runExpectingFailure(
+                        "sed 's/node.id==[a-z0-9]*/node.hostname==three/' notes.yml | panal stack deploy -c - notes"))
+                .contains("--leave-data notes_web_forgotten", "--leave-data /run/panal/docker.sock");
         for (String machine : DockerSwarm.MACHINES) {
             assertThat(swarm.place().runInside(machine, """
                             export DOCKER_HOST=unix:///run/panal/docker.sock
                             root=/proc/$(docker inspect -f {{.State.Pid}} $(docker ps -qf name=notes_agent))/root
-                            [ $root/run/docker.sock -ef /run/panal/docker.sock ] && cat $root/state/log
+                            [ $root/var/run/docker.sock -ef /run/panal/docker.sock ] && cat $root/state/log
                             """).requireSuccess()).startsWith("started\nstarted");
         }
     }

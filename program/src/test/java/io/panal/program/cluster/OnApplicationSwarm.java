@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,10 +35,12 @@ abstract class OnApplicationSwarm {
 
     /// Deploys a compose file as the stack `s`, without waiting for the tasks. In the file, `<<: *idle` defines a
     /// service that only sleeps.
-    ProcessResult deploy(String text) throws IOException {
+    ProcessResult deploy(String text, String... options) throws IOException {
         String idle = "x-idle: &idle {image: busybox, command: [sh, -c, 'trap \"exit 0\" TERM; sleep 9999 & wait']}\n";
         Path file = Files.writeString(swarm.place().storage().resolve("compose.yaml"), idle + text);
-        ProcessResult ran = swarm.place().panal("one", "stack", "deploy", "--detach", "-c", file.toString(), "s");
+        List<String> words = new ArrayList<>(List.of("stack", "deploy", "--detach", "-c", file.toString(), "s"));
+        words.addAll(List.of(options));
+        ProcessResult ran = swarm.place().panal("one", words.toArray(String[]::new));
         ran.requireSuccess();
         return ran;
     }

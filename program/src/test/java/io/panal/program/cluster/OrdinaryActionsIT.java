@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 class OrdinaryActionsIT {
     private static final String DATA = "/var/lib/postgresql/data";
     private static final String DATA_PARENT = "/var/lib/postgresql";
-    private static final String DATA_WARNING = "leaves its data behind";
+    private static final String DATA_WARNING = "its data behind";
     private static final int ACTION_KINDS = 11;
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("panal.seed", 1));
@@ -46,7 +47,7 @@ class OrdinaryActionsIT {
     @Test
     @Timeout(3600)
     void eachActionKeepsAllRowsOrIsRejectedOrWarnsOfDataLeftBehind() throws Exception {
-        try (ThreeManagers made = ThreeManagers.create("postgres")) {
+        try (ThreeManagers made = ThreeManagers.create(ImageRegistry.postgres())) {
             swarm = made;
             place = made.place();
             deploy(service, mount).requireSuccess();
@@ -71,7 +72,20 @@ class OrdinaryActionsIT {
     }
 
     private ProcessResult runRandomClient(String... words) {
-        return random.nextBoolean() ? place.docker("one", words) : place.panal("one", words);
+        if (random.nextBoolean()) {
+            return place.docker("one", words);
+        }
+        ProcessResult ran = place.panal("one", words);
+        List<String> names = Pattern.compile("--leave-data (\\S+)")
+                .matcher(ran.isSuccess() ? "" : ran.output())
+                .results()
+                .map(option -> "--leave-data=" + option.group(1))
+                .toList();
+        // The user means it, and follows the refusal's advice.
+        return names.isEmpty()
+                ? ran
+                : place.panal(
+                        "one", Stream.concat(Stream.of(words), names.stream()).toArray(String[]::new));
     }
 
     private ProcessResult performAction(int kind) throws IOException {

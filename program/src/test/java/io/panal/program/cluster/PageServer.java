@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /// A running `panal play` or `panal dashboard` server on a free port, against which the browser tests of
-/// `web/page/test` run.
+/// `clients/web/page/test` run.
 ///
 /// @param link the first URL that the server printed, including the access token
 record PageServer(Process process, String link) implements AutoCloseable {
@@ -26,7 +26,7 @@ record PageServer(Process process, String link) implements AutoCloseable {
     static final String LAUNCHER =
             Path.of("..", "panal").toAbsolutePath().normalize().toString();
 
-    static final Path PAGE = Path.of("..", "web", "page");
+    static final Path PAGE = Path.of("..", "clients", "web", "page");
 
     /// The timeout for a browser test file. The longest file runs two complete lessons.
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
@@ -57,12 +57,12 @@ record PageServer(Process process, String link) implements AutoCloseable {
         return new PageServer(process, link.group());
     }
 
-    /// Runs a Node.js script of `web/page/test` against this server.
+    /// Runs a Node.js script of `clients/web/page/test` against this server.
     ProcessResult run(String file) {
         return runScript(Map.of("PANAL_PLAY", link), file);
     }
 
-    /// Runs a Node.js script of `web/page/test`.
+    /// Runs a Node.js script of `clients/web/page/test`.
     static ProcessResult runScript(Map<String, String> environment, String file, String... arguments) {
         List<String> line =
                 new ArrayList<>(List.of("env", "-C", PAGE.toString(), "node", "--test-reporter=tap", "test/" + file));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that the README's database loses no row during planned maintenance or when a disk stops accepting writes.
+/// Tests that a database with a standby loses no row during planned maintenance or when a disk stops accepting writes.
 /// A client continuously inserts numbered rows.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -59,7 +59,7 @@ class PartialFaultsIT {
 
     @BeforeAll
     void deploy() throws Exception {
-        swarm = ThreeManagers.create("postgres");
+        swarm = ThreeManagers.create(ImageRegistry.postgres());
         place = swarm.place();
         ThreeManagers.MACHINES.forEach(machine -> runOn(machine, "mkdir -p /srv/gate && sync -f /srv/gate"));
         Path file = Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image()));

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the manual's CI pipeline with the key of a deployer (a non-admin user).
+/// Tests the manual's CI pipeline with the key of a deployer.
 class PipelineIT {
     private static final String FILE = """
             services:

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /// Tests the playground (`panal play`) through the command line and in a real browser.
 class PlayIT {
-    /// The name by which the browser tests find the shared session (`web/page/test/shared.mjs`).
+    /// The name by which the browser tests find the shared session (`clients/web/page/test/shared.mjs`).
     private static final String SHARED_SESSION_NAME = "shared by the tests";
 
     private static final String LESSONS = "lesson.test.mjs";
@@ -78,7 +78,7 @@ class PlayIT {
         assertThat(play("exec", "none", "worker1", "true").err()).contains("there is no session \"none\"");
     }
 
-    /// Verifies that each test in `web/page/test` passes in Chromium, and that the tests together press every
+    /// Verifies that each test in `clients/web/page/test` passes in Chromium, and that the tests together press every
     /// control.
     ///
     /// `-Dpanal.pages=buttons.test.mjs,pages/map.mjs` runs only the named files.

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests failures that health reporting used to miss. Each failure must be reported with the cause, and must
+/// Tests that health reporting finds subtle failures. Each failure must be reported with the cause, and must
 /// disappear with the printed remedy.
 ///
 /// The managers are `one` (the leader), `two` and `three`; the worker `small` has 1 GB of memory.

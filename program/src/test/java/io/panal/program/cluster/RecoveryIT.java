@@ -38,7 +38,7 @@ class RecoveryIT {
     @BeforeAll
     void prepare() throws IOException {
         place.create(MANAGER, WORKER);
-        registry = ImageRegistry.start(place, "library/postgres");
+        registry = ImageRegistry.start(place, "library/" + ImageRegistry.postgres());
         s3 = new ProcessBuilder(
                         "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -111,7 +111,7 @@ class RecoveryIT {
                                         + block.group(3)
                                                 .replace("MANAGER_ADDRESS", place.address(MANAGER))
                                                 .replace("TOKEN", token)
-                                                .replace("postgres:15", "postgres"))
+                                                .replace("postgres:15", ImageRegistry.postgres()))
                         .requireSuccess();
                 System.err.println(output);
             }
@@ -267,5 +267,28 @@ class RecoveryIT {
         assertThat(unasked.output()).contains("has shrunk");
         runOnManager("volume", "restore", "dumped", good);
         assertThat(sql("select count(*) from orders")).isEqualTo("100000");
+    }
+
+    @Test
+    @Order(8)
+    void aDumpThatDiesHalfwayThroughItsPipelineLeavesNoSnapshot() {
+        String dump = "pg_dump -U postgres postgres | (head -c 99999; psql -U postgres -c 'select cut()'; cat) | gzip";
+        sql("insert into orders select generate_series(1, 2000000)");
+        sql("create function cut() returns bigint language sql as $$ select count(pg_terminate_backend(pid))"
+                + " from pg_stat_activity where application_name = 'pg_dump' $$");
+        runOnManager(
+                "service",
+                "update",
+                "--mount-add",
+                "src=dumped,dst=/var/lib/postgresql,volume-label=io.panal.backup.to=backups,volume-label=io.panal.backup.dump="
+                        + dump,
+                "shop_db");
+        sql("select 1");
+        String before = runOnManager("volume", "snapshots", "dumped");
+
+        ProcessResult backup = place.panal(MANAGER, "volume", "backup", "dumped");
+
+        assertThat(backup.err()).contains("the dump command ended with status 1", "pg_dump");
+        assertThat(runOnManager("volume", "snapshots", "dumped")).isEqualTo(before);
     }
 }

@@ -142,4 +142,29 @@ class RedisIT {
         awaitMembers(3);
         swarm.awaitNoProblem();
     }
+
+    @Test
+    @Order(5)
+    void aPrimaryThatReturnsEmptyBeforeItIsReplacedErasesNothing() {
+        confirmations = 1;
+        awaitMembers(3);
+        String node = nodeOfPrimary();
+        // Longer than a restart takes.
+        inClient(
+                        "for slot in 1 2 3; do redis-cli -h sentinel-$slot -p 26379 sentinel set main down-after-milliseconds 15000; done")
+                .requireSuccess();
+        client.failuresDuring("an empty primary", () -> {
+            swarm.place()
+                    .runInside(
+                            node,
+                            "id=$(docker ps -qf name=redis_server); docker exec $id rm -r /data/appendonlydir && docker kill $id")
+                    .requireSuccess();
+            Eventually.untilAsserted(() -> assertThat(nodeOfPrimary()).isNotEqualTo(node));
+            awaitMembers(3);
+        });
+        assertThat(swarm.place()
+                        .runInside(node, "docker logs $(docker ps -qf name=redis_server)")
+                        .output())
+                .contains("a primary that has the data");
+    }
 }

@@ -26,7 +26,8 @@ class ReleaseVerdictIT {
                     echo version ${STATUS:-200}; ${START:-true}; mkdir -p /www/cgi-bin; cd /www
                     cat >cgi-bin/index.cgi <<'END'
                     #!/bin/sh
-                    printf 'HTTP/1.0 ${STATUS:-200} Status\\r\\n\\r\\n${STATUS:-200}'
+                    status=${STATUS:-200}; [ -z "$$QUERY_STRING" ] || status=${QUERY_STATUS:-200}
+                    printf 'HTTP/1.0 %s Status\\r\\n\\r\\n%s' $$status $$status
                     END
                     chmod +x cgi-bin/index.cgi; exec httpd -f
             """;
@@ -79,37 +80,34 @@ class ReleaseVerdictIT {
                 .doesNotContain("Warning");
     }
 
-    private void assertFailedCommands() throws IOException {
-        String remedy = "To return to release 1, run: panal stack rollback shop";
-        assertThat(fail("touch new; START='sleep 15' PORT=8080 " + DEPLOY))
-                .contains("release 2 of stack shop has failed", "listens on 80, not on the label's port 8080", remedy);
-        Process visitor =
-                new ProcessBuilder("sh", "-c", "while sleep 1; do %s; done >/dev/null".formatted(curl())).start();
-        try {
-            assertThat(fail("STATUS=500 " + DEPLOY))
-                    .contains("release 3 of stack shop has failed", "got a status of 5xx", "    version 500", remedy);
-        } finally {
-            visitor.destroy();
-        }
-        assertThat(fail("START='echo no database; exit 3' " + DEPLOY))
-                .contains("ended with status 3", "    no database", remedy);
+    private void assertFailedCommands() {
+        assertRolledBack("touch new; START='sleep 15' PORT=8080 ", "listens on 80, not on the label's port 8080");
+        assertRolledBack("STATUS=500 ", "500", "    version 500");
+        assertRolledBack("START='echo no database; exit 3' ", "ended with status 3", "    no database");
+    }
+
+    private void assertRolledBack(String settings, String... reasons) {
+        assertThat(fail(settings + DEPLOY))
+                .contains("the previous version of shop_web runs again")
+                .contains(reasons);
+        assertThat(shell(curl()).requireSuccess()).isEqualTo("200");
     }
 
     private void assertLateVerdict() {
-        shell("STATUS=502 docker --context ana stack deploy -c compose.yaml shop")
+        shell("QUERY_STATUS=502 docker --context ana stack deploy -c compose.yaml shop")
                 .requireSuccess();
         Eventually.untilAsserted(() -> assertThat(history()).startsWith("5 succeeded"));
-        shell((curl() + ";").repeat(3)).requireSuccess();
+        shell((curl() + "?query;").repeat(3)).requireSuccess();
         Eventually.untilAsserted(() -> assertThat(history()).startsWith("5 failed"));
 
         assertThat(shell(PANAL + "rollback shop").requireSuccess()).contains("to release 1");
         assertThat(fail(PANAL + "rollback shop")).contains("has no earlier release");
-        assertThat(shell(curl()).requireSuccess()).isEqualTo("200");
+        assertThat(shell(curl() + "?query").requireSuccess()).isEqualTo("200");
         String commit = shell("git rev-parse --short=7 HEAD").requireSuccess();
         assertThat(history())
                 .contains(
                         "6 succeeded " + commit,
-                        "2 failed " + commit + "-dirty",
+                        "2 rolled back " + commit + "-dirty",
                         "1 succeeded " + commit + " Add the shop slow");
     }
 

@@ -75,7 +75,7 @@ class ScaledRoutesIT extends OnApplicationSwarm {
         for (String client : List.of("docker", "panal")) {
             runOn("one", client + " service scale s_web=0");
             awaitNoTask();
-            assertThat(get("a.test")).contains("no task");
+            assertThat(get("a.test")).contains("not available right now");
             assertThat(swarm.panal("service why s_web")).contains("It is stopped");
             runOn("one", client + " service scale -d s_web=1");
             Eventually.awaitEqual("the page", "awake", () -> get("a.test"));
@@ -85,8 +85,19 @@ class ScaledRoutesIT extends OnApplicationSwarm {
     }
 
     @Test
-    void filesInAnAnonymousVolumeKeepAServiceAwakeAndSayWhy() throws IOException {
-        deploy(WEB + "services: {web: {<<: *web, volumes: [/www], deploy: {labels: *sleepy}}}");
+    void aServiceSleepsAndWakesWithTheFilesOfItsAnonymousVolume() throws IOException {
+        deploy(WEB.replace("hostname >index.html", "echo start >>index.html")
+                + "services: {web: {<<: *web, volumes: [/www], deploy: {labels: *sleepy}}}");
+        awaitNoTask();
+
+        Eventually.awaitEqual("the page", "start\nstart", () -> get("a.test"));
+    }
+
+    @Test
+    void filesThatASleepWouldDeleteKeepAServiceAwakeAndSayWhy() throws IOException {
+        deploy(
+                WEB
+                        + "services: {web: {<<: *web, volumes: [/www], deploy: {labels: {<<: *sleepy, io.panal.anonymous-volumes.keep: 'false'}}}}");
 
         Eventually.untilAsserted(() -> assertThat(
                         swarm.place().panal("one", "service", "why", "s_web").output())

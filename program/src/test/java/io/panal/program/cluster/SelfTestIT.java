@@ -31,7 +31,7 @@ class SelfTestIT {
         JsonObject report = JsonObject.of(Json.read(process.getInputStream().readAllBytes()));
 
         assertThat(report.trees("Checks"))
-                .hasSize(16)
+                .hasSize(17)
                 .allMatch(check -> check.text("Status").equals("ok"));
         assertThat(process.waitFor()).isZero();
         assertThat(findLeftovers(run)).isEmpty();

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/// Tests the served dashboard in Chromium, with three managers and a moving address. The tests are the files
-/// `web/page/test/served/*.test.mjs`, which run their commands through a socket of this class.
+/// Tests the served dashboard in Chromium and Firefox, with three managers and a moving address. The tests are
+/// the files `clients/web/page/test/served/*.test.mjs`, which run their commands through a socket of this class.
 ///
 /// `-Dpanal.pages=users.test.mjs` runs only the named files. `-Dpanal.keep=SOCKET` runs none, and keeps the swarm
-/// until that socket is deleted: run a file by `PANAL_SERVED=SOCKET node test/served/FILE` in `web/page`.
+/// until that socket is deleted: run a file by `PANAL_SERVED=SOCKET node test/served/FILE` in `clients/web/page`.
 class ServedDashboardIT {
     private static final String NAME = "panal.example.test";
     /// The file that kills managers, and therefore runs last.

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/// Tests service failures that `panal doctor` used to miss. All services are broken concurrently, because most
+/// Tests that `panal doctor` finds failures of services. All services are broken concurrently, because most
 /// failures take minutes to be reported.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServiceProblemsIT {

@@ -3,7 +3,7 @@ package io.panal.program.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.codec.Codec;
+import io.panal.api.codec.Codec;
 import io.panal.http.ParsedResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.panal.program.cluster;
 
-import io.panal.core.Hashes;
-import io.panal.core.codec.Codec;
+import io.panal.api.Hashes;
+import io.panal.api.codec.Codec;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;

@@ -40,7 +40,7 @@ class StackIT {
                 networks: [back]
                 deploy: {placement: {constraints: [node.role == worker]}, update_config: {monitor: 1s}}
             networks: {back: {}}
-            volumes: {data: {}}
+            volumes: {data: {labels: {io.panal.volume.pin: "false"}}}
             configs: {page: {file: ./page}}
             secrets: {password: {file: ./password}}
             """;
@@ -101,7 +101,7 @@ class StackIT {
         assertThat(versions()).isEqualTo(before);
 
         String changed = writeComposeFile("b", "second");
-        assertThat(place.panal(MANAGER, "stack", "deploy", "--dry-run", "-f", changed, STACK)
+        assertThat(place.panal(MANAGER, "stack", "deploy", "--dry-run", "--show-values", "-f", changed, STACK)
                         .requireSuccess())
                 .contains("service shop_web: its tasks are replaced", "- environment: PLACE=a", "+ second");
         assertThat(versions()).isEqualTo(before);
@@ -221,7 +221,7 @@ class StackIT {
                 "deploy",
                 Files.writeString(directory.resolve("compose.yaml"), text).toString());
         assertThat(outside.status()).isEqualTo(1);
-        assertThat(outside.err()).contains("compose.yaml:6:", "does not see this host's files", "named volume");
+        assertThat(outside.err()).contains("compose.yaml:6:", "does not see this host's files", "write `data:/data`");
 
         String deploy =
                 "mkdir -p /root/shop && cd /root/shop && panal stack deploy -f - shop <<'END'\n%sEND".formatted(text);

@@ -111,6 +111,32 @@ class StackRecoveryIT {
     }
 
     @Test
+    void anUnreadableSnapshotIsNamedAndNoOlderOneIsRestoredInItsPlace() {
+        String snapshots = "cd /var/lib/panal/repository/volumes/site_uploads/snapshots; ";
+        swarm.panal("volume backup site_uploads");
+        swarm.panal("volume backup site_uploads");
+        List<String> ids = place.runInside("two", snapshots + "ls -t | cut -c -8")
+                .requireSuccess()
+                .lines()
+                .toList();
+        place.runInside("two", snapshots + "truncate -s 100 %s*".formatted(ids.getFirst()))
+                .requireSuccess();
+
+        ProcessResult list = place.panal("one", "volume", "snapshots", "site_uploads");
+        ProcessResult recorded = place.panal("one", "volume", "restore", "site_uploads");
+        ProcessResult latest = place.panal("one", "volume", "restore", "site_uploads", "latest");
+        ProcessResult named =
+                place.panal("one", "volume", "restore", "--as", "older", "--node", "two", "site_uploads", ids.get(1));
+        place.runInside("two", snapshots + "rm %s*".formatted(ids.getFirst())).requireSuccess();
+
+        assertThat(List.of(list, recorded, latest, named))
+                .allSatisfy(result -> assertThat(result.err()).contains(ids.getFirst(), "cannot be read"))
+                .map(ProcessResult::isSuccess)
+                .containsExactly(false, false, false, true);
+        assertThat(list.output()).contains(ids.get(1));
+    }
+
+    @Test
     void volumesOfTwoNodesAreVerifiedAndRestoredTogether() {
         execInTask("site_db", "echo saved >/v/row");
         swarm.panal("stack backup site");

@@ -43,7 +43,7 @@ class StandbyIT {
 
     @BeforeAll
     void start() throws Exception {
-        swarm = ThreeManagers.create("postgres");
+        swarm = ThreeManagers.create(ImageRegistry.postgres());
         place = swarm.place();
         deploy("manual");
         query("create table if not exists marks (name text)");
@@ -140,6 +140,35 @@ class StandbyIT {
     }
 
     @Test
+    @Order(0)
+    void aStandbyWhoseRoundDoesNotFitMovesToANodeWithRoom() {
+        replicateMarker("before the growth");
+        String owner = awaitVolumeNode("Hostname");
+        String full = awaitVolumeNode("Standby.Hostname");
+        // A copy leaves a fortieth of the disk free, so 50 MB are left for rounds.
+        place.runInside(full, """
+                        set -- $(df -B1 --output=avail,size /var/lib/panal | tail -1)
+                        fallocate -l $(($1 - $2 / 40 - 50000000)) /var/lib/panal/ballast
+                        """).requireSuccess();
+
+        inDatabase("head -c 100000000 /dev/urandom > /notes/large");
+
+        Eventually.awaitMatch("the standby", () -> awaitVolumeNode("Standby.Hostname"), node -> !node.equals(full));
+        replicateMarker("after the growth");
+        assertThat(place.runInside(owner, "ls -l /proc/[0-9]*/fd/").out())
+                .as("the trace of the owner's disk")
+                .contains("trace_pipe");
+        Eventually.awaitEqual(
+                "what is left",
+                "",
+                () -> place.runInside(full, "ls -d /var/lib/panal/volumes/.incoming/*")
+                        .out()
+                        .strip());
+        inDatabase("rm /notes/large");
+        place.runInside(full, "rm /var/lib/panal/ballast").requireSuccess();
+    }
+
+    @Test
     @Order(1)
     void replicationResumesAfterDaemonsAreKilledDuringARound() {
         startPgbench();
@@ -148,12 +177,8 @@ class StandbyIT {
 
         signalWhenFileExists(awaitVolumeNode("Standby.Hostname"), ".incoming/*/journal", "KILL");
         place.awaitStandby(manager(), VOLUME);
-        // The daemon needs about 6 s of CPU time to rejoin, and must do so within three heartbeats to keep its task.
-        // Beside other suites it would get a third of a core.
-        place.withCpuPriority(() -> {
-            signalWhenFileExists(awaitVolumeNode("Hostname"), ".backups/paused", "KILL");
-            place.awaitStandby(manager(), VOLUME);
-        });
+        signalWhenFileExists(awaitVolumeNode("Hostname"), ".backups/paused", "KILL");
+        place.awaitStandby(manager(), VOLUME);
 
         replicateMarker("second");
         assertThat(container()).isEqualTo(task);

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests that every stream of the stock Docker client either transfers 50 MB intact, or makes the client exit with
 /// a non-zero status.
 ///
-/// `docs/internals/streams.md` describes the table of cases; `streams.sh` defines the functions and variables that
+/// `design/streams.md` describes the table of cases; `streams.sh` defines the functions and variables that
 /// the cases use. The tests that kill daemons leave containers behind, and therefore run last.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -32,6 +32,9 @@ class SurvivorIT {
         place.docker("one", "secret", "create", "kept", "/etc/hostname").requireSuccess();
         String tokens =
                 place.docker("three", "swarm", "join-token", "-q", "worker").requireSuccess();
+        place.docker("one", "swarm", "update", "--autolock").requireSuccess();
+        String key = place.docker("one", "swarm", "unlock-key", "-q").requireSuccess();
+        ThreeManagers.MACHINES.forEach(machine -> awaitKeyFile(machine, "SEALED KEYS"));
         place.machine("kill", "one", "two").requireSuccess();
 
         Eventually.awaitMatch(
@@ -64,6 +67,8 @@ class SurvivorIT {
         swarm.awaitReplicas("three", "5/5");
 
         place.machine("start", "one", "two").requireSuccess();
+        unlock("one", key).requireSuccess();
+        unlock("two", key).requireSuccess();
         Eventually.awaitEqual("a former manager", "Ready", () -> swarm.status("three", "one"));
         Eventually.awaitEqual("the other former manager", "Ready", () -> swarm.status("three", "two"));
         assertThat(swarm.status("three", "three")).isEqualTo("ReadyLeader");
@@ -71,6 +76,13 @@ class SurvivorIT {
         Eventually.untilAsserted(
                 () -> assertThat(place.panal("one", "node", "ls").err()).contains("This node is not a swarm manager."));
         swarm.awaitReplicas("three", "5/5");
+
+        // A worker's own keys are in clear, and must not open its previous log.
+        awaitKeyFile("two", "DISK KEY");
+        assertThat(place.docker("two", "swarm", "init", "--force-new-cluster").err())
+                .contains("previous state is locked");
+        assertThat(unlock("two", "SWMKEY-1-" + "A".repeat(43)).err()).contains("needs the unlock key");
+        unlock("two", key).requireSuccess();
 
         // A manager that stepped down continues with its own log, and the others become its workers.
         place.docker("two", "swarm", "init", "--force-new-cluster").requireSuccess();
@@ -91,6 +103,17 @@ class SurvivorIT {
                 .contains("Leader", "Reachable"));
 
         restoreWithoutAnyManager();
+    }
+
+    private ProcessResult unlock(String machine, String key) {
+        return place.runInside(machine, "echo %s | panal swarm unlock".formatted(key));
+    }
+
+    private void awaitKeyFile(String machine, String text) {
+        Eventually.untilAsserted(
+                () -> assertThat(place.runInside(machine, "cat /var/lib/panal/swarm/certificates/swarm-node.key")
+                                .out())
+                        .contains(text));
     }
 
     /// Backs up the swarm, removes all managers, and asserts that `swarm restore` recovers the state. Expects the

@@ -112,15 +112,14 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
     }
 
     @Test
-    void aForcedUpdateWarnsThatTheServiceKeepsAnOlderBuild() {
+    void aForcedUpdateRunsTheNewerBuildOfItsTag() {
         String build = "printf 'FROM busybox\\nENV BUILD=%d' | docker build -q -t app:1 - && ";
-        String force = "docker service update -d --force app 2>&1";
 
-        assertThat(runOn(
-                        "one",
-                        build.formatted(1) + "docker service create -d --name app --replicas 0 app:1 && " + force))
-                .doesNotContain("keeps its image");
-        assertThat(runOn("one", build.formatted(2) + force)).contains("--image app:1");
+        runOn("one", build.formatted(1) + "docker service create -q --name app --stop-signal KILL app:1 sleep 9999");
+
+        runOn("one", build.formatted(2) + "docker service update -q --force app");
+
+        assertThat(runOn("one", "docker exec app.1 env")).contains("BUILD=2");
     }
 
     @Test

@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
-import io.panal.core.Hashes;
-import io.panal.core.access.Operation;
-import io.panal.core.setting.Access;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.panal.api.Hashes;
+import io.panal.api.request.Operation;
+import io.panal.api.setting.Access;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
 import java.io.IOException;
@@ -377,16 +378,30 @@ class UsersIT {
 
     @Test
     void neitherManagerNorNodeFollowsADeployersRegistryToItsLoopback() throws IOException {
-        var registry = HttpServer.create(new InetSocketAddress(place.host(), 0), 0);
+        shell("""
+                openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry \
+                    -keyout registry.key -out registry.crt -addext subjectAltName=IP:%s
+                """.formatted(place.host())).requireSuccess();
+        var registry = HttpsServer.create(new InetSocketAddress(place.host(), 0), 0);
+        registry.setHttpsConfigurator(new HttpsConfigurator(TlsContexts.of(
+                Optional.of(TlsContexts.keys(home.resolve("registry.crt"), home.resolve("registry.key"))),
+                TlsContexts.trustingAnyone())));
         registry.createContext("/", exchange -> {
             try (exchange) {
-                exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"http://127.0.0.1:9/marker\"");
+                exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"https://127.0.0.1:9/marker\"");
                 exchange.sendResponseHeaders(401, -1);
             }
         });
         registry.start();
         try {
             String address = place.host() + ":" + registry.getAddress().getPort();
+            for (String machine : ThreeManagers.MACHINES) {
+                place.runInside(
+                                machine,
+                                "mkdir -p /etc/docker/certs.d/%1$s; echo '%2$s' >/etc/docker/certs.d/%1$s/ca.crt"
+                                        .formatted(address, Files.readString(home.resolve("registry.crt"))))
+                        .requireSuccess();
+            }
             assertThat(shell("docker -c otto login -u a -p b " + address).err()).contains("loopback or link-local");
             shell(
                             "docker -c otto service create -d --name bank_led -l com.docker.stack.namespace=bank --restart-condition none %s/web"

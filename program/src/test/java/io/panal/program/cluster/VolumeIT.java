@@ -53,7 +53,7 @@ class VolumeIT {
 
     @BeforeAll
     void deploy() throws Exception {
-        swarm = ThreeManagers.create("postgres");
+        swarm = ThreeManagers.create(ImageRegistry.postgres());
         place = swarm.place();
         s3 = new ProcessBuilder(
                         "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Tests the memory footprint of idle daemons. `docs/internals/measurements.md` has the exact figures; the limits
+/// Tests the memory footprint of idle daemons. `docs/performance.md` has the exact figures; the limits
 /// here allow for a busy host and for the effects of other tests.
 @OnSharedCluster
 class WeightIT {

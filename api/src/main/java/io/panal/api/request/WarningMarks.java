@@ -1,0 +1,12 @@
+package io.panal.api.request;
+
+/// The words by which a client knows the kind of a warning, because the Engine API's warnings are only strings.
+public final class WarningMarks {
+    /// Begins the warning that a route's new guards cannot reach every node's proxy.
+    public static final String GUARDS_NOT_APPLIED = "the new guards do not reach ";
+
+    /// Follows the name of a service that stays on an image made from Debian's packages.
+    public static final String SUBSTITUTE_KEPT = " keeps its image, which is made from Debian's packages";
+
+    private WarningMarks() {}
+}

@@ -1,0 +1,55 @@
+package io.panal.client.deploy;
+
+import io.panal.api.model.Network.NetworkSpec;
+import io.panal.client.json.JsonObject;
+import io.panal.client.view.MountView;
+import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.ServiceView;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Converts a standalone service, made by `service create`, to a member of a stack for export to a compose file.
+/// Makes only unavoidable changes.
+final class Adoption {
+    /// A regular expression for the placeholder `{{.Service.Name}}` in a mount's source.
+    private static final String NAME_TEMPLATE = "\\{\\{\\s*\\.Service\\.Name\\s*}}";
+
+    private Adoption() {}
+
+    /// Returns a copy of a service with the stack's name prefix and labels. The previous name remains as a network
+    /// alias.
+    ///
+    /// @param networks the network names by ID
+    static ServiceView adoptInto(String stack, ServiceView service, Map<String, String> networks) {
+        ServiceSpecView spec =
+                new ServiceSpecView(CanonicalSpec.of(ChosenPorts.specWithAssignedPorts(service), networks)
+                        .copy());
+        String name = spec.name();
+        String key = name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name;
+        spec.put("Name", stack + "_" + key).make("Labels").put(CurrentStack.LABEL, stack);
+        JsonObject task = spec.make("TaskTemplate");
+        task.make("ContainerSpec.Labels").put(CurrentStack.LABEL, stack);
+        if (!task.has("Networks")) {
+            task.put(
+                    "Networks",
+                    List.of(JsonObject.empty().put("Target", stack + "_default").map()));
+        }
+        for (JsonObject network : task.trees("Networks")) {
+            if (!NetworkSpec.PREDEFINED_DRIVERS.contains(network.text("Target"))) {
+                network.put(
+                        "Aliases",
+                        Stream.concat(network.texts("Aliases").stream(), Stream.of(key))
+                                .toList());
+            }
+        }
+        for (MountView mount : MountView.listOf(task.trees("ContainerSpec.Mounts"))) {
+            // Under its new name, the service would get other, empty volumes.
+            mount.put("Source", mount.source().replaceAll(NAME_TEMPLATE, name));
+            if (mount.hasDriverConfig()) {
+                mount.make("VolumeOptions.Labels").put(CurrentStack.LABEL, stack);
+            }
+        }
+        return new ServiceView(service.copy().put("Spec", spec));
+    }
+}

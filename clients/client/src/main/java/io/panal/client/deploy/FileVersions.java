@@ -1,0 +1,133 @@
+package io.panal.client.deploy;
+
+import io.panal.api.Hashes;
+import io.panal.api.model.Label;
+import io.panal.api.request.Operation;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.client.view.SecretView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Maps each file of a stack to the secret or config that has the file's current content.
+///
+/// Secrets and configs are immutable, so a changed file becomes a new object. The first version has the plain name
+/// that the docker client also uses; later versions have a content hash appended.
+///
+/// @param versions the versions by kind and by the name in the compose file
+record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
+
+    /// The maximum length of a secret's or config's name, including the hash suffix.
+    private static final int NAME_LENGTH_MAX = 64;
+    /// The length of the content hash appended to the name of a changed secret or config.
+    private static final int HASH_DIGITS = 8;
+
+    /// The existing or future secret or config that holds a file's current content.
+    sealed interface FileVersion {
+        /// Returns the name of the secret or config in the swarm.
+        String name();
+
+        /// A secret or config that already exists with the desired content.
+        record Existing(String name, JsonObject object) implements FileVersion {}
+
+        /// A secret or config that must be created.
+        ///
+        /// @param previous the newest version with other content; empty if there is none
+        record ToCreate(String name, JsonObject body, JsonObject previous) implements FileVersion {}
+    }
+
+    /// Determines for each secret and config of a stack whether an existing version has the desired content, or a
+    /// new version is needed.
+    static FileVersions read(ParallelRequests requests, TargetStack target, CurrentStack present) throws IOException {
+        List<ParallelRequests.EngineCall<FileVersion>> works = new ArrayList<>();
+        for (ObjectKind kind : ObjectKind.FILES) {
+            for (JsonObject file : target.of(kind)) {
+                works.add(engine -> resolveVersion(engine, kind, file, present.of(kind)));
+            }
+        }
+        List<FileVersion> found = requests.runAll(works);
+        Map<ObjectKind, Map<String, FileVersion>> held = new EnumMap<>(ObjectKind.class);
+        int at = 0;
+        for (ObjectKind kind : ObjectKind.FILES) {
+            Map<String, FileVersion> named = new TreeMap<>();
+            for (JsonObject file : target.of(kind)) {
+                named.put(file.text("Name"), found.get(at));
+                at++;
+            }
+            held.put(kind, named);
+        }
+        return new FileVersions(held);
+    }
+
+    /// Returns the chosen version of each secret or each config, by unversioned name.
+    Map<String, FileVersion> of(ObjectKind kind) {
+        return versions.getOrDefault(kind, Map.of());
+    }
+
+    /// Returns the name of a secret or config without the version suffix.
+    static String baseName(JsonObject object) {
+        String file = object.strings("Spec.Labels").getOrDefault(Label.VERSION_OF.key(), "");
+        return file.isEmpty() ? object.text("Spec.Name") : file;
+    }
+
+    /// Finds the existing secret or config with the file's content, or plans a new object, with a hash suffix if
+    /// the name is taken.
+    private static FileVersion resolveVersion(
+            EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> existing)
+            throws IOException {
+        String name = file.text("Name");
+        SecretView stored = kind == ObjectKind.SECRET
+                ? StackSettings.findNewestStored(existing.values().stream()
+                                .filter(object -> baseName(object).equals(name))
+                                .toList())
+                        .get(name)
+                : null;
+        if (stored != null) {
+            return new FileVersion.Existing(stored.name(), stored);
+        }
+        JsonObject previous = JsonObject.empty();
+        for (JsonObject object : existing.values()) {
+            if (baseName(object).equals(name)) {
+                if (object.text("CreatedAt").compareTo(previous.text("CreatedAt")) > 0) {
+                    previous = object;
+                }
+                if (hasSameContent(engine, kind, new SecretView(object), file)) {
+                    return new FileVersion.Existing(object.text("Spec.Name"), object);
+                }
+            }
+        }
+        if (!existing.containsKey(name)) {
+            return new FileVersion.ToCreate(name, file, previous);
+        }
+        String hash = hash(
+                kind == ObjectKind.SECRET ? engine.get(Operation.SWARM_INSPECT).text("ID") : "", file);
+        String version = name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX - HASH_DIGITS - 1)) + "_" + hash;
+        JsonObject body = file.copy().put("Name", version);
+        body.make("Labels").put(Label.VERSION_OF.key(), name);
+        return new FileVersion.ToCreate(version, body, previous);
+    }
+
+    /// Returns whether the existing secret or config `object` has the data and drivers of the desired `file`.
+    private static boolean hasSameContent(EngineClient engine, ObjectKind kind, SecretView object, JsonObject file)
+            throws IOException {
+        boolean sameDrivers = object.templatingName().equals(file.text("Templating.Name"))
+                && object.driverName().equals(file.text("Driver.Name"));
+        if (!sameDrivers || kind == ObjectKind.CONFIG) {
+            return sameDrivers && object.data().equals(file.text("Data"));
+        }
+        return file.text("Data").isEmpty() || SecretContents.isEqual(engine, object, file.text("Data"));
+    }
+
+    /// Returns the content hash for a version's name. A secret's hash is salted with the swarm's ID, so that the
+    /// name alone cannot confirm a guessed content.
+    private static String hash(String swarm, JsonObject file) {
+        String all = String.join("\n", swarm, Json.plain(file.at("Templating")), file.text("Name"), file.text("Data"));
+        return Hashes.hex(all).substring(0, HASH_DIGITS);
+    }
+}

@@ -1,0 +1,364 @@
+package io.panal.client.deploy;
+
+import io.panal.api.model.Cluster.ClusterSpec;
+import io.panal.api.model.Label;
+import io.panal.api.model.PortConfig;
+import io.panal.api.model.Settings;
+import io.panal.api.request.Operation;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import io.panal.client.view.MountView;
+import io.panal.client.view.NetworkView;
+import io.panal.client.view.PortView;
+import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.ServiceView;
+import io.panal.client.view.SwarmView;
+import io.panal.compose.stack.StackPlan;
+import io.panal.compose.tree.Problem;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Finds the parts of a deployment that the swarm would reject, before anything is changed.
+final class PreflightChecks {
+    /// The overlay driver option with the allocated VXLAN IDs, which is ignored when networks are compared.
+    private static final String VXLAN_IDS_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
+
+    /// Limits the reported conflicts between the ports of two services, which may be large ranges.
+    private static final int LISTED_PORTS_MAX = 5;
+
+    private PreflightChecks() {}
+
+    /// Returns one message per reason why a deployment must fail: an invalid secret or config size, a changed
+    /// network or service mode, or a move away from bind-mounted data.
+    static List<String> check(CurrentStack present, TargetStack target) {
+        List<String> refusals = new ArrayList<>();
+        for (ObjectKind kind : ObjectKind.FILES) {
+            Set<String> stored =
+                    StackSettings.findNewestStored(present.of(kind).values()).keySet();
+            target.of(kind).stream()
+                    .filter(file -> !stored.contains(file.text("Name")))
+                    .forEach(file -> checkSize(kind, file, refusals));
+        }
+        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
+            JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
+            if (existing != null) {
+                checkNetwork(new NetworkView(network), new NetworkView(existing), refusals);
+            }
+        }
+        for (JsonObject spec : target.services()) {
+            ServiceView service = present.services().get(spec.text("Name"));
+            if (service != null) {
+                checkMode(new ServiceSpecView(spec), service, refusals);
+            }
+        }
+        target.pins().forEach(pin -> checkNodePin(pin, present, target, refusals));
+        return refusals;
+    }
+
+    /// Rejects a deployment that would move a service away from the node that holds the service's bind-mounted
+    /// data.
+    ///
+    /// Deploying from another node would start the service on that node, without the data written so far.
+    ///
+    /// @param refusals the list to which error messages are added
+    private static void checkNodePin(
+            StackPlan.Pin pin, CurrentStack present, TargetStack target, List<String> refusals) {
+        List<String> desired = target.services().stream()
+                .filter(spec -> spec.text("Name").equals(pin.service()))
+                .flatMap(spec -> spec.texts("TaskTemplate.Placement.Constraints").stream())
+                .toList();
+        JsonObject task = present.services()
+                .getOrDefault(pin.service(), ServiceView.none())
+                .taskTemplate();
+        Optional<String> previous = task.texts("Placement.Constraints").stream()
+                .filter(constraint -> constraint.startsWith("node.id==") && !desired.contains(constraint))
+                .findFirst();
+        for (MountView mount : MountView.listOf(task.trees("ContainerSpec.Mounts"))) {
+            if (previous.isPresent()
+                    && mount.type().equals("bind")
+                    && pin.data().equals(Optional.of(mount.target()))) {
+                refusals.add(("%s: service %s has its data in %s on another node (%s): deploy on that node, with"
+                                + " constraints that allow it; or remove"
+                                + " the service with `panal service rm %2$s`, copy the data here, and deploy again")
+                        .formatted(pin.place(), pin.service(), mount.source(), previous.get()));
+            }
+        }
+    }
+
+    /// Finds the services that need host privileges that the swarm does not allow.
+    ///
+    /// @return one line per service, followed by the command that allows all; empty if nothing is missing
+    static List<String> checkHostRights(ParallelRequests requests, List<DeploymentStep> services) throws IOException {
+        Map<String, Set<String>> needed = new TreeMap<>();
+        for (DeploymentStep step : services) {
+            Settings.ofService(step.spec().labels())
+                    .extensions()
+                    .taskExtensions()
+                    .ifPresent(task -> needed.put(step.subject(), task.requiredPrivileges()));
+        }
+        if (needed.isEmpty()) {
+            return List.of();
+        }
+        ParallelRequests.EngineCall<SwarmView> swarm = engine -> new SwarmView(engine.get(Operation.SWARM_INSPECT));
+        Set<String> allowed = ClusterSpec.allowedHostAccess(
+                requests.<SwarmView>runAll(List.of(swarm)).getFirst().labels());
+        Set<String> all = new TreeSet<>(allowed);
+        List<String> refusals = new ArrayList<>();
+        needed.forEach((service, rights) -> {
+            rights.removeAll(allowed);
+            all.addAll(rights);
+            if (!rights.isEmpty()) {
+                refusals.add(service + ": this swarm does not allow services to use " + String.join(", ", rights));
+            }
+        });
+        if (!refusals.isEmpty()) {
+            refusals.add("To allow it, type: panal swarm update --allow " + String.join(",", all));
+        }
+        return refusals;
+    }
+
+    /// Asks the daemon which service changes would be denied to the current non-admin user.
+    ///
+    /// @return one line per denied service
+    static List<String> checkUserRights(ParallelRequests requests, Changes changes) throws IOException {
+        ParallelRequests.EngineCall<Boolean> isUser = engine -> {
+            try {
+                return engine.get(Operation.SYSTEM_WHOAMI).has("Key");
+            } catch (RefusedException docker) {
+                return false;
+            }
+        };
+        if (changes.services().isEmpty()
+                || !requests.<Boolean>runAll(List.of(isUser)).getFirst()) {
+            return List.of();
+        }
+        List<String> made =
+                changes.parts().stream().map(DeploymentStep::subject).toList();
+        return requests
+                .runAll(changes.services().stream()
+                        .<ParallelRequests.EngineCall<String>>map(step -> engine -> fetchDenial(engine, step, made))
+                        .toList())
+                .stream()
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    /// Checks in advance whether the user may deploy a service spec, and returns the daemon's HTTP 403 message, or
+    /// else an empty string. References to objects that do not exist yet are left out of the check.
+    private static String fetchDenial(EngineClient engine, DeploymentStep step, List<String> pendingObjects)
+            throws IOException {
+        try {
+            engine.post(
+                    Operation.SERVICE_CHECK, specWithout(pendingObjects, step).map());
+            return "";
+        } catch (RefusedException refused) {
+            return refused.status() == 403 ? step.subject() + ": " + refused.getMessage() : "";
+        }
+    }
+
+    /// Returns a step's service spec without the references to objects that do not exist yet.
+    static ServiceSpecView specWithout(List<String> pendingObjects, DeploymentStep step) {
+        ServiceSpecView spec = step.spec().copy();
+        JsonObject task = spec.taskTemplate();
+        task.put(
+                "Networks",
+                task.trees("Networks").stream()
+                        .filter(network -> !pendingObjects.contains("network " + network.text("Target")))
+                        .map(JsonObject::map)
+                        .toList());
+        for (ObjectKind kind : ObjectKind.FILES) {
+            JsonObject container = task.tree("ContainerSpec");
+            container.put(
+                    kind.referencesField(),
+                    container.trees(kind.referencesField()).stream()
+                            .filter(reference -> !reference.text(kind.idField()).isEmpty())
+                            .map(JsonObject::map)
+                            .toList());
+        }
+        return spec;
+    }
+
+    /// Finds the requested ports that services outside the stack already publish. Within the stack, ports may move
+    /// between services.
+    ///
+    /// @return one line per conflict
+    static List<String> checkPorts(ParallelRequests requests, CurrentStack present, List<DeploymentStep> services)
+            throws IOException {
+        if (services.stream().noneMatch(step -> step.spec().hasPorts())) {
+            return List.of();
+        }
+        ParallelRequests.EngineCall<List<ServiceView>> all =
+                engine -> ServiceView.listOf(engine.list(Operation.SERVICE_LIST));
+        Map<String, Map<Integer, List<PortConfig>>> requested = new LinkedHashMap<>();
+        services.stream()
+                .filter(step -> step.spec().hasPorts())
+                .forEach(step -> requested.put(
+                        step.subject(), PortConfig.groupByNumber(parsePorts(step.spec(), "EndpointSpec.Ports"))));
+        List<String> refusals = new ArrayList<>();
+        for (ServiceView other :
+                requests.<List<ServiceView>>runAll(List.of(all)).getFirst()) {
+            String name = other.name();
+            List<PortConfig> taken =
+                    present.services().containsKey(name) ? List.of() : parsePorts(other, "Endpoint.Ports");
+            requested.forEach((subject, ports) -> taken.stream()
+                    .filter(port -> ports.getOrDefault(port.publishedPort(), List.of()).stream()
+                            .anyMatch(port::conflictsAcrossServices))
+                    .limit(LISTED_PORTS_MAX)
+                    .forEach(port -> refusals.add(
+                            "%s: port %d is already in use by service %s; publish another port, or remove it there"
+                                    .formatted(subject, port.publishedPort(), name))));
+        }
+        return refusals;
+    }
+
+    private static List<PortConfig> parsePorts(JsonObject object, String path) {
+        return PortView.listOf(object.trees(path)).stream()
+                .map(port -> new PortConfig(
+                        port.name(),
+                        PortConfig.Protocol.of(port.protocol()),
+                        (int) port.targetPort(),
+                        (int) port.publishedPort(),
+                        PortConfig.PublishMode.of(port.publishMode())))
+                .toList();
+    }
+
+    /// Returns warnings about harmless differences that a deployment cannot apply, such as changed network labels.
+    static List<String> findWarnings(CurrentStack present, TargetStack target) {
+        List<String> remarks = new ArrayList<>();
+        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
+            JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
+            if (existing != null && !existing.strings("Labels").equals(network.strings("Labels"))) {
+                remarks.add("network %s keeps its labels %s: a network cannot be changed"
+                        .formatted(network.text("Name"), existing.strings("Labels")));
+            }
+        }
+        for (JsonObject spec : target.services()) {
+            ServiceView existing = present.services().getOrDefault(spec.text("Name"), ServiceView.none());
+            boolean asksForZero = spec.has("Mode.Replicated.Replicas") && spec.number("Mode.Replicated.Replicas") == 0;
+            if (asksForZero
+                    && spec.strings("Labels").containsKey(Label.SCALE_MAX.key())
+                    && existing.hasSpec()
+                    && !existing.isStopped()) {
+                remarks.add(
+                        "service %1$s scales by load, so `replicas: 0` does not stop it: `panal service scale %1$s=0` does"
+                                .formatted(spec.text("Name")));
+            }
+        }
+        return remarks;
+    }
+
+    /// Returns a problem, with the position in the file, for each external object that the swarm lacks.
+    static List<Problem> findMissingExternals(CurrentStack present, TargetStack target) {
+        return target.outside().stream()
+                .filter(other -> !present.outside(other.kind()).containsKey(other.name()))
+                .map(other -> new Problem(other.place(), "", describeMissing(other)))
+                .toList();
+    }
+
+    /// Returns the error for a missing external network, secret or config, with the command that creates the
+    /// object.
+    private static String describeMissing(TargetStack.External other) {
+        String create = switch (other.kind()) {
+            case NETWORK -> "network create --driver overlay " + other.name();
+            case SECRET -> "secret create " + other.name() + " FILE";
+            case CONFIG -> "config create " + other.name() + " FILE";
+        };
+        return "external %s %s does not exist; create it with `panal %s`"
+                .formatted(other.kind().word(), other.name(), create);
+    }
+
+    /// Adds an error to `refusals` if a secret or config is too large or empty.
+    private static void checkSize(ObjectKind kind, JsonObject file, List<String> refusals) {
+        int bytes = Base64.getDecoder().decode(file.text("Data")).length;
+        boolean hasDriver = file.has("Driver.Name");
+        if (bytes >= kind.limitBytes()) {
+            refusals.add("%s %s has %d bytes; the limit is %d"
+                    .formatted(kind.word(), file.text("Name"), bytes, kind.limitBytes()));
+        } else if (bytes == 0 && !hasDriver) {
+            refusals.add("%s %s is empty; a swarm does not store empty ones".formatted(kind.word(), file.text("Name")));
+        }
+    }
+
+    /// Rejects each setting that differs from the existing network, because networks are immutable.
+    private static void checkNetwork(NetworkView desired, NetworkView existing, List<String> refusals) {
+        Map<String, String> differences = new HashMap<>();
+        for (String member : List.of("Internal", "Attachable", "EnableIPv6")) {
+            compare(
+                    member,
+                    Boolean.toString(desired.isTrue(member)),
+                    Boolean.toString(existing.isTrue(member)),
+                    differences);
+        }
+        compare("Driver", driver(desired), driver(existing), differences);
+        compare("Options", options(desired).toString(), options(existing).toString(), differences);
+        desired.subnets().forEach(subnet -> compareSubnet(subnet, existing, differences));
+        differences.forEach((member, words) -> refusals.add(
+                "network %s cannot be changed: its %s is %s; use another name, or remove the stack first with `panal stack rm`"
+                        .formatted(desired.name(), member, words)));
+    }
+
+    /// Records the first IPAM field that differs from the existing network. Fields that the file omits are chosen
+    /// by the swarm, and are ignored.
+    private static void compareSubnet(JsonObject desired, NetworkView network, Map<String, String> differences) {
+        for (String member : List.of("Subnet", "IPRange", "Gateway")) {
+            List<String> actual = network.subnets().stream()
+                    .map(subnet -> subnet.text(member))
+                    .toList();
+            if (!desired.text(member).isEmpty() && !actual.contains(desired.text(member))) {
+                compare(member, desired.text(member), actual.toString(), differences);
+                return;
+            }
+        }
+    }
+
+    /// Returns a network's driver options without the VXLAN IDs, which each swarm allocates independently.
+    static Map<String, String> options(NetworkView network) {
+        Map<String, String> options = new TreeMap<>(network.options());
+        options.remove(VXLAN_IDS_OPTION);
+        return options;
+    }
+
+    /// Returns a network's driver; `overlay` if unset.
+    static String driver(NetworkView network) {
+        return network.driver().isEmpty() ? "overlay" : network.driver();
+    }
+
+    /// Records a message under the network field `member` if the desired and actual values differ.
+    private static void compare(String member, String desired, String actual, Map<String, String> differences) {
+        if (!desired.equals(actual)) {
+            differences.put(member, actual + ", and the file says " + desired);
+        }
+    }
+
+    /// Adds an error to `refusals` if the spec would change a service's mode, such as from replicated to global.
+    private static void checkMode(ServiceSpecView spec, ServiceView service, List<String> refusals) {
+        String desired = modeOf(spec);
+        String currentMode = modeOf(service.spec());
+        if (!desired.equals(currentMode)) {
+            refusals.add("service %1$s cannot change from %2$s to %3$s; remove it first with `panal service rm %1$s`"
+                    .formatted(spec.name(), currentMode, desired));
+        }
+    }
+
+    /// Returns a service spec's mode: `Replicated`, `Global`, `ReplicatedJob` or `GlobalJob`.
+    private static String modeOf(ServiceSpecView spec) {
+        JsonObject mode = spec.mode();
+        for (String name : List.of("Global", "GlobalJob", "ReplicatedJob")) {
+            if (mode.has(name)) {
+                return name;
+            }
+        }
+        return "Replicated";
+    }
+}

@@ -1,0 +1,31 @@
+package io.panal.client.deploy;
+
+import io.panal.client.progress.ProgressState;
+import io.panal.client.view.ServiceView;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/// The services of a stack and the progress of each, by name, from one poll.
+record StackProgress(Map<String, ServiceView> services, Map<String, ProgressState> progress) {
+    long runningTasks() {
+        return progress.values().stream().mapToLong(ProgressState::running).sum();
+    }
+
+    long desiredTasks() {
+        return progress.values().stream().mapToLong(ProgressState::desired).sum();
+    }
+
+    /// Returns whether the service has failed permanently, or waits for a dependency that has.
+    boolean hasFailed(String name) {
+        Set<String> visited = new HashSet<>();
+        for (String at = name; progress.containsKey(at) && visited.add(at); ) {
+            ProgressState standing = progress.get(at);
+            if (!standing.failure().isEmpty()) {
+                return true;
+            }
+            at = services.getOrDefault(at, ServiceView.none()).waitsFor();
+        }
+        return false;
+    }
+}

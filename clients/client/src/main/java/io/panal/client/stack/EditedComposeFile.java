@@ -1,0 +1,273 @@
+package io.panal.client.stack;
+
+import io.panal.client.deploy.RunningStack;
+import io.panal.compose.reading.DockerRule;
+import io.panal.compose.reading.FileSource;
+import io.panal.compose.reading.Projects;
+import io.panal.compose.reading.ReadResult;
+import io.panal.compose.reading.Request;
+import io.panal.compose.stack.ClientHost;
+import io.panal.compose.stack.Planning;
+import io.panal.compose.stack.StackPlan;
+import io.panal.compose.stack.Stacks;
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Problem;
+import io.panal.compose.tree.Scalar;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// A compose file that a user has entered in the dashboard. Parsing can access only `text` and `variables`, never
+/// the server's files or environment.
+///
+/// @param variables the variables in the format of `.env`
+public record EditedComposeFile(String stack, String text, String variables) {
+    /// The fictitious project directory in which the parser finds the compose file and the `.env` text from the
+    /// dashboard's editor.
+    private static final String VIRTUAL_DIRECTORY = "/(page)";
+    /// The fictitious path at which the parser finds the edited compose text.
+    private static final String COMPOSE_PATH = VIRTUAL_DIRECTORY + "/compose.yaml";
+    /// The fictitious path at which the parser finds the edited variables.
+    private static final String DOT_ENV_PATH = VIRTUAL_DIRECTORY + "/.env";
+    /// The variable that holds the compose project's name.
+    private static final String PROJECT_NAME = "COMPOSE_PROJECT_NAME";
+    /// The error for a compose file in the dashboard that refers to another file.
+    private static final String NO_FILES_MESSAGE = "the page has no other files: write variables under `environment`, a"
+            + " config as `content` and a secret as `environment: VARIABLE`, or use `panal stack deploy`";
+    /// The advice appended to a warning that `docker stack deploy` would interpret a key differently.
+    private static final String READS_AS_COMPOSE = "; the page reads it as compose does: to get Docker's result,"
+            + " edit the key, or use `panal stack deploy --read-as docker`";
+
+    /// Limits the size of the expanded project, in characters, because all users share the server's memory. The
+    /// limit allows a range of 5,000 ports.
+    private static final long EXPANDED_SIZE_MAX = 4_000_000;
+
+    /// Limits the services and jobs, because a planned service needs far more memory than its text.
+    private static final int SERVICES_MAX = 250;
+
+    /// An error or warning for the dashboard's editor.
+    ///
+    /// @param line the line number in the compose file; zero if the note refers to no line of that file
+    public record Note(int line, String text) {}
+
+    /// The result of parsing and planning an edited compose file.
+    ///
+    /// @param plan the stack plan; empty if there are problems
+    /// @param keptVariables the `.env` text to store, without the variables that hold secrets
+    record PlanResult(Optional<StackPlan> plan, List<Note> problems, List<Note> warnings, String keptVariables) {}
+
+    /// Parses this file and plans the stack's deployment.
+    ///
+    /// A global lock admits one file at a time, so that concurrent requests need no more memory than a single
+    /// request. No manager is contacted under the lock.
+    PlanResult plan(RunningStack running) {
+        synchronized (EditedComposeFile.class) {
+            return planLocked(running);
+        }
+    }
+
+    /// Returns a warning for each way in which `docker stack deploy` would read this compose file differently.
+    ///
+    /// The comparison treats the variables as exported to Docker's environment, because the user entered the
+    /// variables for this file.
+    List<Note> compareWithDocker() {
+        Set<DockerRule> rules = EnumSet.complementOf(EnumSet.of(DockerRule.NO_DOT_ENV, DockerRule.MERGING));
+        synchronized (EditedComposeFile.class) {
+            if (!(readProject(Set.of()) instanceof ReadResult.Read compose)
+                    || findDifferingKeys(compose, rules).isEmpty()) {
+                return List.of();
+            }
+            List<Note> warnings = new ArrayList<>();
+            for (DockerRule rule : rules) {
+                List<String> keys = findDifferingKeys(compose, Set.of(rule));
+                if (!keys.isEmpty()) {
+                    warnings.add(new Note(0, rule.describeFor(keys) + READS_AS_COMPOSE));
+                }
+            }
+            return warnings;
+        }
+    }
+
+    /// Returns the compose keys whose values change when the file is parsed with the given `docker stack deploy`
+    /// rules; empty if that parsing fails.
+    private List<String> findDifferingKeys(ReadResult.Read compose, Set<DockerRule> rules) {
+        return readProject(rules) instanceof ReadResult.Read docker
+                ? Projects.differingKeys(compose.project(), docker.project())
+                : List.of();
+    }
+
+    /// Parses this compose file, applying the given rules of `docker stack deploy`.
+    private ReadResult readProject(Set<DockerRule> rules) {
+        var request = new Request(
+                VIRTUAL_DIRECTORY, List.of(COMPOSE_PATH), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
+        return Projects.read(request.withRules(rules), this::readVirtualFile, EXPANDED_SIZE_MAX);
+    }
+
+    /// Parses this file and plans the stack's deployment. The caller holds the class's lock.
+    private PlanResult planLocked(RunningStack running) {
+        return switch (readProject(Set.of())) {
+            case ReadResult.Read read -> plan(read, running);
+            case ReadResult.Refused(List<Problem> problems) -> failedResult(problems, List.of());
+        };
+    }
+
+    /// Converts the parsed project to a stack plan. Rejects a project that needs an image build.
+    private PlanResult plan(ReadResult.Read read, RunningStack running) {
+        if (read.project().mappingAt("services").entries().size()
+                        + read.project().mappingAt("jobs").entries().size()
+                > SERVICES_MAX) {
+            String reason = "a stack with more than %d services is too large for the page: use `panal stack deploy`"
+                    .formatted(SERVICES_MAX);
+            return failedResult(List.of(new Problem(read.project().place(), "", reason)), List.of());
+        }
+        if (read.project().mappingAt("services").entries().isEmpty()
+                && read.project().mappingAt("jobs").entries().isEmpty()) {
+            return failedResult(
+                    List.of(new Problem(read.project().place(), "", "the file has no services")), List.of());
+        }
+        Mapping project = withExistingSecrets(read, running);
+        return switch (Stacks.plan(project, this::readVirtualFile, new NoHost(), read.environment())) {
+            case Planning.Refused(List<Problem> problems) -> failedResult(problems, read.remarks());
+            case Planning.Planned(StackPlan plan, List<Problem> remarks) -> {
+                List<Problem> warnings = new ArrayList<>(read.remarks());
+                warnings.addAll(remarks);
+                warnings.addAll(findSecretLeaks(read));
+                List<Problem> builds = plan.builds().stream()
+                        .map(build -> new Problem(
+                                build.place(),
+                                "build",
+                                "the page builds no images: set `image`, or use `panal stack deploy`"))
+                        .toList();
+                yield builds.isEmpty()
+                        ? new PlanResult(Optional.of(plan), List.of(), toNotes(warnings), variablesWithoutSecrets(read))
+                        : failedResult(builds, warnings);
+            }
+        };
+    }
+
+    /// Serves the compose text and the variables to the parser as files, and rejects every other path.
+    private FileSource.Result readVirtualFile(String path, int atMostBytes) {
+        if (!path.equals(COMPOSE_PATH) && !path.equals(DOT_ENV_PATH)) {
+            return new FileSource.Result.Unreadable(NO_FILES_MESSAGE);
+        }
+        byte[] bytes = (path.equals(COMPOSE_PATH) ? text : variables).getBytes(StandardCharsets.UTF_8);
+        return bytes.length > atMostBytes
+                ? new FileSource.Result.TooLong(bytes.length)
+                : new FileSource.Result.Content(bytes);
+    }
+
+    /// Returns the project with the swarm's existing secret substituted for each secret whose variable is unset.
+    /// The user thus need not retype passwords for each change.
+    private static Mapping withExistingSecrets(ReadResult.Read read, RunningStack running) {
+        Mapping all = read.project().mappingAt("secrets");
+        Mapping kept = all;
+        for (String key : all.entries().keySet()) {
+            Mapping secret = all.mappingAt(key);
+            Optional<String> version = secret.text("environment")
+                    .filter(variable -> !read.environment().containsKey(variable))
+                    .flatMap(_ -> running.versionOfSecret(secret.text("name").orElse(running.name() + "_" + key)));
+            if (version.isPresent()) {
+                kept = kept.with(
+                        key,
+                        Mapping.of("external", Scalar.ofPlain(secret.place(), "true"))
+                                .with("name", Scalar.ofString(secret.place(), version.get())));
+            }
+        }
+        return all.entries().isEmpty() ? read.project() : read.project().with("secrets", kept);
+    }
+
+    /// Returns the names of the variables that supply the contents of secrets.
+    private static Set<String> secretVariables(ReadResult.Read read) {
+        Mapping secrets = read.project().mappingAt("secrets");
+        return secrets.entries().keySet().stream()
+                .flatMap(key -> secrets.mappingAt(key).text("environment").stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// Returns a warning for each secret whose value also occurs in an ordinary variable. For example,
+    /// `URL=db://me:${PASSWORD}@db` would be stored with the password included.
+    private static List<Problem> findSecretLeaks(ReadResult.Read read) {
+        Set<String> secrets = secretVariables(read);
+        List<Problem> warnings = new ArrayList<>();
+        for (String secret : secrets) {
+            String content = read.environment().getOrDefault(secret, "");
+            read.environment().entrySet().stream()
+                    .filter(variable -> !secrets.contains(variable.getKey())
+                            && !variable.getKey().equals(PROJECT_NAME))
+                    .filter(variable ->
+                            !content.isEmpty() && variable.getValue().contains(content))
+                    .findFirst()
+                    .ifPresent(copy -> warnings.add(new Problem(
+                            read.project().mappingAt("secrets").place(),
+                            "secrets",
+                            ("the variable `%s` contains the secret `%s`, and the swarm keeps it in a config that"
+                                            + " others can read: make it a secret too")
+                                    .formatted(copy.getKey(), secret))));
+        }
+        return warnings;
+    }
+
+    /// Returns the `.env` text to store in the swarm, which omits the variables that hold secrets.
+    private String variablesWithoutSecrets(ReadResult.Read read) {
+        Map<String, String> kept = new LinkedHashMap<>(read.environment());
+        boolean hasSecret = kept.keySet().removeAll(secretVariables(read));
+        kept.remove(PROJECT_NAME);
+        return !hasSecret
+                ? variables
+                : kept.entrySet().stream()
+                        .map(variable -> variable.getKey() + "=" + quoteIfNeeded(variable.getValue()) + "\n")
+                        .collect(Collectors.joining());
+    }
+
+    /// Quotes and escapes a value for a `.env` file, if the value has special characters.
+    private static String quoteIfNeeded(String value) {
+        return value.matches("[\\w./:@+-]*") ? value : '"' + value.replaceAll("[\\\\\"$]", "\\\\$0") + '"';
+    }
+
+    /// Returns the result for a rejected compose file: errors and warnings, but no plan.
+    private static PlanResult failedResult(List<Problem> problems, List<Problem> warnings) {
+        return new PlanResult(Optional.empty(), toNotes(problems), toNotes(warnings), "");
+    }
+
+    /// Converts the parser's errors or warnings to messages for the dashboard's editor.
+    static List<Note> toNotes(List<Problem> problems) {
+        return problems.stream().map(EditedComposeFile::toNote).toList();
+    }
+
+    /// Converts a parser error or warning to a message with a line number for the dashboard's editor.
+    private static Note toNote(Problem problem) {
+        boolean isInFile = problem.place().file().equals(COMPOSE_PATH);
+        String text = isInFile
+                ? (problem.path().isEmpty() ? "" : problem.path() + ": ") + problem.message()
+                : problem.toString();
+        return new Note(isInFile ? problem.place().line() : 0, text.replace(VIRTUAL_DIRECTORY + "/", ""));
+    }
+
+    /// A [ClientHost] without files, for the dashboard. Reports every path as existing, so that an error names the
+    /// real reason instead of a missing file.
+    private record NoHost() implements ClientHost {
+        @Override
+        public Files readFiles(String path, int atMostBytes) {
+            return new Files.NotCopyable("the page has no files");
+        }
+
+        @Override
+        public Sharing findSharingNode(String path) {
+            return new Sharing.None("only `panal stack deploy` has the folder of a compose file");
+        }
+
+        @Override
+        public boolean exists(String path) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.panal.client.stack;
+
+import io.panal.api.request.Operation.Verb;
+import io.panal.client.deploy.SwarmVolumes;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
+import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.VolumeView;
+import io.panal.compose.stack.StackPlan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Removes stacks. Services are removed first, because services keep the secrets, configs and networks in use.
+public final class StackRemoval {
+    /// The kinds of a stack's objects, in the order in which the daemon is queried.
+    private static final List<String> KINDS_IN_LIST_ORDER = List.of("service", "network", "secret", "config");
+    /// The kinds of a stack's objects. Services come first, because services keep the other objects in use.
+    private static final List<String> KINDS_IN_REMOVAL_ORDER = List.of("service", "secret", "config", "network");
+
+    private StackRemoval() {}
+
+    /// Removes the services, secrets, configs and networks of the stacks. Prints each removed object, and the
+    /// volumes that remain. A secret that backups need remains too.
+    ///
+    /// @throws CommandFailure if the swarm refused to remove an object; the other objects are still removed
+    public static void remove(List<String> stacks, ClientSession session) throws CommandFailure, IOException {
+        List<String> _ = remove(stacks, session, false);
+    }
+
+    /// Removes stacks as [#remove(List, ClientSession)] does, and returns the volumes that carry their label.
+    ///
+    /// @param removesVolumes whether the caller deletes these volumes, so that they are not listed as kept
+    public static List<String> remove(List<String> stacks, ClientSession session, boolean removesVolumes)
+            throws CommandFailure, IOException {
+        List<String> volumes = removesVolumes
+                ? SwarmVolumes.list(session.engine()).orElse(List.of()).stream()
+                        .filter(volume -> stacks.contains(volume.labels().getOrDefault(StackPlan.LABEL, "")))
+                        .map(VolumeView::name)
+                        .toList()
+                : List.of();
+        List<String> errors = new ArrayList<>();
+        for (String stack : stacks) {
+            Map<String, List<JsonObject>> found = new HashMap<>();
+            boolean any = false;
+            for (String kind : KINDS_IN_LIST_ORDER) {
+                List<JsonObject> objects =
+                        session.engine().list(StackPaths.listInStack(Verb.LIST.of(kind), stack, Map.of()));
+                objects.sort((one, other) -> Text.NATURAL.compare(name(one), name(other)));
+                any |= !objects.isEmpty();
+                found.put(kind, objects);
+            }
+            if (!any) {
+                if (volumes.isEmpty()) {
+                    session.err().println("Nothing found in stack: " + stack);
+                }
+                continue;
+            }
+            List<String> kept = describeRemainingVolumes(
+                    session.engine(), stack, found.getOrDefault("service", List.of()), volumes);
+            List<String> keptSecrets = new ArrayList<>();
+            boolean complete = true;
+            for (String kind : KINDS_IN_REMOVAL_ORDER) {
+                for (JsonObject object : found.getOrDefault(kind, List.of())) {
+                    if (object.isTrue("IsNeededByBackups")) {
+                        keptSecrets.add(name(object));
+                    } else {
+                        complete &= removeObject(session, kind, object);
+                    }
+                }
+            }
+            kept.forEach(session.out()::println);
+            describeRemainingSecrets(keptSecrets).forEach(session.out()::println);
+            if (!complete) {
+                errors.add("Failed to remove some resources from stack: " + stack);
+            }
+        }
+        if (!errors.isEmpty()) {
+            throw CommandFailure.because(String.join("\n", errors));
+        }
+        return volumes;
+    }
+
+    /// Returns the output lines that list the volumes left behind by a removed stack, with the commands that
+    /// delete the volumes.
+    private static List<String> describeRemainingVolumes(
+            EngineClient engine, String stack, List<JsonObject> services, List<String> removed) throws IOException {
+        Optional<List<VolumeView>> volumes = SwarmVolumes.list(engine);
+        if (volumes.isEmpty()) {
+            return List.of();
+        }
+        List<String> names = services.stream().map(StackRemoval::name).toList();
+        Set<String> unpinned = new TreeSet<>();
+        services.forEach(
+                service -> unpinned.addAll(SwarmVolumes.mountedVolumeNames(new ServiceSpecView(service.tree("Spec")))));
+        unpinned.removeIf(name -> name.contains("{{"));
+        List<String> lines = new ArrayList<>();
+        List<String> unused = new ArrayList<>();
+        for (VolumeView volume : volumes.get()) {
+            List<String> others = new ArrayList<>(volume.services());
+            boolean isMounted = others.removeAll(names);
+            if (removed.contains(name(volume))) {
+                unpinned.remove(name(volume));
+            } else if (isMounted || stack.equals(volume.labels().get(StackPlan.LABEL))) {
+                unpinned.remove(name(volume));
+                lines.add("Keeping data: " + SwarmVolumes.describeLocation(volume)
+                        + (others.isEmpty() ? "" : ", in use by " + String.join(", ", others)));
+                if (others.isEmpty()) {
+                    unused.add(name(volume));
+                }
+            }
+        }
+        if (!unused.isEmpty()) {
+            lines.add("To delete the data, type: panal volume rm " + String.join(" ", unused));
+        }
+        unpinned.forEach(name -> lines.add(
+                "Keeping data: volume %1$s is on each node that ran a task; `docker volume rm %1$s` there removes it"
+                        .formatted(name)));
+        return lines;
+    }
+
+    /// Returns the output lines about the secrets that stay for backups, with the command that deletes them.
+    private static List<String> describeRemainingSecrets(List<String> names) {
+        List<String> lines = new ArrayList<>();
+        names.forEach(name -> lines.add("Keeping secret %s: it has the password of backups".formatted(name)));
+        if (!names.isEmpty()) {
+            lines.add("If you have its file, or need the backups no longer, type: panal secret rm --force "
+                    + String.join(" ", names));
+        }
+        return lines;
+    }
+
+    /// Returns the name of an Engine API object, from `Spec.Name` or else `Name`.
+    private static String name(JsonObject object) {
+        return object.has("Spec.Name") ? object.text("Spec.Name") : object.text("Name");
+    }
+
+    /// Removes one object of a stack. Prints the error and returns false if the daemon rejects the request.
+    private static boolean removeObject(ClientSession session, String kind, JsonObject object)
+            throws CommandFailure, IOException {
+        session.out().println("Removing " + kind + " " + name(object));
+        String id = object.has("ID") ? object.text("ID") : object.text("Id");
+        try {
+            session.engine().delete(Verb.REMOVE.of(kind), id);
+            return true;
+        } catch (RefusedException refused) {
+            session.out().flush();
+            session.err().println("Failed to remove " + kind + " " + id + ": " + refused.getMessage());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,36 @@
+// The preview of a deployment of the edited compose file.
+import { html } from '../parts/html.js';
+import { say } from '../words.js';
+
+/**
+ * @typedef {{ line: number, text: string }} Note
+ * @typedef {{ problems: Note[], warnings: Note[], difference: string, kept: string[], revision: string, leftData: string[] }} Reviewed
+ */
+
+const SIGNS = /** @type {Record<string, string>} */ ({ '+': 'added', '-': 'removed', '~': 'changed' });
+
+/** @param {{ notes: Note[], kind: string, title: string }} given */
+function Notes({ notes, kind, title }) {
+    if (!notes.length) return null;
+    return html`<div class=${'notes notice ' + kind} role="alert">
+        <b>${title}</b>
+        <ul>${notes.map(({ line, text }) => html`<li>${line > 0 && html`<b>${say('stacks.line', { line })}</b> `}<span lang="en">${text.split('`').map((part, at) => (at % 2 ? html`<code>${part}</code>` : part))}</span></li>`)}</ul>
+    </div>`;
+}
+
+/**
+ * Renders a review's errors, the diff against the running stack, the objects that are kept, and the warnings.
+ *
+ * @param {{ review: Reviewed }} given
+ */
+export function Review({ review: { problems, warnings, difference, kept } }) {
+    const lines = difference.split('\n').filter(Boolean);
+    return html`<${Notes} notes=${problems} kind="bad" title=${say('stacks.problems')} />
+        ${lines.length > 0 &&
+        html`<div class="difference output" role="group" aria-label=${say('stacks.difference')}>
+            ${lines.map((line) => html`<code class=${line.startsWith(' ') ? 'detail ' + (SIGNS[line.charAt(4)] ?? '') : 'subject'}>${line.trimStart()}</code>`)}
+        </div>`}
+        ${!lines.length && !problems.length && html`<p class="notice unchanged">${say('stacks.same')}</p>`}
+        ${kept.length > 0 && html`<p class="notice">${say('stacks.kept', { names: kept.map((entry) => entry.replace(/^\w+ /, '')).join(', ') })}</p>`}
+        <${Notes} notes=${warnings} kind="warn" title=${say('stacks.warnings')} />`;
+}

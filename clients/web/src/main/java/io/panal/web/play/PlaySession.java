@@ -1,0 +1,560 @@
+package io.panal.web.play;
+
+import io.panal.api.model.TaskState;
+import io.panal.api.request.Operation;
+import io.panal.api.text.ReasonKind;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.view.NodeView;
+import io.panal.client.view.TaskView;
+import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.HeldLock;
+import io.panal.kernel.system.Interrupts;
+import io.panal.machines.Machines;
+import io.panal.machines.model.MachineFailure;
+import io.panal.machines.model.MachineName;
+import io.panal.machines.model.MachineState;
+import io.panal.machines.model.MachineSubnet;
+import io.panal.web.play.SessionView.Load;
+import io.panal.web.play.SwarmObserver.NodeRole;
+import io.panal.web.terminal.SessionTerminals;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/// Controls one playground session: creates and removes the machines, injects faults, and tracks the lesson
+/// progress.
+public final class PlaySession {
+    private static final Logger LOG = System.getLogger(PlaySession.class.getName());
+
+    /// The age after which the cached swarm roles and ports are polled again.
+    private static final Duration CACHE_VALIDITY = Duration.ofSeconds(3);
+
+    /// Persists this playground session's record on disk.
+    private final SessionStore sessions;
+    /// Creates, starts and removes this playground session's machines.
+    private final Machines machines;
+    /// The session's limits on machine count, resources and lifetime.
+    private final SessionLimits limits;
+    /// Runs once the session's subnet exists, so that the registry mirror can listen there.
+    private final Consumer<MachineSubnet> onNetworkReady;
+    /// Polls and caches the machines' swarm roles and published ports.
+    private final SwarmObserver observer;
+    /// Sends Engine API requests to the daemons in this session's machines.
+    private final MachineEngines engines;
+    /// The open browser terminals of this playground session.
+    private final SessionTerminals terminals = new SessionTerminals();
+    /// Reports each machine's power state and resource usage.
+    private final MachineStates states;
+    /// Runs long actions, such as creating machines, one at a time in the background.
+    private final SessionOperationRunner operations = new SessionOperationRunner();
+    /// Serializes concurrent attempts to delete this playground session.
+    private final ReentrantLock closeLock = new ReentrantLock();
+    /// The playground session's persistent data: key, expiry, injected faults and lesson progress.
+    private volatile SessionRecord record;
+
+    /// Opens a stored session.
+    ///
+    /// @param onNetworkReady a callback that runs when the session's network exists
+    PlaySession(
+            SessionStore sessions,
+            SessionRecord record,
+            Machines machines,
+            SessionLimits limits,
+            Consumer<MachineSubnet> onNetworkReady) {
+        this.onNetworkReady = onNetworkReady;
+        this.sessions = sessions;
+        this.record = record;
+        this.machines = machines;
+        this.limits = limits;
+        this.engines = new MachineEngines(machines);
+        this.observer = new SwarmObserver(engines);
+        this.states = new MachineStates(machines, this::record);
+    }
+
+    /// Returns the secret key that identifies this session in URLs, and grants full access.
+    public String key() {
+        return record.key();
+    }
+
+    /// Returns the session's current stored data.
+    public SessionRecord record() {
+        return record;
+    }
+
+    /// Returns the registry of the open browser terminals in this session.
+    public SessionTerminals terminals() {
+        return terminals;
+    }
+
+    /// Returns the client for the daemons in this session's machines.
+    public MachineEngines engines() {
+        return engines;
+    }
+
+    /// Returns the faults of this session's machines.
+    public SessionFaults faults() {
+        return new SessionFaults(this, machines);
+    }
+
+    /// Returns a runner for commands in this session's machines.
+    public MachineShell shell() {
+        return new MachineShell(machines::execPrefix);
+    }
+
+    /// Looks up a machine of this session by name.
+    ///
+    /// @throws HttpRefusal 404 if there is no such machine
+    public MachineName machine(String name) throws IOException {
+        return machines.names().stream()
+                .filter(candidate -> candidate.text().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new HttpRefusal(404, "there is no machine \"%s\" in this session".formatted(name)));
+    }
+
+    /// Returns the host command prefix that enters a machine. The caller appends the program and arguments.
+    ///
+    /// @param terminal whether the program gets a terminal, connected to the caller's terminal
+    public List<String> enterCommand(MachineName name, boolean terminal) throws IOException {
+        return machines.execPrefix(name, terminal, List.of("HOME=/root", "TERM=xterm-256color", "LANG=C.UTF-8"));
+    }
+
+    /// Returns the full host command that runs a program with a terminal in a machine.
+    public List<String> terminalCommand(MachineName name, List<String> program) throws IOException {
+        var command = new ArrayList<>(enterCommand(name, true));
+        command.addAll(program);
+        return command;
+    }
+
+    /// The machine on which a task runs, and the id of the task's container.
+    public record TaskLocation(MachineName machine, String container) {}
+
+    /// Finds the machine and container of a running task.
+    ///
+    /// @throws HttpRefusal 400 for a malformed id; 409 if the task has no running container
+    public TaskLocation locateTask(String id) throws IOException {
+        if (!id.matches("[a-z0-9]{1,25}")) {
+            throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(id));
+        }
+        TaskView task = engines.call(
+                manager(),
+                MachineEngines.SHORT_TIMEOUT,
+                engine -> new TaskView(engine.get(Operation.TASK_INSPECT, id)));
+        String container = task.containerId();
+        if (container.isEmpty() || !task.hasState(TaskState.RUNNING)) {
+            throw new HttpRefusal(409, "the task is not running: it is " + task.stateWord());
+        }
+        NodeView node = engines.call(
+                manager(),
+                MachineEngines.SHORT_TIMEOUT,
+                engine -> new NodeView(engine.get(Operation.NODE_INSPECT, task.nodeId())));
+        return new TaskLocation(machine(node.hostname()), container);
+    }
+
+    /// Returns a machine's IP address in the session's network.
+    public String address(MachineName name) throws IOException {
+        return machines.require(name).address().toString();
+    }
+
+    /// Returns a running manager of the session's swarm.
+    ///
+    /// @throws HttpRefusal 409 if no manager responds
+    public MachineName manager() throws IOException {
+        return findManager(states.running()).orElseThrow(() -> new HttpRefusal(409, ReasonKind.NO_MANAGER.format()));
+    }
+
+    /// Returns the daemon addresses to try for the swarm's state: all running machines except the unplugged
+    /// machines, whose state may be stale.
+    public List<DaemonAddress> managerCandidates() throws IOException {
+        var addresses = new ArrayList<DaemonAddress>();
+        for (MachineName name : states.running()) {
+            if (!states.hasFault(name, "unplug")) {
+                addresses.add(engines.endpoint(name));
+            }
+        }
+        return addresses;
+    }
+
+    /// Returns a swarm manager among the running machines. Polls the daemons unless the cached manager still runs.
+    private Optional<MachineName> findManager(List<MachineName> running) {
+        Optional<MachineName> known = observer.manager().filter(running::contains);
+        if (known.isEmpty()) {
+            observer.poll(running);
+        }
+        return known.or(observer::manager);
+    }
+
+    /// Polls the daemons for the swarm roles and published ports that [#view] reports.
+    public void refresh() throws IOException {
+        observer.poll(states.running());
+    }
+
+    /// Calls [#refresh] if the last poll is more than three seconds old.
+    public void refreshIfStale() throws IOException {
+        if (observer.age().compareTo(CACHE_VALIDITY) > 0) {
+            refresh();
+        }
+    }
+
+    /// Returns the session's API representation, with the swarm roles and ports from the last poll.
+    public SessionView view() throws IOException {
+        var now = record;
+        return new SessionView(
+                now.key(),
+                now.name(),
+                operations.state().isEmpty() ? "ready" : operations.state(),
+                now.createdAt(),
+                now.endsAt(),
+                limits.machines(),
+                operations.statusMessage(),
+                operations.canRetry(),
+                operations.step(),
+                states.views(observer.last()),
+                now.lesson(),
+                now.invited(),
+                now.student().map(Student::name).orElse(""));
+    }
+
+    /// Measures the CPU and memory usage of the running machines, by machine name.
+    public Map<String, Load> loads() throws IOException {
+        return states.loads();
+    }
+
+    /// Starts provisioning a template's machines and workloads in the background.
+    ///
+    /// @throws HttpRefusal 409 if the session has machines or another operation is running; 507 if the host lacks
+    ///     memory
+    public void setUp(SessionTemplate template) throws IOException {
+        SessionTemplate validated = template.validate(limits.machines());
+        if (!machines.names().isEmpty()) {
+            throw new HttpRefusal(409, "this session already has machines: delete them, or create a new session");
+        }
+        startCreatingMachines(validated.machines().size(), () -> provision(validated), () -> startOver(validated));
+    }
+
+    /// Sets up the session's machines and swarm from a template. The session is marked as unfinished on disk until
+    /// the setup succeeds.
+    private void provision(SessionTemplate template) throws IOException {
+        sessions.markSetupStarted(record, template);
+        newProvisioner().provision(template);
+        sessions.markSetupFinished(record);
+    }
+
+    /// Recreates all machines from the template, and resets the lesson to the first step.
+    private void startOver(SessionTemplate template) throws IOException {
+        replaceMachines(template);
+        updateLessonProgress(now -> now.map(lesson -> LessonProgress.startingAt(lesson.name(), 0)));
+    }
+
+    /// Enables a retry if a previous server process failed or exited while provisioning this session.
+    public void restoreFailedSetup() throws IOException {
+        sessions.loadUnfinishedTemplate(record)
+                .ifPresent(requested -> operations.restoreFailure(
+                        "the server stopped before this session was ready", () -> startOver(requested)));
+    }
+
+    /// Starts creating one machine in the background.
+    ///
+    /// @param name the machine's name; empty for the next free name, such as `node1`
+    /// @param role the swarm role; empty for a machine outside the swarm
+    /// @return the machine's name
+    /// @throws HttpRefusal 409 if the session is full or busy, the name is taken, or a worker has no swarm to join
+    public String addMachine(String name, String role) throws IOException {
+        List<MachineName> existing = machines.names();
+        if (existing.size() >= limits.machines()) {
+            throw new HttpRefusal(409, "a session has at most %d machines".formatted(limits.machines()));
+        }
+        String machineName = name.isEmpty() ? nextFreeName(existing) : name;
+        if (existing.stream().anyMatch(machine -> machine.text().equalsIgnoreCase(machineName))) {
+            throw new HttpRefusal(409, "there already is a machine \"%s\"".formatted(machineName));
+        }
+        var member = SessionTemplate.Member.plain(machineName, role);
+        var _ = new SessionTemplate(
+                        "one",
+                        Map.of(),
+                        List.of(member, SessionTemplate.Member.plain("manager-there", "manager")),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        List.of())
+                .validate(Integer.MAX_VALUE);
+        Optional<MachineName> manager = role.isEmpty() ? Optional.empty() : findManager(states.running());
+        if (role.equals("worker") && manager.isEmpty()) {
+            throw new HttpRefusal(409, "there is no swarm to join yet: create a manager first");
+        }
+        startCreatingMachines(1, () -> newProvisioner().addMachines(List.of(member), manager), () -> {
+            if (machines.names().contains(MachineName.of(machineName))) {
+                removeMachine(machineName);
+            }
+            runWithMemoryReserved(
+                    1,
+                    () -> newProvisioner()
+                            .addMachines(
+                                    List.of(member),
+                                    role.isEmpty() ? Optional.empty() : findManager(states.running())));
+        });
+        sessions.markSetupFinished(record);
+        return machineName;
+    }
+
+    /// Starts replacing all machines with the machines of a template, in the background.
+    ///
+    /// @param afterwards an operation to run once the new machines are ready
+    public void recreateFrom(SessionTemplate template, BackgroundOperation afterwards) throws IOException {
+        SessionTemplate validated = template.validate(limits.machines());
+        BackgroundOperation renewal = () -> {
+            replaceMachines(validated);
+            afterwards.run();
+        };
+        operations.start(renewal, renewal);
+    }
+
+    /// Deletes all of the session's machines, and provisions the template from scratch.
+    private void replaceMachines(SessionTemplate template) throws IOException {
+        operations.reportStep(SessionStep.Kind.REMOVE.of("", ""));
+        removeAllMachines();
+        runWithMemoryReserved(template.machines().size(), () -> provision(template));
+    }
+
+    /// Runs an action that creates `machines` playground machines, with host memory reserved meanwhile.
+    private static void runWithMemoryReserved(int machines, BackgroundOperation operation) throws IOException {
+        HostMemory.reserve(machines);
+        try {
+            operation.run();
+        } finally {
+            HostMemory.release(machines);
+        }
+    }
+
+    /// Restarts the failed background operation. The machines from the failed attempt are replaced.
+    ///
+    /// @throws HttpRefusal 409 unless the last operation failed
+    public void retry() throws HttpRefusal {
+        operations.retry();
+    }
+
+    /// Sets the current step of the background operation, which browsers display as progress.
+    public void reportStep(SessionStep step) {
+        operations.reportStep(step);
+    }
+
+    /// Returns the first unused machine name of `node1`, `node2` and so on.
+    private static String nextFreeName(List<MachineName> existing) {
+        return IntStream.rangeClosed(1, existing.size() + 1)
+                .mapToObj(number -> "node" + number)
+                .filter(name ->
+                        existing.stream().noneMatch(machine -> machine.text().equals(name)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// Reserves memory for `count` machines, and starts the background operation that creates the machines.
+    private void startCreatingMachines(int count, BackgroundOperation operation, BackgroundOperation retryOperation)
+            throws IOException {
+        HostMemory.reserve(count);
+        try {
+            operations.start(
+                    () -> {
+                        try {
+                            operation.run();
+                        } finally {
+                            HostMemory.release(count);
+                        }
+                    },
+                    retryOperation);
+        } catch (HttpRefusal busy) {
+            HostMemory.release(count);
+            throw busy;
+        }
+    }
+
+    /// Returns the subnet of the session's machines. The network exists only while the session has machines.
+    public MachineSubnet subnet() throws MachineFailure {
+        return SessionStore.subnet(record.number());
+    }
+
+    /// Creates the provisioner of this session's machines, which reports progress to the session and stops when
+    /// the session closes.
+    private SessionProvisioner newProvisioner() throws MachineFailure {
+        MachineSubnet subnet = subnet();
+        return new SessionProvisioner(machines, subnet, limits, new SessionProvisioner.ProgressListener() {
+            @Override
+            public void onStep(SessionStep step) {
+                operations.reportStep(step);
+            }
+
+            @Override
+            public void onNetworkReady() {
+                onNetworkReady.accept(subnet);
+            }
+
+            @Override
+            public boolean shouldContinue() {
+                return !operations.isClosing();
+            }
+        });
+    }
+
+    /// Blocks until no background operation is running.
+    ///
+    /// @param notes a callback for progress messages
+    /// @throws IOException if the operation failed
+    public void await(Consumer<String> notes) throws IOException, InterruptedException {
+        operations.await(notes);
+    }
+
+    /// Closes a machine's terminals and deletes the machine. The node is first removed from the swarm, if a
+    /// manager responds.
+    public void removeMachine(String name) throws IOException {
+        MachineName machine = machine(name);
+        terminals.closeByPrefix(name + "/");
+        List<MachineName> others = states.running().stream()
+                .filter(other -> !other.equals(machine))
+                .toList();
+        if (observer.last().roles().containsKey(name)) {
+            try {
+                Optional<MachineName> manager = findManager(others);
+                if (manager.isPresent()) {
+                    new SwarmEnrollment(engines).removeNode(manager.orElseThrow(), machine);
+                }
+            } catch (IOException failure) {
+                LOG.log(
+                        Level.INFO,
+                        () -> "node stays in the swarm machine=%s reason=%s".formatted(name, failure.getMessage()));
+            }
+        }
+        machines.remove(machine);
+        updateRecord(now -> now.withFaults(name, List.of()));
+    }
+
+    /// Starts or stops all machines in the background, and clears the recorded faults.
+    public void switchPower(boolean on) throws IOException {
+        BackgroundOperation switching = () -> {
+            for (MachineName name : on ? machines.names() : machines.names().reversed()) {
+                operations.reportStep((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
+                MachineState state = machines.state(name);
+                if (on && state == MachineState.STOPPED) {
+                    machines.start(name, (_, _) -> {});
+                } else if (!on && state == MachineState.RUNNING) {
+                    machines.stop(name, (_, _) -> {});
+                }
+                updateRecord(now -> now.withFaults(name.text(), List.of()));
+            }
+        };
+        operations.start(switching, switching);
+        sessions.markSetupFinished(record);
+    }
+
+    /// Applies a change to the session's record under the lock, and saves the record to disk.
+    public synchronized void updateRecord(UnaryOperator<SessionRecord> change) throws IOException {
+        SessionRecord next = change.apply(record);
+        sessions.save(next);
+        record = next;
+    }
+
+    /// Grants or revokes the teacher's access to this session's terminals.
+    public void inviteTeacher(boolean isInvited) throws IOException {
+        updateRecord(before -> before.withTeacherInvited(isInvited));
+    }
+
+    /// Stores a lesson's step as the session's current step.
+    ///
+    /// @return whether the machines are ready and the step has not begun there yet, so that the caller must start
+    ///     the step's scripts
+    public synchronized boolean selectLessonStep(String lesson, int step) throws IOException {
+        LessonProgress before = record.lesson()
+                .filter(progress -> progress.name().equals(lesson))
+                .orElse(new LessonProgress(lesson, step, List.of(), List.of(), Optional.empty()));
+        boolean isReady = operations.state().isEmpty() && !machines.names().isEmpty();
+        boolean isNew = isReady && !before.begun().contains(step);
+        updateRecord(now -> now.withLesson(Optional.of(before.withCurrentStep(step, isNew))));
+        return isNew;
+    }
+
+    /// Applies a change to the session's lesson progress, and saves the record.
+    public void updateLessonProgress(UnaryOperator<Optional<LessonProgress>> change) throws IOException {
+        updateRecord(now -> now.withLesson(change.apply(now.lesson())));
+    }
+
+    /// Moves the session's expiry to one full lifetime after `now`.
+    public void extend(Instant now) throws IOException {
+        updateRecord(before -> before.withExpiry(now.plus(limits.lifetime())));
+    }
+
+    /// Returns a template that recreates this session's machines, roles, networks and services.
+    public SessionTemplate exportTemplate(String name, Map<String, String> title) throws IOException {
+        var members = new ArrayList<SessionTemplate.Member>();
+        observer.poll(states.running());
+        for (MachineName machine : machines.names()) {
+            NodeRole observed = observer.last().roles().getOrDefault(machine.text(), NodeRole.NONE);
+            members.add(SessionTemplate.Member.plain(machine.text(), observed.role()));
+        }
+        return observer.manager().isPresent()
+                ? new TemplateExporter(engines, observer.manager().orElseThrow()).export(name, title, members)
+                : new SessionTemplate(
+                        name, title, members, List.of(), List.of(), List.of(), List.of(), Map.of(), List.of());
+    }
+
+    /// Deletes all machines and the session's record; idempotent. A running operation fails without the machines,
+    /// and this method waits for that failure.
+    void close() throws IOException {
+        try (var _ = HeldLock.lock(closeLock)) {
+            if (sessions.exists(record)) {
+                destroy();
+            }
+        }
+    }
+
+    /// Closes the terminals, deletes all machines, waits for any background action, and deletes the session's
+    /// record.
+    private void destroy() throws IOException {
+        Thread making = operations.close();
+        terminals.close();
+        removeAllMachines();
+        Interrupts.runOrFail(making::join, "interrupted while a session closes");
+        removeAllMachines();
+        machines.tidy();
+        deleteRecord();
+    }
+
+    /// Deletes the stored session, under the lock that excludes concurrent writes of the record.
+    private synchronized void deleteRecord() throws IOException {
+        sessions.remove(record);
+    }
+
+    /// Kills and deletes all machines. The nodes need not leave the swarm, because the whole swarm is removed.
+    private void removeAllMachines() throws IOException {
+        for (MachineName name : states.running()) {
+            runIgnoringStoppedMachine(name, () -> machines.kill(name, (_, _) -> {}));
+        }
+        for (MachineName name : machines.names()) {
+            terminals.closeByPrefix(name + "/");
+            runIgnoringStoppedMachine(name, () -> machines.remove(name));
+            updateRecord(now -> now.withFaults(name.text(), List.of()));
+        }
+        observer.poll(List.of());
+    }
+
+    /// Runs an operation on a machine, and ignores a failure if the machine is no longer running. Other processes
+    /// may stop or remove the machine concurrently.
+    private void runIgnoringStoppedMachine(MachineName name, BackgroundOperation operation) throws IOException {
+        try {
+            operation.run();
+        } catch (MachineFailure failed) {
+            if (states.running().contains(name)) {
+                throw failed;
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.panal.web.server;
+
+import io.panal.machines.model.CommandResult;
+import io.panal.machines.model.MachineName;
+import io.panal.web.lesson.MachineShell;
+import io.panal.web.play.FaultSetting;
+import io.panal.web.play.PlaySession;
+import io.panal.web.play.SessionView.MachineView;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+/// Adapts a playground session to [MachineShell], so that a lesson can run scripts and inject faults in the
+/// session's machines.
+public record LessonMachines(PlaySession session) implements MachineShell {
+    /// The time limit for a lesson's script, as an argument for `timeout`.
+    private static final String SCRIPT_TIMEOUT_SECONDS = "300";
+    /// The bash command that evaluates a script with stderr redirected to stdout, which keeps the output in order
+    /// as in a terminal.
+    private static final String MERGED_OUTPUT_WRAPPER = "exec 2>&1; eval \"$1\"";
+
+    @Override
+    public List<String> machines() throws IOException {
+        return session.view().machines().stream().map(MachineView::name).toList();
+    }
+
+    @Override
+    public ScriptResult run(String machine, String script) throws IOException {
+        MachineName name = session.machine(machine);
+        List<String> command = List.of(
+                "timeout",
+                "--kill-after=5",
+                SCRIPT_TIMEOUT_SECONDS,
+                "/bin/bash",
+                "-c",
+                MERGED_OUTPUT_WRAPPER,
+                "lesson",
+                script);
+        CommandResult execution = session.shell().run(name, command, InputStream.nullInputStream());
+        return new ScriptResult(execution.status(), execution.output());
+    }
+
+    @Override
+    public void injectOrRepairFault(String machine, String kind, boolean isRepair) throws IOException {
+        if (isRepair) {
+            session.faults().repairFault(machine, kind);
+        } else {
+            session.faults().injectFault(machine, new FaultSetting(kind, 0));
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.panal.web.server;
+
+import io.panal.api.request.Operation;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.web.http.JsonRecords;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/// The HTTP endpoints for CPU and memory usage, scaling load, request statistics and stack releases, open to
+/// read-only users too. The response is an empty object if the manager has no such data.
+record UsageRoutes(ClusterAccess access) implements RouteGroup {
+    @Override
+    public void register(Router router) {
+        router.on("GET", access.path() + "/usage", this::respondWithUsage);
+        router.on("GET", access.path() + "/traffic/{service}", this::respondWithTraffic);
+        router.on(
+                "GET",
+                access.path() + "/releases/{stack}",
+                call -> forwardToManager(call, RequestPath.of(Operation.STACK_RELEASES, call.name("stack"))));
+        router.on(
+                "GET",
+                access.path() + "/scaling/{service}",
+                call -> forwardToManager(call, RequestPath.of(Operation.SERVICE_SCALING, call.name("service"))));
+    }
+
+    /// Responds with CPU and memory usage, optionally filtered by node, service or stack.
+    private void respondWithUsage(Call call) throws IOException {
+        RequestPath path = RequestPath.of(Operation.SYSTEM_USAGE);
+        for (String kind : List.of("node", "service", "stack")) {
+            path = path.with(kind, call.query().text(kind));
+        }
+        forwardToManager(call, path);
+    }
+
+    /// Responds with the request statistics of a service's HTTPS routes.
+    private void respondWithTraffic(Call call) throws IOException {
+        RequestPath path = RequestPath.of(Operation.ROUTE_TRAFFIC).with("service", call.name("service"));
+        respond(
+                call,
+                engine -> Map.of(
+                        "Routes",
+                        engine.list(path).stream().map(JsonObject::map).toList()));
+    }
+
+    /// Fetches an API path from a manager, and relays the JSON to the browser.
+    private void forwardToManager(Call call, RequestPath path) throws IOException {
+        respond(call, engine -> engine.get(path).map());
+    }
+
+    /// A callback that fetches a response body from a manager.
+    private interface EngineQuery {
+        /// Queries the manager, and returns the object to send as JSON.
+        Object fetch(EngineClient engine) throws IOException;
+    }
+
+    /// Runs a query against a manager, and responds with the JSON result, or with an empty object after status
+    /// 404.
+    private void respond(Call call, EngineQuery query) throws IOException {
+        DaemonAddress manager = access.manager(call);
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            JsonRecords.respond(call.exchange(), 200, query.fetch(engine));
+        } catch (RefusedException refused) {
+            if (!refused.isNotFound()) {
+                throw new HttpRefusal(refused.status(), String.valueOf(refused.getMessage()));
+            }
+            JsonRecords.respond(call.exchange(), 200, Map.of());
+        }
+    }
+}

@@ -1,8 +1,0 @@
-package io.panal.core.agent;
-
-/// Restricts who resolves the DNS aliases and hostnames of a non-admin user's service, because that user may
-/// choose any name.
-///
-/// @param stack the stack whose tasks resolve these names
-/// @param ownsNetwork whether the network belongs to that stack
-public record NameScope(String stack, boolean ownsNetwork) {}

@@ -1,7 +1,0 @@
-/// Calculates when a scheduled job runs next. Start at [Cron#next].
-///
-/// **Invariant:** this package only calculates times; `manager/orchestrator` decides whether a job runs.
-@NullMarked
-package io.panal.core.schedule;
-
-import org.jspecify.annotations.NullMarked;

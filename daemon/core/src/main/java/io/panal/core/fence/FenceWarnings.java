@@ -1,0 +1,91 @@
+package io.panal.core.fence;
+
+import io.panal.api.model.Label;
+import io.panal.api.model.NodeStorage;
+import io.panal.api.model.Service;
+import io.panal.api.model.ServiceSpec;
+import io.panal.api.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.volume.PremadeVolumes;
+import io.panal.core.volume.SoleWrite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Builds the deployment warnings about what a service's fence costs. Each warning names the label.
+public final class FenceWarnings {
+    private FenceWarnings() {}
+
+    /// Returns the warning for a service that is created or updated, if any. What Panal does unasked is said once.
+    ///
+    /// @param before the state without the change
+    public static Optional<String> of(Service service, View before) {
+        if (service.spec().isFenced()) {
+            return Optional.of(quorumWarning(service.spec(), before));
+        }
+        Optional<String> previous = before.services().find(service.id()).flatMap(old -> describeDefault(old, before));
+        Optional<String> next = describeDefault(service, before);
+        return next.equals(previous) ? Optional.empty() : next;
+    }
+
+    /// Describes how a service without a label for fences is kept from getting a second writer.
+    private static Optional<String> describeDefault(Service service, View view) {
+        ServiceSpec spec = service.spec();
+        if (!Protection.isDefault(spec)) {
+            return Optional.empty();
+        }
+        List<SoleWrite> writes = SoleWrite.of(service, spec.taskTemplate(), 1);
+        Optional<SoleWrite> shared =
+                writes.stream().filter(write -> write.isSharedAnywhere(view)).findFirst();
+        if (shared.isEmpty()) {
+            return writes.stream()
+                    .filter(write -> write.backingOn(NodeStorage.NONE).equals(Optional.of(NodeStorage.Backing.DEVICE)))
+                    .findFirst()
+                    .map(write ->
+                            "service %s stays on the node whose disk has volume %s: if all nodes reach the same disk, give the service the label %s=true"
+                                    .formatted(spec.name(), write.source(), Label.FENCE.key()));
+        }
+        List<String> costs = new ArrayList<>();
+        boolean canMove = !Protection.isConstrainedToOneNode(spec.taskTemplate())
+                && VolumeUse.of(service, spec.taskTemplate(), 1).stream()
+                        .noneMatch(use -> use.isPinned() && !PremadeVolumes.isKnown(use.name(), view));
+        if (canMove) {
+            costs.add(
+                    Protection.allowsLeases(view)
+                            ? "without a quorum of managers, its task stops after %d s"
+                                    .formatted(Fences.LEASE.toSeconds())
+                            : "with fewer than three managers, it waits for a lost node until you remove that");
+        }
+        if (isStartFirst(spec)) {
+            costs.add("it is updated stop-first, not start-first");
+        }
+        String place = shared.get().source().isEmpty()
+                ? shared.get().mount().target()
+                : shared.get().source();
+        return costs.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "service %s is fenced, because it writes to the share %s: %s. The label %s=false allows two writers"
+                                .formatted(spec.name(), place, String.join("; ", costs), Label.FENCE.key()));
+    }
+
+    /// Returns the warning that split-brain protection stops a service's tasks when the managers lose quorum. Adds
+    /// a note if the swarm has too few managers, and a note if the update order `start-first` is overridden.
+    public static String quorumWarning(ServiceSpec spec, View view) {
+        return "service %s is fenced (%s): without a quorum of managers, its tasks stop after %d s%s%s"
+                .formatted(
+                        spec.name(),
+                        spec.settings().find(Label.FENCE).orElse(false)
+                                ? Label.FENCE.key()
+                                : "its volume's failover implies " + Label.FENCE.key(),
+                        Fences.LEASE.toSeconds(),
+                        view.managers().size() < 3 ? ". This swarm loses its quorum with any manager: use three" : "",
+                        isStartFirst(spec) ? ". It is updated stop-first, not start-first" : "");
+    }
+
+    private static boolean isStartFirst(ServiceSpec spec) {
+        return spec.updateConfig()
+                .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
+                .isPresent();
+    }
+}

@@ -1,0 +1,49 @@
+package io.panal.core.manager.mounts;
+
+import io.panal.api.model.Id;
+import io.panal.api.model.Label;
+import io.panal.api.model.Node;
+import io.panal.api.model.Volume;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// A volume that each node has for itself, and that a change would pin to one node.
+///
+/// @param slot the slot of the task that stays when the service is scaled to one
+/// @param home the node of that task
+/// @param isScaleToOne whether the change only scales the service to one task, which pins the volume to `home`.
+///     After any other change, the new tasks could wait for a choice among the copies
+record JoinedVolume(String service, String volume, int slot, Node home, boolean isScaleToOne, LeftData.Holders holders)
+        implements MountRisk {
+    @Override
+    public DataProbe probe() {
+        return DataProbe.of(DataLocation.ofVolume(volume));
+    }
+
+    @Override
+    public List<Node> nodes() {
+        return holders.nodes();
+    }
+
+    @Override
+    public Optional<Objection> assess(Map<Id<Node>, Volume.Content> contents) {
+        List<Node> others = holders.withFiles(contents).stream()
+                .filter(node -> !node.id().equals(home.id()))
+                .toList();
+        if (others.isEmpty() || contents.containsValue(Volume.Content.SHARED)) {
+            return Optional.empty();
+        }
+        String cause = "service %s would leave its data behind: volume %s would be only that of %s, and has files on %s"
+                .formatted(service, volume, home.hostname(), DataNodes.summarize(others));
+        String copy = "copy the other tasks' files into %s.%d with `docker cp`".formatted(service, slot);
+        return Optional.of(
+                isScaleToOne
+                        ? new Objection(cause, copy + " first", List.of(volume))
+                        : new Objection(
+                                cause,
+                                "%s, run `panal service scale --leave-data %s %s=1`, and repeat this; or give the volume the label %s=false if each node has its own"
+                                        .formatted(copy, volume, service, Label.VOLUME_PIN),
+                                List.of()));
+    }
+}

@@ -1,8 +1,0 @@
-#!/bin/sh
-# The registry's entry point: a configuration file or the program's own words may follow.
-set -e
-case "${1:-}" in
-    *.yml | *.yaml) exec docker-registry serve "$@" ;;
-    serve | garbage-collect | help | -*) exec docker-registry "$@" ;;
-esac
-exec "$@"
