@@ -1,16 +1,16 @@
 package io.panal.volumes.docker;
 
 import io.panal.api.codec.Codec;
+import io.panal.http.OutboundRequest;
 import io.panal.http.ParsedResponse;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.ParallelQueries;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -171,19 +171,19 @@ record DockerEngine(Path socket) {
     /// Sends one HTTP request over dockerd's socket, and returns the response body, or empty for status 404.
     ///
     /// @param request the HTTP method and the path
-    private Optional<byte[]> exchange(String request, byte[] body) throws IOException {
+    private Optional<byte[]> exchange(String request, byte[] body) throws IOException, InterruptedException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            byte[] head = "%s HTTP/1.1\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
-                    .formatted(request, body.length)
-                    .getBytes(StandardCharsets.UTF_8);
-            OutputStream out = Channels.newOutputStream(channel);
-            out.write(head);
-            out.write(body);
+            String[] methodAndPath = request.split(" ", 2);
+            new OutboundRequest(methodAndPath[0], methodAndPath[1])
+                    .withHeader("Content-Type", "application/json")
+                    .send(
+                            body.length == 0 ? Optional.empty() : Optional.of(new ByteArrayInputStream(body)),
+                            Channels.newOutputStream(channel)::write);
             var piece = ByteBuffer.allocate(16 << 10);
             ParsedResponse.Source source = () -> channel.read(piece.clear()) < 0
                     ? Optional.empty()
                     : Optional.of(Arrays.copyOf(piece.array(), piece.position()));
-            try (var response = new ParsedResponse(source, request.split(" ", 2)[0])) {
+            try (var response = new ParsedResponse(source, methodAndPath[0])) {
                 byte[] json = response.readAllBytes();
                 if (response.status() >= 300 && response.status() != 404) {
                     throw new IOException(Codec.JSON.parse(json).path("message").asString(""));

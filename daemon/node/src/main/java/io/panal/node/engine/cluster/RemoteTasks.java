@@ -17,6 +17,7 @@ import io.panal.http.ClientGoneException;
 import io.panal.http.Duplex;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import io.panal.http.OutboundRequest;
 import io.panal.http.ParsedResponse;
 import io.panal.kernel.system.Interrupts;
 import io.panal.node.engine.formats.JsonBodies;
@@ -25,7 +26,6 @@ import io.panal.node.host.ContainerLookup;
 import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.Swarm;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -33,6 +33,7 @@ import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,7 +52,7 @@ public final class RemoteTasks {
 
     /// The number of relayed `docker exec` instances to track before evicting the oldest.
     private static final int EXEC_INSTANCES_MAX = 1000;
-    /// The buffer size for forwarding request bodies and stdin to another node.
+    /// The buffer size for forwarding stdin to another node.
     private static final int CHUNK_BYTES = 32 << 10;
 
     /// Finds containers on this node by name or ID.
@@ -233,37 +234,22 @@ public final class RemoteTasks {
                 found.task().nodeId().orElseThrow(), found.container(), rewriteTarget(call, found.container())));
     }
 
-    /// Sends the client's request to the node, with the container ID in place of the name. The body is chunked,
-    /// because the length may be unknown.
+    /// Sends the client's request to the node, with the container ID in place of the name.
     private static void sendRequest(Exchange exchange, String target, InputStream body, ByteStream stream)
             throws IOException, InterruptedException {
-        boolean isUpgrade = exchange.header("Upgrade").isPresent();
         boolean hasBody = exchange.header("Content-Length")
                         .filter(length -> !length.equals("0"))
                         .isPresent()
                 || exchange.header("Transfer-Encoding").isPresent();
-        var head = new StringBuilder("%s %s HTTP/1.1\r\nHost: docker\r\n".formatted(exchange.method(), target));
-        head.append("%s: %s\r\n".formatted(Caller.HEADER, Caller.current().name()));
+        var request = new OutboundRequest(exchange.method(), target)
+                .withHeader(Caller.HEADER, Caller.current().name());
         if (Caller.isLimited() && Caller.current().operation().orElseThrow().right() == Access.Right.DEPLOY) {
-            head.append(DEPLOYER_HEADER + ": true\r\n");
+            request.withHeader(DEPLOYER_HEADER, "true");
         }
-        exchange.header("Content-Type").ifPresent(type -> head.append("Content-Type: %s\r\n".formatted(type)));
-        exchange.header("Upgrade").ifPresent(protocol -> head.append("Upgrade: %s\r\n".formatted(protocol)));
-        head.append("Connection: %s\r\n".formatted(isUpgrade ? "Upgrade, close" : "close"));
-        head.append(hasBody ? "Transfer-Encoding: chunked\r\n\r\n" : "Content-Length: 0\r\n\r\n");
-        stream.send(ascii(head.toString()));
-        if (hasBody) {
-
-            for (byte[] piece = body.readNBytes(CHUNK_BYTES); piece.length > 0; piece = body.readNBytes(CHUNK_BYTES)) {
-                // One message for each chunk, because each message on a link has its own cost.
-                var chunk = new ByteArrayOutputStream();
-                chunk.writeBytes(ascii(Integer.toHexString(piece.length) + "\r\n"));
-                chunk.writeBytes(piece);
-                chunk.writeBytes(ascii("\r\n"));
-                stream.send(chunk.toByteArray());
-            }
-            stream.send(ascii("0\r\n\r\n"));
+        for (String name : List.of("Content-Type", "Upgrade")) {
+            exchange.header(name).ifPresent(value -> request.withHeader(name, value));
         }
+        request.send(hasBody ? Optional.of(body) : Optional.empty(), stream::send);
     }
 
     private static byte[] ascii(String text) {
