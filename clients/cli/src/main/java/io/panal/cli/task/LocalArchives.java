@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -120,6 +122,12 @@ final class LocalArchives {
         try (Closeable _ = () -> Files.deleteIfExists(partial)) {
             try (OutputStream out = Files.newOutputStream(partial)) {
                 content.transferTo(out);
+            }
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                // Otherwise a power cut could leave an empty file in place of the old one.
+                try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+                    written.force(false);
+                }
             }
             Files.setAttribute(partial, "unix:mode", entry.mode() & 0777);
             Files.setLastModifiedTime(partial, FileTime.from(entry.modified()));
