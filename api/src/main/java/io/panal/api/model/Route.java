@@ -314,4 +314,14 @@ public record Route(
     public boolean hasMaintenance() {
         return rules.stream().anyMatch(RouteRule.Maintenance.class::isInstance);
     }
+
+    /// Returns a checksum of the names and messages of the routes that are in maintenance, in any order; 0 for none.
+    public static int checksumMaintenance(Stream<Route> routes) {
+        return routes.flatMap(route -> route.rules.stream()
+                        .filter(RouteRule.Maintenance.class::isInstance)
+                        .map(rule -> route.name() + " " + ((RouteRule.Maintenance) rule).message()))
+                .distinct()
+                .mapToInt(String::hashCode)
+                .sum();
+    }
 }

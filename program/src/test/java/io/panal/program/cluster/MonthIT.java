@@ -185,6 +185,7 @@ class MonthIT {
                 printf stored | panal secret set -e staging key
                 panal run -e staging db psql -h db -c "create table notes as select 'kept' as text"
                 echo branch >code
+                panal --context root route settings --wildcards '*.pr.test'
                 """);
 
         assertThat(attempt("notes", "previews", "panal stack deploy --preview pr-7 --from staging --expires 3d")
@@ -192,6 +193,14 @@ class MonthIT {
                 .contains("https://notes-pr-7.pr.test");
 
         awaitPage("notes-pr-7.pr.test", "branch staging  stored");
+        assertThat(run("", curl("notes-pr-7.pr.test") + " -o /dev/null -w '%{certs}'"))
+                .contains("DNS:*.pr.test");
+        run("", "panal --context root service update -d --label-add io.panal.scale.idle=2s notes-pr-7_web");
+        Eventually.awaitEqual(
+                "its tasks while nobody visits",
+                "",
+                () -> run("", "panal --context root service ps -q notes-pr-7_web"));
+        assertThat(run("", curl("notes-pr-7.pr.test"))).isEqualTo("branch staging  stored");
         assertThat(attempt(
                                 "notes",
                                 "previews",
@@ -245,12 +254,13 @@ class MonthIT {
                 .contains("past-staging_web"));
 
         run("past", "panal route maintenance -e staging on --message 'Back at <b>5</b>, señor'");
-        run("past", "panal stack deploy -e staging");
-        Eventually.untilAsserted(() -> assertThat(run("", curl("past.staging.test") + " -i"))
+        assertThat(run("", curl("past.staging.test") + " -i"))
                 .contains(" 503", "señor")
-                .containsIgnoringCase("retry-after"));
+                .containsIgnoringCase("retry-after");
+        run("past", "panal stack deploy -e staging");
+        assertThat(run("", curl("past.staging.test"))).contains("señor");
         run("past", "panal route maintenance -e staging off");
-        awaitPage("past.staging.test", "v1 staging  first");
+        assertThat(run("", curl("past.staging.test"))).isEqualTo("v1 staging  first");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.project.StackNames;
 import io.panal.client.deploy.StackPatch;
 import io.panal.client.deploy.StackSettings;
+import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.RouteView;
 import io.panal.client.view.ServiceView;
@@ -56,6 +57,9 @@ final class RouteMaintenance {
             case "on" -> settings.store(StackSetting.MAINTENANCE, arguments.text("message", DEFAULT_MESSAGE));
             case "off" -> settings.remove(StackSetting.MAINTENANCE);
             default -> {}
+        }
+        if (!word.isEmpty()) {
+            SwarmRoutes.awaitMaintenance(session);
         }
         for (RouteView route : routes) {
             boolean isOn = word.isEmpty() ? route.isInMaintenance() : word.equals("on");

@@ -8,7 +8,9 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.RouteView;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +20,8 @@ import java.util.function.Predicate;
 
 /// Fetches the status of the swarm's HTTPS routes for the command line and the dashboard.
 public final class SwarmRoutes {
+    private static final Duration MAINTENANCE_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration MAINTENANCE_POLL_INTERVAL = Duration.ofMillis(50);
 
     private SwarmRoutes() {}
 
@@ -53,6 +57,32 @@ public final class SwarmRoutes {
         return new StatusReport(
                 routes,
                 nodes.stream().filter(node -> nodeProblem(node).isPresent()).toList());
+    }
+
+    /// Waits until the proxy of each ready node has followed the start or the end of a maintenance.
+    ///
+    /// @throws CommandFailure if a node has not followed within 15 s
+    public static void awaitMaintenance(ClientSession session) throws CommandFailure, IOException {
+        Duration end = session.monotonicTime().plus(MAINTENANCE_TIMEOUT);
+        while (true) {
+            List<String> behind = session.engine().list(Operation.ROUTE_PROXIES).stream()
+                    .filter(node -> node.isTrue("Behind"))
+                    .map(node -> node.text("Hostname"))
+                    .toList();
+            if (behind.isEmpty()) {
+                return;
+            }
+            if (session.monotonicTime().compareTo(end) > 0) {
+                throw CommandFailure.because(
+                        "the change is stored, but these nodes have not followed it yet: %s. `panal route ls` says why"
+                                .formatted(String.join(", ", behind)));
+            }
+            try {
+                session.pause(MAINTENANCE_POLL_INTERVAL);
+            } catch (InterruptedException _) {
+                throw Interrupts.failure("interrupted");
+            }
+        }
     }
 
     /// Fetches the traffic statistics, by route name. Returns an empty map during a leader change.

@@ -24,11 +24,13 @@ public interface NodeProxies {
     /// @param problem the reason why the node does not serve all routes; empty normally
     /// @param requests the last lines of the access log, oldest first
     /// @param dashboard the dashboard that the node serves
+    /// @param maintenance the [io.panal.api.model.Route#checksumMaintenance] of the routes that the node serves
     record Report(
             String problem,
             List<ClosedPort> closedPorts,
             List<String> requests,
-            Optional<DashboardLink.Report> dashboard) {
+            Optional<DashboardLink.Report> dashboard,
+            int maintenance) {
         public Report {
             problem = Printable.line(problem, 1000);
             closedPorts = closedPorts.stream().limit(CLOSED_PORTS_MAX).toList();

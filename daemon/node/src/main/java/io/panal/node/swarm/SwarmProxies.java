@@ -64,6 +64,7 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
                         .map(route -> new ClosedPort(route.getKey(), route.getValue()))
                         .toList(),
                 proxy.tailAccessLog(requests),
-                proxy.dashboard().report());
+                proxy.dashboard().report(),
+                proxy.maintenance());
     }
 }

@@ -88,6 +88,8 @@ public final class HttpsProxy implements AutoCloseable {
     private volatile NetworkOrders latestOrders = NetworkOrders.NONE;
     /// The configuration that HAProxy has loaded last.
     private volatile HaproxyLayout applied = HaproxyLayout.NONE;
+    /// The [Route#checksumMaintenance] of the routes that HAProxy has loaded last.
+    private volatile int appliedMaintenance;
     /// Supplies the state of this node's session with the leader, for the readiness probe.
     private volatile Supplier<Session> session = () -> Session.SEEKING;
     /// Supplies the peer nodes to probe for detecting a network partition.
@@ -95,9 +97,10 @@ public final class HttpsProxy implements AutoCloseable {
 
     /// The desired routes and addresses, queued for the proxy's thread.
     ///
+    /// @param maintenance the [Route#checksumMaintenance] of the routes
     /// @param addresses the desired state of the moving addresses
     /// @param done the callback to run once the state is applied and the removed servers are drained
-    private record Order(Sites sites, List<AddressOrder> addresses, Runnable done) {}
+    private record Order(Sites sites, int maintenance, List<AddressOrder> addresses, Runnable done) {}
 
     /// Tracks the backend servers that a proxy update has removed, until the open requests finish.
     ///
@@ -144,7 +147,9 @@ public final class HttpsProxy implements AutoCloseable {
                 addresses.submitOrders(orders.addresses(), false);
                 done.run();
             } else if (!isClosed) {
-                pending = Optional.of(new Order(sites, orders.addresses(), done));
+                int maintenance = Route.checksumMaintenance(
+                        Sites.proxiedServices(orders).stream().flatMap(service -> service.routes().stream()));
+                pending = Optional.of(new Order(sites, maintenance, orders.addresses(), done));
                 thread = thread.or(() -> Optional.of(start()));
                 changed.signal();
             }
@@ -179,6 +184,11 @@ public final class HttpsProxy implements AutoCloseable {
     public Optional<String> problem() {
         String busy = "HAProxy is too busy to respond to the daemon: `panal route logs` shows its clients";
         return problem.or(() -> isUnresponsive ? Optional.of(busy) : Optional.empty());
+    }
+
+    /// Returns the [Route#checksumMaintenance] of the routes that this node serves now.
+    public int maintenance() {
+        return appliedMaintenance;
     }
 
     /// Finds the routes whose backend port is closed in a ready task on this node.
@@ -268,6 +278,8 @@ public final class HttpsProxy implements AutoCloseable {
         private final Deque<Drain> drains = new ArrayDeque<>();
         /// The routes, backends and certificates to serve; empty until received from the leader.
         private Optional<Sites> desired = Optional.empty();
+        /// The [Route#checksumMaintenance] of `desired`.
+        private int desiredMaintenance;
         /// The unreachable nodes whose tasks are left out of load balancing.
         private Set<InetAddress> avoidedHosts = Set.of();
         /// The time of the next attempt after a failed HAProxy update; otherwise empty.
@@ -289,6 +301,7 @@ public final class HttpsProxy implements AutoCloseable {
                 isNew |= !currentlyUnresponsive.equals(avoidedHosts);
                 avoidedHosts = currentlyUnresponsive;
                 desired = order.map(Order::sites).or(() -> desired);
+                desiredMaintenance = order.map(Order::maintenance).orElse(desiredMaintenance);
                 order.ifPresent(_ -> counter.traffic().updateRoutes(Sites.proxiedServices(latestOrders)));
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
                 Set<HaproxyLayout.Server> removedServers = isNew || isDue ? reconcile() : Set.of();
@@ -340,6 +353,7 @@ public final class HttpsProxy implements AutoCloseable {
                     haproxy.restartWithLastLayout();
                 }
                 applied = haproxy.layout();
+                appliedMaintenance = desiredMaintenance;
                 // Without orders and without a known layout, nothing can start.
                 retry = isNeeded() && !haproxy.isRunning()
                         ? Optional.of(Deadline.after(RETRY_DELAY))

@@ -1,8 +1,10 @@
 package io.panal.node.engine.cluster;
 
 import io.panal.api.model.Node;
+import io.panal.api.model.Route;
 import io.panal.api.text.ReasonKind;
 import io.panal.core.health.Problems;
+import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import io.panal.gate.Caller;
 import io.panal.http.Call;
@@ -35,8 +37,13 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
     /// @param problem the error message; empty if the proxy works
     /// @param closedPorts the ports on which tasks do not listen
     /// @param requests the last access log lines
+    /// @param behind whether the proxy has not followed the start or the end of a maintenance yet
     private record NodeProxyStatus(
-            String hostname, String problem, List<NodeProxies.ClosedPort> closedPorts, List<String> requests) {}
+            String hostname,
+            String problem,
+            List<NodeProxies.ClosedPort> closedPorts,
+            List<String> requests,
+            boolean behind) {}
 
     /// Registers the endpoint `GET /panal/proxies`.
     public void routes(Router router) {
@@ -61,18 +68,22 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
         int linesPerNode = Math.min(Integer.parseInt(requestedLines), REQUESTS_MAX / Math.max(1, nodes.size()));
         List<Future<NodeProxies.Report>> reports =
                 ParallelQueries.queryAll(nodes, node -> () -> proxies.fetchReport(node.id(), linesPerNode), TIMEOUT);
+        int maintenance = Route.checksumMaintenance(Routes.claimants(view).stream()
+                .flatMap(service -> Routes.resolve(service.spec(), view).routes().stream()));
         List<NodeProxyStatus> statuses = new ArrayList<>();
         for (int at = 0; at < nodes.size(); at++) {
             NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
                     ? reports.get(at).resultNow()
-                    : new NodeProxies.Report(ReasonKind.DAEMON_SILENT.format(), List.of(), List.of(), Optional.empty());
+                    : new NodeProxies.Report(
+                            ReasonKind.DAEMON_SILENT.format(), List.of(), List.of(), Optional.empty(), 0);
             statuses.add(new NodeProxyStatus(
                     nodes.get(at).hostname(),
                     report.problem().isEmpty()
                             ? cutOff.getOrDefault(nodes.get(at).id().value(), "")
                             : report.problem(),
                     report.closedPorts(),
-                    report.requests()));
+                    report.requests(),
+                    reports.get(at).state() != Future.State.SUCCESS || report.maintenance() != maintenance));
         }
         JsonBodies.respondJson(call, 200, statuses);
     }
