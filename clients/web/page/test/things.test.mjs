@@ -1,8 +1,7 @@
-// What the page decides about volumes, secrets and configs, without a browser.
+// What the page decides about secrets and configs, without a browser.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nextVersion, progressOf, usesIn } from '../src/secrets/versions.js';
-import { troublesOf } from '../src/volumes/states.js';
 
 /** @param {string} Name @param {Record<string, string>} [Labels] */
 const stored = (Name, Labels = {}) => ({ ID: 'id-' + Name, CreatedAt: '2026-01-01T00:00:00Z', Spec: { Name, Labels } });
@@ -31,17 +30,4 @@ test('a rotation is done only when no task has an earlier version', () => {
     assert.equal(progressOf(['new'], ['old'], 'new', { condition: 'healthy', update: '' }), 'updating');
     assert.equal(progressOf(['new'], ['old'], 'new', { condition: 'paused', update: 'paused' }), 'failing');
     assert.equal(progressOf(['old'], ['old'], 'new', { condition: 'healthy', update: 'rollback_completed' }), 'rolledBack');
-});
-
-test('a volume is in trouble when its node is down or drained, or its backup is late', () => {
-    /** @param {object} changed @param {string} [availability] */
-    function describe(changed, availability = 'active') {
-        /** @type {any[]} */
-        const [volume, picture] = [{ state: 'ready', node: 'n', moves: {}, backups: { dueAt: '' }, ...changed }, { nodes: new Map([['n', { availability }]]) }];
-        return troublesOf(volume, picture, Date.parse('2026-01-01T12:00:00Z')).map(({ kind, what }) => kind + ' ' + what);
-    }
-    assert.deepEqual(describe({ backups: { dueAt: '2026-01-01T11:30:00Z' } }), []);
-    assert.deepEqual(describe({ backups: { dueAt: '2026-01-01T10:30:00Z' } }), ['warn backupLate']);
-    assert.deepEqual(describe({ state: 'down' }), ['bad down']);
-    assert.deepEqual(describe({}, 'drain'), ['warn drained']);
 });

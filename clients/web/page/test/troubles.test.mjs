@@ -1,7 +1,8 @@
 // What the overview calls a trouble.
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
-import { isCritical, createTroublePredicate, troublesOf } from '../src/dashboard/troubles.js';
+import { indexConditions } from '../src/dashboard/conditions.js';
+import { troublesOf } from '../src/dashboard/troubles.js';
 
 /** @param {object[]} things */
 const byId = (things) => new Map(things.map((/** @type {any} */ thing) => [thing.name, { id: thing.name, ...thing }]));
@@ -30,15 +31,20 @@ test('services come in the order of their urgency', () => {
     assert.deepEqual(found([manager('a')], services), ['crashing', 'failed', 'paused', 'degraded', 'waiting']);
 });
 
-test("the leader says which services are in trouble, unless it is Docker's", () => {
-    const services = /** @type {ClusterService[]} */ ([{ id: 'overloaded', condition: 'healthy' }, { id: 'dependent', condition: 'waiting' }]);
-    assert.deepEqual(services.map(createTroublePredicate({ lists: true, problems: [{ type: 'service', object: 'overloaded' }] })), [true, false]);
-    assert.deepEqual(services.map(createTroublePredicate({ lists: false, problems: [] })), [false, true]);
+const SERVICES = [{ name: 'shop_web', stack: 'shop', condition: 'healthy' }, { name: 'shop_db', stack: 'shop', condition: 'waiting' }];
+const SENT = { lists: true, conditions: [{ Object: { Type: 'service', Name: 'shop_web' }, Level: 'critical' }, { Object: { Type: 'stack', Name: 'shop' }, Level: 'critical' }] };
+/** @param {any} response */
+function levels(response) {
+    const conditions = indexConditions(response, /** @type {ClusterService[]} */ (SERVICES));
+    return [conditions('service', 'shop_web'), conditions('service', 'shop_db'), conditions('stack', 'shop')].map(({ level }) => level);
+}
+
+test("the leader says how a service is, and the page derives that only for a Docker", () => {
+    assert.deepEqual(levels({ value: SENT }), ['critical', 'unknown', 'critical']);
+    assert.deepEqual(levels({ value: { lists: false, conditions: [] } }), ['well', 'warning', 'warning']);
 });
 
-test('a service with healthy tasks is in trouble when its route fails', () => {
-    const services = /** @type {ClusterService[]} */ (['all', 'some', 'none'].map((id) => ({ id, condition: 'healthy' })));
-    const list = { lists: true, problems: [{ type: 'route', object: 'all', severity: 'critical' }, { type: 'route', object: 'some', severity: 'warning' }] };
-    assert.deepEqual(services.map(createTroublePredicate(list)), [true, true, false]);
-    assert.deepEqual(services.map((service) => isCritical(list, service)), [true, false, false]);
+test('a condition is unknown without a present response', () => {
+    assert.deepEqual(levels({}), ['unknown', 'unknown', 'unknown']);
+    assert.deepEqual(levels({ value: SENT, failure: 'no leader' }), ['unknown', 'unknown', 'unknown']);
 });

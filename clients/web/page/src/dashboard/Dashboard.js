@@ -18,10 +18,10 @@ import { covers, EVERYTHING, NOTHING, rightsOf } from '../rights.js';
 import { path } from '../route.js';
 import { ask, isServed } from '../server.js';
 import { say } from '../words.js';
+import { hasProblem, indexConditions } from './conditions.js';
 import { Loading, Missing } from './Page.js';
 import { useProblems } from './Problems.js';
 import { SECTIONS } from './sections.js';
-import { createTroublePredicate } from './troubles.js';
 
 /**
  * The context that every dashboard page receives.
@@ -30,7 +30,8 @@ import { createTroublePredicate } from './troubles.js';
  * @property {string} scope the prefix of API paths: `/api/cluster` or `/api/sessions/KEY`
  * @property {import('../live.js').Live} live
  * @property {Picture} picture the latest cluster state
- * @property {ReturnType<typeof useProblems>} problems loaded only on the pages that show the health of services
+ * @property {ReturnType<typeof useProblems>} problems loaded only on the pages that show conditions
+ * @property {import('./conditions.js').Conditions} conditions
  * @property {(service: ClusterService) => boolean} isTroubled
  * @property {import('../rights.js').Rights} rights
  * @property {boolean} isLimited the dashboard's key is not an administrator's
@@ -60,7 +61,7 @@ export function Dashboard({ base, scope, back }) {
     const granted = useSignal(back ? EVERYTHING : null);
     const main = useRef(/** @type {HTMLElement | null} */ (null));
     const [key = '', name, tab] = path.value.slice(base.length).split('/').filter(Boolean).map(decodePathSegment);
-    const problems = useProblems(scope, ['', 'services', 'stacks'].includes(key) ? live.picture.value : null);
+    const problems = useProblems(scope, ['', 'services', 'stacks', 'volumes', 'routes'].includes(key) ? live.picture.value : null);
     useEffect(() => live.close, [live]);
     useEffect(() => {
         // The header says why, if the connection fails.
@@ -98,7 +99,9 @@ export function Dashboard({ base, scope, back }) {
         if (live.ended.value) return html`<${Missing} text=${say('dashboard.ended')} />`;
         if (!picture || !about.value || (!granted.value && !isStale)) return html`<${Loading} />`;
         if (!Shown) return html`<${Missing} text=${say('dashboard.noPage')} isLimited=${!granted.value?.admin} />`;
-        return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, problems, isTroubled: createTroublePredicate(problems.value), rights, link, isLimited: !granted.value?.admin }} name=${name} tab=${tab ?? ''} />`;
+        const conditions = indexConditions(problems, picture.services.values());
+        const isTroubled = (/** @type {ClusterService} */ service) => hasProblem(conditions('service', service.name));
+        return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, problems, conditions, isTroubled, rights, link, isLimited: !granted.value?.admin }} name=${name} tab=${tab ?? ''} />`;
     }
 
     return html`<div class="dashboard" data-freshness=${live.freshness.value.state}>

@@ -5,9 +5,10 @@ import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { standingOf } from '../picture/Column.js';
 import { eventText } from '../picture/reasons.js';
-import { conditionOf } from '../picture/states.js';
+import { StackMark } from '../stacks/status.js';
 import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
+import { rankOf } from './conditions.js';
 import { Decisions } from './Decisions.js';
 import { Ago } from './formats.js';
 import { Missing, Page, Section } from './Page.js';
@@ -15,7 +16,7 @@ import { problemCards } from './Problems.js';
 import { markOf } from './Services.js';
 import { byName } from './Table.js';
 import { ServiceTrouble, TroubleCard } from './Trouble.js';
-import { isMissed, looksTroubled, troublesOf } from './troubles.js';
+import { isMissed, troublesOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 
@@ -38,6 +39,12 @@ function cardOf(cluster, trouble, at) {
     <//>`;
 }
 
+/** @param {Cluster} cluster */
+const hasUnknown = ({ picture, conditions }) => [...picture.services.values()].some(({ name }) => conditions('service', name).level === 'unknown');
+
+/** Counts the services that are as desired. @param {Cluster} cluster */
+const countSettled = ({ picture, conditions }) => [...picture.services.values()].filter(({ name }) => ['well', 'idle'].includes(conditions('service', name).level)).length;
+
 /** @param {{ cluster: Cluster }} given */
 function Troubles({ cluster }) {
     const isWhole = useSignal(false);
@@ -53,25 +60,26 @@ function Troubles({ cluster }) {
         <//>`;
     }
     // Stale data must not be reported as healthy.
-    if (live.freshness.value.state === 'stale' || !picture.reachable || !value || failure) return null;
-    const changing = [...picture.services.values()].filter((service) => conditionOf(service)[0] === 'busy' || looksTroubled(service)).length;
+    if (live.freshness.value.state === 'stale' || !picture.reachable || !value || failure || hasUnknown(cluster)) return null;
+    const changing = picture.services.size - countSettled(cluster);
     return html`<p class=${'verdict notice ' + (changing ? 'busy' : 'good')} role="status">
         <${Icon} name=${changing ? 'clock' : 'check'} />${changing ? say('dashboard.changing', { count: changing }) : say('dashboard.allWell')}
     </p>`;
 }
 
 /** @param {{ cluster: Cluster }} given */
-function Counts({ cluster: { picture, link, isTroubled } }) {
+function Counts({ cluster }) {
+    const { picture, link } = cluster;
     const nodes = [...picture.nodes.values()];
     const managers = nodes.filter((node) => node.role === 'manager');
     const services = [...picture.services.values()];
     const lasting = services.filter((service) => !service.mode.endsWith('job'));
     const sum = (/** @type {'running' | 'wanted'} */ key) => lasting.reduce((all, service) => all + service[key], 0);
-    /** @type {[key: string, page: string, some: number, all: number][]} */
+    /** @type {[key: string, page: string, some: number | string, all: number][]} */
     const counts = [
         ['nodesReady', 'nodes', nodes.filter((node) => node.state === 'ready').length, nodes.length],
         ['managersThere', 'nodes', managers.filter((node) => !isMissed(node)).length, managers.length],
-        ['servicesWell', 'services', services.filter((service) => !isTroubled(service)).length, services.length],
+        ['servicesWell', 'services', hasUnknown(cluster) ? '?' : countSettled(cluster), services.length],
         ['tasksRunning', 'map', sum('running'), sum('wanted')],
     ];
     return html`<ul class="counts">
@@ -80,20 +88,22 @@ function Counts({ cluster: { picture, link, isTroubled } }) {
 }
 
 /** Each stack with a square for each of its services. @param {{ cluster: Cluster }} given */
-function Stacks({ cluster: { picture, link, problems, isTroubled } }) {
+function Stacks({ cluster }) {
+    const { picture, link, conditions, isTroubled } = cluster;
     /** @type {Map<string, ClusterService[]>} */
     const stacks = new Map();
     for (const service of [...picture.services.values()].sort(byName)) stacks.set(service.stack, [...(stacks.get(service.stack) ?? []), service]);
     if (!stacks.size) return html`<p class="page-empty card soft">${say('picture.noServices')}</p>`;
-    const rank = (/** @type {[string, ClusterService[]]} */ [name, services]) => (services.some(isTroubled) ? 0 : name ? 1 : 2);
+    const rank = (/** @type {[string, ClusterService[]]} */ [name, services]) => (services.some(isTroubled) || rankOf(conditions('stack', name)) < 2 ? 0 : name ? 1 : 2);
     const sortedStacks = [...stacks].sort((one, other) => rank(one) - rank(other)).slice(0, STACKS);
     return html`<ul class="lines card">
         ${sortedStacks.map(([name, services]) => {
             const troubled = services.filter(isTroubled).length;
             return html`<li key=${name}>
                 <a class="grow clip" href=${name ? link('stacks', name) : link('services')}>${name || say('dashboard.noStack')}</a>
+                ${name && html`<${StackMark} cluster=${cluster} name=${name} />`}
                 <span class="squares" role="img" aria-label=${say('dashboard.troubledOf', { troubled, all: services.length })}>
-                    ${services.map((service) => html`<i key=${service.id} class=${markOf(problems, service)[0]} title=${service.name + ': ' + markOf(problems, service)[1]} />`)}
+                    ${services.map((service) => html`<i key=${service.id} class=${markOf(cluster, service)[0]} title=${service.name + ': ' + markOf(cluster, service)[1]} />`)}
                 </span>
             </li>`;
         })}

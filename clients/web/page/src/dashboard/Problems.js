@@ -6,7 +6,7 @@ import { say } from '../words.js';
 import { useAnswer } from './answers.js';
 import { findStack, Remedies } from './Remedies.js';
 import { NewestOutput, ServiceTrouble, TroubleCard } from './Trouble.js';
-import { isCritical, looksTroubled, urgencyOf } from './troubles.js';
+import { looksTroubled, urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 /** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string, refersToTasks: boolean, actions: string[] }} Problem */
@@ -21,9 +21,9 @@ const STACK_LINKS_MAX = 3;
  *
  * @param {string} scope
  * @param {Picture | null} picture null disables the request
- * @returns {import('./answers.js').Answer<{ lists: boolean, problems: Problem[] }>}
+ * @returns {import('./answers.js').Answer<{ lists: boolean, problems: Problem[], conditions: import('./conditions.js').Sent[] }>}
  */
-export const useProblems = (scope, picture) => useAnswer(picture?.reachable ? scope + '/problems' : null, [picture?.services.size], EVERY_MS);
+export const useProblems = (scope, picture) => useAnswer(picture?.reachable ? scope + '/problems' : null, [[...(picture?.services.values() ?? [])].map(({ condition, updatedAt }) => condition + updatedAt).join()], EVERY_MS);
 
 /** @param {Cluster} cluster @param {Problem} problem */
 function linkOf({ link }, { type, object, name }) {
@@ -97,6 +97,6 @@ export function problemCards(cluster, problems, detailed, linksStacks) {
 export function serviceCard(cluster, service, isOnItsPage) {
     const problem = cluster.problems.value?.problems.find(({ type, object }) => type === 'service' && object === service.id);
     const remedy = problem && html`${renderAdvice(problem)}<${Remedies} cluster=${cluster} problem=${problem} />`;
-    if (looksTroubled(service)) return html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} severity=${isCritical(cluster.problems.value, service) ? 'bad' : undefined} isOnItsPage=${isOnItsPage}>${remedy}<//>`;
+    if (looksTroubled(service)) return html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} severity=${cluster.conditions('service', service.name).level === 'critical' ? 'bad' : undefined} isOnItsPage=${isOnItsPage}>${remedy}<//>`;
     return problemCards(cluster, cluster.problems.value?.problems.filter(({ object }) => object === service.id) ?? [], 0);
 }

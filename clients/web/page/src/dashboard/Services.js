@@ -3,30 +3,34 @@ import { html } from '../parts/html.js';
 import { conditionOf } from '../picture/states.js';
 import { useUsageColumns } from '../usage/Usage.js';
 import { say } from '../words.js';
+import { hasProblem, LEVELS, rankOf } from './conditions.js';
 import { imageCell } from './formats.js';
 import { Page } from './Page.js';
 import { byName, Table } from './Table.js';
-import { isCritical, urgencyOf } from './troubles.js';
+import { urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 
 /**
  * Returns the CSS class and text of a service's status badge.
  *
- * A critical problem overrides a healthy condition, because tasks can be healthy while their clients get errors.
+ * A problem overrides the state of the tasks, because these can be healthy while their clients get errors.
  *
- * @param {Cluster['problems']} problems
+ * @param {Cluster} cluster
  * @param {ClusterService} service
  * @returns {[kind: string, text: string]}
  */
-export function markOf(problems, service) {
+export function markOf({ conditions }, service) {
     const [kind, text] = conditionOf(service);
-    return isCritical(problems.value, service) ? ['bad', kind === 'good' ? say('dashboard.failing') : text] : [kind, text];
+    const condition = conditions('service', service.name);
+    if (!hasProblem(condition)) return [kind, text];
+    const isSpotless = kind === 'good' || kind === '';
+    return [kind === 'bad' ? kind : LEVELS[condition.level], isSpotless ? say(condition.level === 'critical' ? 'dashboard.failing' : 'dashboard.needsAttention') : text];
 }
 
 /** Renders a service's status badge. @param {{ cluster: Cluster, service: ClusterService }} given */
 export function ServiceMark({ cluster, service }) {
-    const [kind, text] = markOf(cluster.problems, service);
+    const [kind, text] = markOf(cluster, service);
     return html`<span class=${'mark ' + kind}>${text}</span>`;
 }
 
@@ -42,12 +46,12 @@ export const portsOf = (service) => service.ports.map(({ published, target, prot
  * @param {{ cluster: Cluster, services: ClusterService[], searchable?: boolean }} given
  */
 export function ServiceTable({ cluster, services, searchable }) {
-    const { link, problems } = cluster;
-    const rank = (/** @type {ClusterService} */ service) => (isCritical(problems.value, service) ? -1 : urgencyOf(service));
+    const { link, conditions } = cluster;
+    const rank = (/** @type {ClusterService} */ service) => 10 * Math.min(2, rankOf(conditions('service', service.name))) + urgencyOf(service);
     /** @type {import('./Table.js').Column<ClusterService>[]} */
     const columns = [
         { label: say('picture.name'), value: (service) => service.name, cell: (service) => html`<a href=${link('services', service.name)}>${service.name}</a>` },
-        { label: say('picture.state'), value: rank, words: (service) => markOf(problems, service)[1], cell: (service) => html`<${ServiceMark} cluster=${cluster} service=${service} />` },
+        { label: say('picture.state'), value: rank, words: (service) => markOf(cluster, service)[1], cell: (service) => html`<${ServiceMark} cluster=${cluster} service=${service} />` },
         { label: say('picture.tasksHead'), isNumber: true, value: (service) => service.wanted, cell: tasksOf },
         { label: say('picture.image'), isMinor: true, value: (service) => service.image, cell: (service) => imageCell(service.image) },
         { label: say('picture.ports'), isMinor: true, value: portsOf },

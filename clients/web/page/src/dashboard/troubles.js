@@ -17,25 +17,6 @@ const WORST_FIRST = Object.keys(CONDITIONS);
  */
 export const looksTroubled = (service) => service.condition in CONDITIONS;
 
-/**
- * Returns a test of whether a service needs an operator: by the leader's list of problems, or without a list by `looksTroubled`.
- *
- * @param {{ lists: boolean, problems: { type: string, object: string }[] } | undefined} list
- * @returns {(service: ClusterService) => boolean}
- */
-export function createTroublePredicate(list) {
-    const listed = new Set(list?.problems.filter(({ type }) => type === 'service' || type === 'route').map(({ object }) => object));
-    return list?.lists ? (service) => listed.has(service.id) : looksTroubled;
-}
-
-/**
- * Returns whether a service or one of its routes has a critical problem. A route's problem carries the service's id.
- *
- * @param {{ problems: { severity: string, object: string }[] } | undefined} list
- * @param {ClusterService} service
- */
-export const isCritical = (list, service) => Boolean(list?.problems.some(({ severity, object }) => object === service.id && severity === 'critical'));
-
 /** Returns a sort key that puts services in the worst condition first. @param {ClusterService} service */
 export const urgencyOf = (service) => (looksTroubled(service) ? WORST_FIRST.indexOf(service.condition) : WORST_FIRST.length);
 

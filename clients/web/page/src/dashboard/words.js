@@ -30,6 +30,7 @@ addWords({
     'dashboard.showMore': ['Show more ({count} hidden)', 'Mostrar más ({count} sin mostrar)'],
 
     'dashboard.affects': ['Affects', 'Afecta a'],
+    'dashboard.needsAttention': ['needs attention', 'necesita atención'],
     'dashboard.failing': ['failing', 'con fallos'],
     'dashboard.needsYou': ['Needs attention', 'Requiere atención'],
     'dashboard.whatIsWrong': ['What is wrong', 'Qué va mal'],

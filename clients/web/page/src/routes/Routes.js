@@ -1,6 +1,7 @@
 // The page of routes: the host names that the swarm serves over HTTPS, with their certificates.
 import './words.js';
 import { useAnswer } from '../dashboard/answers.js';
+import { hasProblem, LEVELS } from '../dashboard/conditions.js';
 import { Answered, Missing, Page } from '../dashboard/Page.js';
 import { Table } from '../dashboard/Table.js';
 import { TroubleCard } from '../dashboard/Trouble.js';
@@ -36,15 +37,23 @@ const nodeTroubles = (cluster, nodes) => nodes.map((node) => ({ key: `proxy/${no
  */
 export function useRoutesOf(cluster, service) {
     const ofService = useRoutes(cluster, 15_000).value?.routes.filter((route) => route.service === service) ?? [];
-    return ofService.length > 0 && ofService.map((route) => html`<div key=${route.name}>${nameOf(route)} ${stateOf(route)}</div>`);
+    return ofService.length > 0 && ofService.map((route) => html`<div key=${route.name}>${nameOf(route)} ${stateOf(cluster, route)}</div>`);
 }
 
-/** Renders a route's status badge, with the reason of a problem. @param {Route} route */
-export function stateOf(route) {
-    if (route.trouble) return html`<span class="mark bad">${say('routes.failing')}</span> ${reasonOf(route.trouble)}`;
-    if (!route.end) return html`<span class="mark busy">${say('routes.ordering')}</span>`;
-    if (route.asleep) return html`<span class="mark good">${say('condition.asleep')}</span>`;
-    return html`<span class=${'mark ' + (route.ready ? 'good' : 'bad')}>${say(route.ready ? 'routes.well' : 'routes.noTask')}</span>`;
+/** Selects the words for the leader's condition of a route. @param {Route} route @param {import('../dashboard/conditions.js').ObjectCondition} condition */
+function describe(route, condition) {
+    if (route.trouble || condition.problems.some((id) => id.startsWith('route/'))) return 'routes.failing';
+    if (condition.level === 'unknown') return 'routes.unknown';
+    if (!route.end) return 'routes.ordering';
+    if (route.asleep) return 'condition.asleep';
+    if (!route.ready) return 'routes.noTask';
+    return hasProblem(condition) ? 'routes.serviceTroubled' : condition.level === 'idle' ? 'routes.inMaintenance' : 'routes.well';
+}
+
+/** Renders a route's status badge, with the reason of a problem. @param {Cluster} cluster @param {Route} route */
+export function stateOf(cluster, route) {
+    const condition = cluster.conditions('route', route.name);
+    return html`<span class=${'mark ' + (LEVELS[condition.level] || (route.trouble && 'bad'))}>${say(describe(route, condition))}</span> ${reasonOf(route.trouble)}`;
 }
 
 /** Renders the table of routes, below a card for each node whose proxy has a problem. @param {{ cluster: Cluster }} given */
@@ -61,7 +70,7 @@ export function Routes({ cluster }) {
         { label: say('routes.failed'), isMinor: true, isNumber: true, value: (route) => route.failed, cell: (route) => route.failed },
         { label: say('routes.issuer'), isMinor: true, value: (route) => route.issuer, cell: (route) => (route.issuer === 'this swarm' ? say('routes.local') : route.issuer || '–') },
         { label: say('routes.end'), isMinor: true, value: (route) => route.end, cell: (route) => route.end.slice(0, 10).replaceAll('-', '\u2011') || '–' },
-        { label: say('picture.state'), value: (route) => route.trouble, cell: stateOf },
+        { label: say('picture.state'), value: (route) => route.trouble, cell: (route) => stateOf(cluster, route) },
     ];
     const table = (/** @type {All} */ { routes, nodes }) =>
         html`${nodes.length > 0 && html`<div class="troubles">${nodeTroubles(cluster, nodes).map(({ text, ...card }) => html`<${TroubleCard} ...${card}><p>${text}</p><//>`)}</div>`}

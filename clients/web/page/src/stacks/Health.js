@@ -3,13 +3,12 @@ import { useAnswer } from '../dashboard/answers.js';
 import { Ago } from '../dashboard/formats.js';
 import { Locked } from '../dashboard/Locked.js';
 import { problemCards, serviceCard } from '../dashboard/Problems.js';
-import { looksTroubled, urgencyOf } from '../dashboard/troubles.js';
+import { urgencyOf } from '../dashboard/troubles.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { sentence } from '../parts/sentence.js';
 import { attempt } from '../parts/toasts.js';
-import { conditionOf } from '../picture/states.js';
 import { say } from '../words.js';
 import { historyPath, lastRollback, returnToRelease } from './rollback.js';
 import { statusOf } from './status.js';
@@ -29,15 +28,14 @@ const CARDS_MAX = 6;
 export const useHistory = (cluster, name) => useAnswer(historyPath(cluster, name), [lastRollback.value], 2000);
 
 /**
- * Returns the problems of these services and volumes, and their causes outside the stack, such as a node that is down.
+ * Returns a stack's problems, and their causes outside the stack, such as a node that is down.
  *
  * @param {Cluster} cluster
- * @param {ClusterService[]} services
- * @param {{ name: string }[]} volumes
+ * @param {string} name
  */
-function selectProblems(cluster, services, volumes) {
+function selectProblems(cluster, name) {
     const all = cluster.problems.value?.problems ?? [];
-    const inside = all.filter(({ type, name, object }) => (type === 'volume' ? volumes.some((volume) => volume.name === name) : services.some((service) => service.id === object)));
+    const inside = all.filter(({ id }) => cluster.conditions('stack', name).problems.includes(id));
     const causes = all.filter((cause) => !inside.includes(cause) && inside.some(({ follows }) => follows === cause.id));
     // An outside cause does not absorb its effects, because these have the remedies that a deployer can apply.
     return { inside: inside.map((problem) => (causes.some(({ id }) => id === problem.follows) ? { ...problem, follows: '' } : problem)), causes };
@@ -46,19 +44,14 @@ function selectProblems(cluster, services, volumes) {
 /**
  * Renders a stack's state in one sentence, the button that returns to the previous good release, and a card for each problem.
  *
- * @param {{ cluster: Cluster, stack: import('./Stacks.js').Stack, volumes: { name: string }[], history: ReturnType<typeof useHistory>, isLoaded: boolean }} props
+ * @param {{ cluster: Cluster, stack: import('./Stacks.js').Stack, history: ReturnType<typeof useHistory> }} props
  */
-export function Health({ cluster, stack: { name, services }, volumes, history, isLoaded }) {
-    const { inside, causes } = selectProblems(cluster, services, volumes);
+export function Health({ cluster, stack: { name, services }, history }) {
+    const { inside, causes } = selectProblems(cluster, name);
     const troubled = services.filter(cluster.isTroubled).sort((one, other) => urgencyOf(one) - urgencyOf(other));
     const newest = history.value?.Releases?.[0];
-    const [kind, key] = statusOf(newest, {
-        isKnown: isLoaded && cluster.live.freshness.value.state !== 'stale' && [cluster.problems, history].every(({ value, failure }) => value && !failure),
-        isCritical: inside.some(({ severity }) => severity === 'critical'),
-        isTroubled: inside.length + troubled.length > 0,
-        isChanging: services.some((service) => looksTroubled(service) || conditionOf(service)[0] === 'busy'),
-        isStopped: services.every((service) => conditionOf(service)[0] !== 'good'),
-    });
+    const isKnown = cluster.live.freshness.value.state !== 'stale' && history.value && !history.failure;
+    const [kind, key] = isKnown ? statusOf(cluster.conditions('stack', name)) : ['', 'unknown'];
     const hasFailed = key === 'failed' || key === 'returnFailed';
     const mayReturnHelp = hasFailed || (['down', 'troubled'].includes(key) && troubled.length > 0 && !causes.length && !newest?.ReturnsTo);
     const target = (mayReturnHelp && !history.value?.AtRollbackTarget && history.value?.RollbackTarget) || 0;

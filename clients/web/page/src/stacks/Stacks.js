@@ -1,10 +1,9 @@
 // The list of stacks, and the page of a single stack.
 import './words.js';
+import { rankOf } from '../dashboard/conditions.js';
 import { Missing, Page } from '../dashboard/Page.js';
 import { Ago } from '../dashboard/formats.js';
-import { markOf } from '../dashboard/Services.js';
 import { byName, Table } from '../dashboard/Table.js';
-import { looksTroubled, urgencyOf } from '../dashboard/troubles.js';
 import { Logs } from '../logs/Logs.js';
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
@@ -12,42 +11,18 @@ import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { attempt, showToast } from '../parts/toasts.js';
 import { engineOf } from '../picture/engine.js';
-import { conditionOf } from '../picture/states.js';
 import { navigate } from '../route.js';
 import { ask } from '../server.js';
 import { useUsageColumns } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { NewStack, StackFile } from './StackFile.js';
+import { markOfStack, StackMark } from './status.js';
 import { Summary } from './Summary.js';
 
 /**
  * @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster
  * @typedef {{ name: string, services: ClusterService[] }} Stack
  */
-
-/**
- * Returns the CSS class and text of a stack's status badge, which the worst service determines.
- *
- * @param {Cluster} cluster
- * @param {Stack} stack
- * @returns {[kind: string, text: string]}
- */
-function stateOf({ isTroubled, problems }, { services }) {
-    const kinds = services.map((service) => markOf(problems, service)[0]);
-    const troubled = services.filter(isTroubled).length;
-    if (troubled) return [kinds.includes('bad') ? 'bad' : 'warn', say('stacks.troubled', { troubled, all: services.length })];
-    if (kinds.includes('busy') || services.some(looksTroubled)) return ['busy', say('stacks.changing')];
-    return kinds.includes('good') ? ['good', say('condition.healthy')] : conditionOf(services[0]);
-}
-
-/** @param {{ cluster: Cluster, stack: Stack }} given */
-function StackMark({ cluster, stack }) {
-    const [kind, text] = stateOf(cluster, stack);
-    return html`<span class=${'mark ' + kind}>${text}</span>`;
-}
-
-/** @param {Stack} stack */
-const urgency = ({ services }) => Math.min(...services.map(urgencyOf));
 
 /**
  * Counts a stack's running or desired tasks. Jobs are left out, because their tasks exit.
@@ -70,10 +45,11 @@ export function Stacks({ cluster }) {
         stack.services.push(service);
         if (stack.name) stacks.set(stack.name, stack);
     }
+    const urgency = (/** @type {Stack} */ stack) => rankOf(cluster.conditions('stack', stack.name));
     /** @type {import('../dashboard/Table.js').Column<Stack>[]} */
     const columns = [
         { label: say('picture.name'), value: (stack) => stack.name, cell: (stack) => html`<a class="name" href=${link('stacks', stack.name)}>${stack.name}</a>` },
-        { label: say('picture.state'), value: urgency, words: (stack) => stateOf(cluster, stack)[1], cell: (stack) => html`<${StackMark} cluster=${cluster} stack=${stack} />` },
+        { label: say('picture.state'), value: urgency, words: (stack) => markOfStack(cluster, stack.name)[1], cell: (stack) => html`<${StackMark} cluster=${cluster} name=${stack.name} />` },
         { label: say('picture.services'), isNumber: true, isMinor: true, value: (stack) => stack.services.length },
         { label: say('picture.tasksHead'), isNumber: true, value: (stack) => tasks(stack, 'wanted'), cell: (stack) => `${tasks(stack, 'running')}/${tasks(stack, 'wanted')}` },
         ...useUsageColumns(cluster, 'Services', (/** @type {Stack} */ stack) => stack.services.map((service) => service.id)),
@@ -122,7 +98,7 @@ export function StackPage({ cluster, name, tab }) {
     return html`<${Page}
         title=${name}
         above=${above}
-        mark=${stack.services.length > 0 && html`<${StackMark} cluster=${cluster} stack=${stack} />`}
+        mark=${stack.services.length > 0 && html`<${StackMark} cluster=${cluster} name=${stack.name} />`}
         actions=${rights.changes(name, stack.services.map((service) => service.name)) && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
         tabs=${[...tabContent.keys()].map((key) => ({ label: say(key === 'file' ? 'stacks.file' : 'dashboard.tab.' + (key || 'summary')), link: link('stacks', name, key), isShown: key === tab }))}
         fills=${tab !== ''}

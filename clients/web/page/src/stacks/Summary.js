@@ -3,7 +3,6 @@ import { useAnswer } from '../dashboard/answers.js';
 import { Ago, number, size } from '../dashboard/formats.js';
 import { Missing, Section } from '../dashboard/Page.js';
 import { ServiceTable } from '../dashboard/Services.js';
-import { looksTroubled } from '../dashboard/troubles.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { toEvent, useDecisions } from '../picture/decisions.js';
@@ -30,11 +29,10 @@ function Sites({ cluster, routes }) {
     function renderSite(route) {
         // A wildcard is no address.
         const isAddress = /^[a-z0-9.-]+(\/[\w./~%-]*)?$/i.test(route.name);
-        const isFailing = route.ready > 0 && !route.trouble && cluster.problems.value?.problems.some(({ type, name }) => type === 'route' && name === route.name);
         return html`<li key=${route.name + ' ' + route.service}>
             <${Icon} name="globe" />
             ${isAddress ? html`<a href=${nameOf(route)} target="_blank" rel="noopener noreferrer">${nameOf(route)}</a>` : html`<b>${nameOf(route)}</b>`}
-            <span class="site-state">${isFailing ? html`<span class="mark bad">${say('routes.failing')}</span>` : stateOf(route)}</span>
+            <span class="site-state">${stateOf(cluster, route)}</span>
             <span class="soft">${say('stacks.requests', { requests: number(route.requests), failed: number(route.failed) })}</span>
         </li>`;
     }
@@ -48,7 +46,7 @@ function StackVolumes({ cluster, stack, volumes }) {
     return html`<${Section} title=${say('dashboard.section.volumes')}>
         <ul class="lines card stack-volumes">
             ${volumes.map((volume) => html`<li key=${volume.name}>
-                <div class="several">${volumeLink(cluster, volume.name)}<${VolumeMark} volume=${volume} /><span class="soft">${volume.hostname}${volume.size > 0 && ', ' + size(volume.size)}</span></div>
+                <div class="several">${volumeLink(cluster, volume.name)}<${VolumeMark} cluster=${cluster} volume=${volume} /><span class="soft">${volume.hostname}${volume.size > 0 && ', ' + size(volume.size)}</span></div>
                 <div><span class="soft">${say('volumes.standby')}:</span> ${standbyOf(cluster, volume) || say('volumes.noStandby')}</div>
                 <div><span class="soft">${say('volumes.lastGood')}:</span> ${volume.backups.lastGood ? html`<${Ago} at=${volume.backups.lastGood.at} />` : say('volumes.never')}</div>
             </li>`)}
@@ -80,11 +78,11 @@ export function Summary({ cluster, stack }) {
     const volumes = useVolumes(cluster, 5000).value?.volumes.filter((volume) => volume.stack === name || volume.services.some(isMember));
     const releases = history.value?.Releases ?? [];
     const isReplaced = releases[0]?.ReturnsTo > 0 && Date.parse(releases[0].CreatedAt) > Date.parse(progress?.startedAt);
-    const isWellNow = services.length > 0 && !services.some((service) => cluster.isTroubled(service) || looksTroubled(service));
+    const isWellNow = ['well', 'idle'].includes(cluster.conditions('stack', name).level);
     const deployment = progress && progress.state !== 'none' && !isReplaced && html`<${Deployment} progress=${progress} isWellNow=${isWellNow} />`;
     if (!services.length) return deployment || html`<${Missing} text=${say('stacks.noServices', { name })} isLimited=${cluster.isLimited} />`;
     const charted = services.filter((service) => routes.some((route) => route.service === service.name)).slice(0, CHARTED_SERVICES_MAX);
-    return html`<${Health} cluster=${cluster} stack=${stack} volumes=${volumes ?? []} history=${history} isLoaded=${volumes !== undefined} />
+    return html`<${Health} cluster=${cluster} stack=${stack} history=${history} />
         ${deployment}
         <${Sites} cluster=${cluster} routes=${routes} />
         <div class="halves">

@@ -2,6 +2,7 @@
 import { useEffect } from 'preact/hooks';
 import { Ago, size } from '../dashboard/formats.js';
 import { Answered, Facts, Missing, Page } from '../dashboard/Page.js';
+import { problemCards } from '../dashboard/Problems.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
@@ -9,7 +10,7 @@ import { reasonOf } from '../picture/reasons.js';
 import { say } from '../words.js';
 import { begin, failOver, lastRestore, listMoveTargets, move } from './actions.js';
 import { Backups, outcomeOf } from './Backups.js';
-import { describeTroubles, useVolumes } from './troubles.js';
+import { useVolumes } from './troubles.js';
 import { instancesOf, findMountingServices, nodeLink, serviceLinks, standbyOf, VolumeMark, VolumeTable } from './Volumes.js';
 
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
@@ -43,7 +44,9 @@ function Pinned({ cluster, volume }) {
     const { link, changedSecrets } = lastRestore.value;
     const phase = current && say('volumes.phase.' + (['copying', 'stopping'].includes(current.phase) ? current.phase : 'finishing'));
     const amount = current?.total ? ' ' + say('dashboard.someOf', { some: size(Math.min(current.done, current.total)), all: size(current.total) }) : '';
-    return html`${describeTroubles(cluster, volume).map(({ key, kind, text }) => html`<p key=${key} class=${'notice ' + kind}>${text}</p>`)}
+    // The page's own buttons replace those of the remedies.
+    const problems = cluster.problems.value?.problems.filter(({ id }) => cluster.conditions('volume', volume.name).problems.includes(id)).map((problem) => ({ ...problem, actions: [] })) ?? [];
+    return html`${problems.length > 0 && html`<div class="troubles">${problemCards(cluster, problems, 0)}</div>`}
         ${volume.notice && html`<p class="notice warn">${reasonOf(volume.notice)}</p>`}
         ${current && html`<p class="notice busy" role="status">${say('volumes.under.' + current.kind, { node: current.hostname })} ${phase}${amount}</p>`}
         ${volume.backups.isRunning && html`<p class="notice busy" role="status">${say('volumes.under.backup')}</p>`}
@@ -73,7 +76,7 @@ export function VolumePage({ cluster, name }) {
     return html`<${Page}
         title=${name}
         above=${[[say('dashboard.section.volumes'), cluster.link('volumes')]]}
-        mark=${volume && html`<${VolumeMark} volume=${volume} />`}
+        mark=${volume && html`<${VolumeMark} cluster=${cluster} volume=${volume} />`}
         actions=${volume && cluster.rights.changes(cluster.rights.stackOf(name), volume.services) && html`<${VolumeActions} cluster=${cluster} volume=${volume} onBegun=${response.again} />`}
     >
         ${cluster.picture.nodes.size ? html`<${Answered} answer=${response}>${content}<//>` : html`<${Missing} text=${say('picture.none')} />`}

@@ -1,18 +1,19 @@
 // The list of volumes: pinned volumes, and the other volumes that services mount.
+import { rankOf } from '../dashboard/conditions.js';
 import { Ago, size } from '../dashboard/formats.js';
 import { Answered, Missing, Page, Section } from '../dashboard/Page.js';
 import { byName, Table } from '../dashboard/Table.js';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
-import { stateOf, troublesOf } from './states.js';
+import { stateOf } from './states.js';
 import { useVolumes } from './troubles.js';
 
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
 /** @typedef {import('./states.js').Volume} Volume */
 
-/** Renders a pinned volume's status badge. @param {{ volume: Volume }} given */
-export function VolumeMark({ volume }) {
-    const [kind, key] = stateOf(volume);
+/** Renders a pinned volume's status badge. @param {{ cluster: Cluster, volume: Volume }} given */
+export function VolumeMark({ cluster, volume }) {
+    const [kind, key] = stateOf(volume, cluster.conditions('volume', volume.name));
     return html`<span class=${'mark ' + kind}>${say('volumes.state.' + key)}</span>`;
 }
 
@@ -67,25 +68,24 @@ export function instancesOf(picture, name, volumes) {
 }
 
 /**
- * Renders a table of pinned volumes, sorted by their number of problems.
+ * Renders a table of pinned volumes, the worst first.
  *
  * @param {{ cluster: Cluster, volumes: Volume[], searchable?: boolean }} given
  */
 export function VolumeTable({ cluster, volumes, searchable }) {
-    const troubles = (/** @type {Volume} */ volume) => troublesOf(volume, cluster.picture, Date.now());
+    const conditionOf = (/** @type {Volume} */ volume) => cluster.conditions('volume', volume.name);
     /** @param {Volume} volume */
-    function backup(volume) {
-        const { lastGood } = volume.backups;
-        const trouble = troubles(volume).find(({ what }) => what.startsWith('backup'));
+    function backup({ backups: { last, lastGood } }) {
+        const hasFailed = last?.result === 'failed';
         return html`<span class="several">
-            ${lastGood ? html`<${Ago} at=${lastGood.at} />` : !trouble && html`<span class="soft">${say('volumes.never')}</span>`}
-            ${trouble && html`<span class=${'mark ' + trouble.kind}>${say('volumes.' + trouble.what)}</span>`}
+            ${lastGood ? html`<${Ago} at=${lastGood.at} />` : !hasFailed && html`<span class="soft">${say('volumes.never')}</span>`}
+            ${hasFailed && html`<span class="mark warn">${say('volumes.backupFailed')}</span>`}
         </span>`;
     }
     /** @type {import('../dashboard/Table.js').Column<Volume>[]} */
     const columns = [
         { label: say('picture.name'), value: (volume) => volume.name, cell: (volume) => volumeLink(cluster, volume.name) },
-        { label: say('picture.state'), value: (volume) => say('volumes.state.' + stateOf(volume)[1]), cell: (volume) => html`<${VolumeMark} volume=${volume} />` },
+        { label: say('picture.state'), value: (volume) => say('volumes.state.' + stateOf(volume, conditionOf(volume))[1]), cell: (volume) => html`<${VolumeMark} cluster=${cluster} volume=${volume} />` },
         { label: say('volumes.node'), isMinor: true, value: (volume) => volume.hostname, cell: (volume) => nodeLink(cluster, volume) },
         { label: say('volumes.size'), isMinor: true, isNumber: true, value: (volume) => volume.size, cell: (volume) => (volume.size ? size(volume.size) : '–') },
         { label: say('volumes.usedBy'), isMinor: true, value: (volume) => volume.services.join(' '), cell: (volume) => serviceLinks(cluster, volume.services) },
@@ -93,7 +93,7 @@ export function VolumeTable({ cluster, volumes, searchable }) {
         { label: say('volumes.proven'), isMinor: true, value: (volume) => Date.parse(volume.backups.lastGoodCheck?.at ?? '') || 0, cell: ({ backups }) => (backups.lastGoodCheck ? html`<${Ago} at=${backups.lastGoodCheck.at} />` : html`<span class="soft">${say('volumes.never')}</span>`) },
     ];
     if (volumes.some((volume) => volume.standby)) columns.splice(3, 0, { label: say('volumes.standby'), isMinor: true, value: (volume) => volume.standby?.hostname ?? '', cell: (volume) => standbyOf(cluster, volume) });
-    const rows = volumes.toSorted((one, other) => troubles(other).length - troubles(one).length || byName(one, other));
+    const rows = volumes.toSorted((one, other) => rankOf(conditionOf(one)) - rankOf(conditionOf(other)) || byName(one, other));
     return html`<${Table} label=${say('dashboard.section.volumes')} rows=${rows} columns=${columns} keyOf=${(/** @type {Volume} */ volume) => volume.name} empty=${say('volumes.none')} searchable=${searchable} />`;
 }
 

@@ -11,6 +11,7 @@ import io.panal.api.model.TaskState;
 import io.panal.core.agent.LoadReport;
 import io.panal.core.agent.TrafficReport;
 import io.panal.core.agent.Upward;
+import io.panal.core.health.ObjectConditions;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
 import io.panal.core.traffic.RouteHistory;
@@ -120,6 +121,46 @@ class ReleaseSymptomsTest {
                 Duration.ZERO,
                 Map.of(),
                 Map.of(route, new RouteHistory(counts, samples, samples, Optional.of(failure)))));
+    }
+
+    /// Returns the level of each object, and the state of the stack's release, as the leader sends them.
+    private List<String> conditions() {
+        var observation =
+                new Observation(swarm.view(), swarm.machines().getFirst().id(), world.now(), Duration.ZERO);
+        return ObjectConditions.of(observation, Problems.of(observation)).stream()
+                .filter(condition -> !condition.object().type().equals("route")
+                        || condition.level().hasProblem())
+                .map(condition -> "%s %s%s"
+                        .formatted(
+                                condition.object().type(),
+                                condition.level().word(),
+                                condition
+                                        .release()
+                                        .map(state -> " " + state.word())
+                                        .orElse("")))
+                .toList();
+    }
+
+    @Test
+    void aFailedReleaseTroublesItsStackServiceAndRouteAlsoWithoutVisitors() {
+        template = WEB.replace("labels: {", "update_config: {failure_action: pause}, labels: {");
+        deploy("web", 80, 0);
+        world.advance(Duration.ofMinutes(10));
+        assertThat(conditions()).containsExactly("stack well", "service well");
+
+        deploy("broken", 80, 1);
+        requests = 0;
+        world.advance(Duration.ofMinutes(10));
+        assertThat(conditions()).containsExactly("stack warning failed", "service warning", "route warning");
+
+        client.expect(0, "stack rollback -d shop");
+        assertThat(conditions()).startsWith("stack changing returning");
+        world.advance(Duration.ofMinutes(10));
+        assertThat(conditions()).containsExactly("stack well returned", "service well");
+
+        client.expect(0, "service scale shop_web=0");
+        world.advance(Duration.ofMinutes(1));
+        assertThat(conditions()).containsExactly("stack idle", "service idle");
     }
 
     private void changeLeader() {

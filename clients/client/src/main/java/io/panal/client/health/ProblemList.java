@@ -18,7 +18,8 @@ import java.util.Set;
 /// @param isOfSwarm whether the list covers the whole swarm, and not only the daemon's node
 /// @param node the ID of the daemon's node; empty outside a swarm
 /// @param entries the problems and notes as JSON of `core/health/Problem`, worst first
-public record ProblemList(boolean isOfSwarm, String node, List<ProblemView> entries) {
+/// @param conditions the JSON of each [io.panal.api.condition.ObjectCondition], if requested and known to the leader
+public record ProblemList(boolean isOfSwarm, String node, List<ProblemView> entries, List<JsonObject> conditions) {
     /// The number of problems that service and stack commands print before referring to `panal doctor`.
     private static final int PRINTED_MAX = 5;
 
@@ -27,13 +28,23 @@ public record ProblemList(boolean isOfSwarm, String node, List<ProblemView> entr
     /// @param isFresh whether the daemon reruns the host checks first
     /// @return empty for Docker, which has no such list
     public static Optional<ProblemList> read(EngineClient engine, boolean isFresh) throws IOException {
+        RequestPath path = RequestPath.of(Operation.SYSTEM_PROBLEMS);
+        return read(engine, isFresh ? path.with("fresh", 1) : path);
+    }
+
+    /// Fetches the problems with the condition of each stack, service, volume and route; empty for Docker.
+    public static Optional<ProblemList> readWithConditions(EngineClient engine) throws IOException {
+        return read(engine, RequestPath.of(Operation.SYSTEM_PROBLEMS).with("conditions", 1));
+    }
+
+    private static Optional<ProblemList> read(EngineClient engine, RequestPath path) throws IOException {
         try {
-            RequestPath path = RequestPath.of(Operation.SYSTEM_PROBLEMS);
-            JsonObject response = engine.get(isFresh ? path.with("fresh", 1) : path);
+            JsonObject response = engine.get(path);
             return Optional.of(new ProblemList(
                     response.text("Scope").equals("swarm"),
                     response.text("Node.ID"),
-                    ProblemView.listOf(response.trees("Problems"))));
+                    ProblemView.listOf(response.trees("Problems")),
+                    response.trees("Conditions")));
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return Optional.empty();

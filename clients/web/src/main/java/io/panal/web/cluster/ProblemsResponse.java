@@ -4,6 +4,7 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.health.ProblemList;
+import io.panal.client.json.JsonObject;
 import io.panal.client.view.ProblemView;
 import java.io.IOException;
 import java.util.List;
@@ -13,7 +14,8 @@ import java.util.Optional;
 ///
 /// @param lists whether the daemon provides a problem list; false for Docker, for which the page applies its own
 ///     rules
-public record ProblemsResponse(boolean lists, List<Entry> problems) {
+/// @param conditions the leader's condition of each stack, service, volume and route, as the API has it
+public record ProblemsResponse(boolean lists, List<Entry> problems, List<Object> conditions) {
     /// The problem kinds whose details are hidden from read-only users. The causes quote restic or an alert
     /// receiver, and may contain credentials.
     private static final List<String> SENSITIVE_KINDS = List.of("volumes", "backup", "alerts");
@@ -44,11 +46,14 @@ public record ProblemsResponse(boolean lists, List<Entry> problems) {
     /// @param isReader whether the user is read-only, which hides details that may contain credentials
     public static ProblemsResponse read(DaemonAddress manager, boolean isReader) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            Optional<ProblemList> list = ProblemList.read(engine, false);
+            Optional<ProblemList> list = ProblemList.readWithConditions(engine);
             return new ProblemsResponse(
                     list.isPresent(),
                     list.map(ProblemList::problems).orElse(List.of()).stream()
                             .map(problem -> toEntry(problem, list.orElseThrow(), isReader))
+                            .toList(),
+                    list.map(ProblemList::conditions).orElse(List.of()).stream()
+                            .<Object>map(JsonObject::map)
                             .toList());
         }
     }

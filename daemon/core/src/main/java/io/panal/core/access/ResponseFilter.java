@@ -84,7 +84,7 @@ record ResponseFilter(Visibility visibility) {
                 }
             }
             case ADDRESS_LIST -> json.remove(List.of("Constraints", "Hook"));
-            case ROUTE_PROXIES -> json.retain("Hostname", "Problem");
+            case ROUTE_PROXIES -> json.retain("Hostname", "Problem", "Behind");
             // A condition may name the task of another stack.
             case NODE_LIST, NODE_INSPECT ->
                 json.retain("ID", "Version", "CreatedAt", "UpdatedAt", "Spec", "Description", "Status", "ManagerStatus")
@@ -102,8 +102,13 @@ record ResponseFilter(Visibility visibility) {
                         json.retain(VISIBLE_INFO_FIELDS)
                                 .withObjectProperty("Swarm")
                                 .withObjectProperty("Cluster"));
-            case SYSTEM_PROBLEMS ->
+            case SYSTEM_PROBLEMS -> {
                 json.withArrayProperty("Problems").removeIf(problem -> !filterProblem((ObjectNode) problem));
+                if (json.path("Conditions") instanceof ArrayNode conditions) {
+                    conditions.removeIf(condition ->
+                            !visibility.rights().canView(condition.path("Stack").asString("")));
+                }
+            }
             case SYSTEM_USAGE ->
                 json.withObjectProperty("Services")
                         .retain(json.path("Services").propertyNames().stream()

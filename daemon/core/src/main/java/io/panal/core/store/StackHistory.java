@@ -2,7 +2,6 @@ package io.panal.core.store;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Revision;
-import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.StackRecord;
 import io.panal.api.model.StackRecord.Member;
@@ -117,7 +116,7 @@ public record StackHistory(String stack, View view) {
     /// rolled back each service that a later release changed.
     public boolean hasSpecsOf(StackRelease release) {
         return view.servicesOfStack(stack).stream()
-                .map(Service::spec)
+                .map(service -> service.spec().withScaledCount(1))
                 .sorted(Comparator.comparing(ServiceSpec::name))
                 .toList()
                 .equals(specs(release));

@@ -1,5 +1,7 @@
 package io.panal.node.health;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.api.condition.ObjectCondition;
 import io.panal.api.model.Condition.Severity;
 import io.panal.api.model.Id;
 import io.panal.api.model.Problem;
@@ -12,14 +14,20 @@ import java.util.List;
 ///
 /// @param scope the value `swarm`, or `node` if this node has no information about the rest of the swarm
 /// @param node the responding node, whose ID is empty outside a swarm
-public record Diagnosis(String scope, Problem.Subject node, List<Problem> problems) {
+/// @param conditions the condition of each stack, service, volume and route; only on request
+public record Diagnosis(
+        String scope,
+        Problem.Subject node,
+        List<Problem> problems,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ObjectCondition> conditions) {
     /// Provides the problems and related status reports. All methods are thread-safe, and block for at most a few
     /// seconds.
     public interface Source {
         /// Returns the current problems of this node and, where available, of the swarm.
         ///
         /// @param isFresh whether to rerun this host's checks first
-        Diagnosis diagnose(boolean isFresh) throws IOException, InterruptedException;
+        /// @param withConditions whether to add the conditions, which costs the leader a pass over all tasks
+        Diagnosis diagnose(boolean isFresh, boolean withConditions) throws IOException, InterruptedException;
 
         /// Queries the leader for a service's [io.panal.core.health.ScaleStatus].
         ///
@@ -43,6 +51,7 @@ public record Diagnosis(String scope, Problem.Subject node, List<Problem> proble
 
     public Diagnosis {
         problems = List.copyOf(problems);
+        conditions = List.copyOf(conditions);
     }
 
     /// Returns whether the responding node is free of critical problems. A problem elsewhere does not count, or a

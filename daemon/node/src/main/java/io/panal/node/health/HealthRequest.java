@@ -2,6 +2,7 @@ package io.panal.node.health;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.api.codec.Codec;
+import io.panal.api.condition.ObjectCondition;
 import io.panal.api.model.Id;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Service;
@@ -15,7 +16,9 @@ import java.util.function.Function;
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 sealed interface HealthRequest {
     /// Requests the swarm's current problems.
-    record ListProblems() implements HealthRequest {}
+    ///
+    /// @param withConditions whether the reply also has the condition of each object
+    record ListProblems(boolean withConditions) implements HealthRequest {}
 
     /// Requests the autoscaling status of a service.
     record ShowScaling(Id<Service> service) implements HealthRequest {}
@@ -30,9 +33,14 @@ sealed interface HealthRequest {
     ///
     /// @param scaling the scaling status as JSON; empty if the service does not scale
     /// @param error the reason why a test alert failed; otherwise empty
-    record Reply(List<Problem> problems, String scaling, String error, List<TrafficStatus> traffic) {
+    record Reply(
+            List<Problem> problems,
+            String scaling,
+            String error,
+            List<TrafficStatus> traffic,
+            List<ObjectCondition> conditions) {
         Reply(List<Problem> problems, String scaling, String error) {
-            this(problems, scaling, error, List.of());
+            this(problems, scaling, error, List.of(), List.of());
         }
     }
 

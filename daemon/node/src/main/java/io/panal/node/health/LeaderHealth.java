@@ -1,11 +1,13 @@
 package io.panal.node.health;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.condition.ObjectCondition;
 import io.panal.api.model.Condition;
 import io.panal.api.model.Id;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Secret;
 import io.panal.api.model.Service;
+import io.panal.core.health.ObjectConditions;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
 import io.panal.core.health.TrafficStatus;
@@ -49,6 +51,8 @@ final class LeaderHealth {
     private final Map<SenderKey, AlertSender> senders = new ConcurrentHashMap<>();
     /// The swarm's health problems as last computed.
     private List<Problem> cachedProblems = List.of();
+    /// The conditions that follow from `cachedProblems`; empty until somebody requests them.
+    private List<ObjectCondition> cachedConditions = List.of();
     /// The time at which the swarm's problem list must be recomputed.
     private Deadline cacheExpiry = Deadline.after(Duration.ZERO);
 
@@ -60,12 +64,21 @@ final class LeaderHealth {
     /// Handles a manager's request for problems, autoscaling status, traffic statistics or a test alert.
     Reply reply(HealthRequest question) {
         return switch (question) {
-            case HealthRequest.ListProblems _ -> new Reply(Problems.truncate(problems()), "", "");
+            case HealthRequest.ListProblems(boolean withConditions) -> listProblems(withConditions);
             case HealthRequest.ShowScaling(Id<Service> service) -> new Reply(List.of(), scaling(service), "");
             case HealthRequest.ShowTraffic(String service) ->
-                new Reply(List.of(), "", "", TrafficStatus.all(service, role.observe()));
+                new Reply(List.of(), "", "", TrafficStatus.all(service, role.observe()), List.of());
             case HealthRequest.TestReceiver(String name) -> new Reply(List.of(), "", sendTestAlert(name));
         };
+    }
+
+    private synchronized Reply listProblems(boolean withConditions) {
+        Observation observation = role.observe();
+        List<Problem> problems = Problems.truncate(problems(observation));
+        if (withConditions && cachedConditions.isEmpty()) {
+            cachedConditions = ObjectConditions.of(observation, cachedProblems);
+        }
+        return new Reply(problems, "", "", List.of(), withConditions ? cachedConditions : List.of());
     }
 
     /// Returns a service's autoscaling status as JSON; empty if the service is not autoscaled.
@@ -89,11 +102,11 @@ final class LeaderHealth {
 
     /// Returns the swarm's health problems, including the faults of the leader's host. The list may be cached in a
     /// large swarm.
-    private synchronized List<Problem> problems() {
-        Observation observation = role.observe();
+    private synchronized List<Problem> problems(Observation observation) {
         if (cacheExpiry.isOver()) {
             Stopwatch stopwatch = Stopwatch.start();
             cachedProblems = Problems.of(observation);
+            cachedConditions = List.of();
             boolean isCostly = stopwatch.hasReached(CACHE_THRESHOLD)
                     && (observation.view().tasks().size() > LARGE_SWARM_SIZE
                             || observation.view().footprints().total().values() > LARGE_SWARM_SIZE);
@@ -122,7 +135,7 @@ final class LeaderHealth {
     /// Returns the alert sender for a webhook and Raft term, and starts the sender if missing.
     private AlertSender ensureSender(SenderKey key, Secret secret) {
         return senders.computeIfAbsent(key, _ -> {
-            var sender = new AlertSender(role, key.term(), secret, this::problems);
+            var sender = new AlertSender(role, key.term(), secret, () -> problems(role.observe()));
             LastingThreads.virtual("alerts").start(() -> {
                 sender.run();
                 senders.remove(key);

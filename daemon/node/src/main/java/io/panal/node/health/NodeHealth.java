@@ -190,7 +190,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     }
 
     @Override
-    public Diagnosis diagnose(boolean isFresh) throws IOException, InterruptedException {
+    public Diagnosis diagnose(boolean isFresh, boolean withConditions) throws IOException, InterruptedException {
         Monitors started = running.orElseThrow();
         if (isFresh) {
             started.checks().checkAndWait();
@@ -198,8 +198,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         SwarmStanding _ = started.node().standing();
         var self = new Problem.Subject("node", started.node().membership().nodeId(), NodeDescription.hostname());
         Optional<ManagerRole> votingRole = votingManager(started.node());
-        Optional<List<Problem>> swarmProblems =
-                votingRole.isEmpty() ? Optional.empty() : fetchSwarmProblems(votingRole.get());
+        Optional<HealthRequest.Reply> swarmProblems =
+                votingRole.isEmpty() ? Optional.empty() : fetchSwarmProblems(votingRole.get(), withConditions);
         List<Condition> roleConditions = List.of();
         if (swarmProblems.isEmpty()) {
             roleConditions = membershipConditions(
@@ -212,14 +212,19 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
             roleConditions = membershipHistory.update(roleConditions, Instant.now(), uptime.elapsed());
         }
         return swarmProblems.isPresent()
-                ? new Diagnosis("swarm", self, Problems.withLocalConditions(swarmProblems.get(), self, conditions()))
+                ? new Diagnosis(
+                        "swarm",
+                        self,
+                        Problems.withLocalConditions(swarmProblems.get().problems(), self, conditions()),
+                        swarmProblems.get().conditions())
                 : new Diagnosis(
                         "node",
                         self,
                         Problems.ofNode(
                                 self,
                                 Stream.concat(conditions().stream(), roleConditions.stream())
-                                        .toList()));
+                                        .toList()),
+                        List.of());
     }
 
     /// Returns the node's manager role if the node is a voting Raft member.
@@ -229,12 +234,12 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     /// Requests the swarm's problems from the leader, with retries; empty if there is no leader or no response in
     /// time.
-    private static Optional<List<Problem>> fetchSwarmProblems(ManagerRole role) throws InterruptedException {
+    private static Optional<HealthRequest.Reply> fetchSwarmProblems(ManagerRole role, boolean withConditions)
+            throws InterruptedException {
         for (Deadline end = Deadline.after(LEADER_TIMEOUT); !end.isOver(); Thread.sleep(100)) {
             try {
-                return new HealthRequest.ListProblems()
-                        .sendTo(request -> role.queryLeaderHealth(request, end.remaining()))
-                        .map(HealthRequest.Reply::problems);
+                return new HealthRequest.ListProblems(withConditions)
+                        .sendTo(request -> role.queryLeaderHealth(request, end.remaining()));
             } catch (IOException lost) {
                 LOG.log(DEBUG, () -> "the leader did not list the problems reason=" + lost.getMessage());
             }

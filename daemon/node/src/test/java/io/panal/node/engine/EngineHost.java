@@ -145,7 +145,7 @@ final class EngineHost implements AutoCloseable {
                             @Override
                             public void writeMetrics(Exposition out) {}
                         },
-                        _ -> new Diagnosis("node", Problem.Subject.SWARM, List.of()),
+                        (_, _) -> new Diagnosis("node", Problem.Subject.SWARM, List.of(), List.of()),
                         events,
                         registries),
                 new Engine.Host(

@@ -33,7 +33,7 @@ class HealthRequestTest {
     @Test
     void theLeaderRespondsToEachQuery() throws Exception {
         HealthRequest.LeaderTransport leader = request -> Optional.of(respond(request));
-        assertThat(new ListProblems().sendTo(leader).map(Reply::problems)).contains(PROBLEMS);
+        assertThat(new ListProblems(false).sendTo(leader).map(Reply::problems)).contains(PROBLEMS);
         assertThat(new ShowScaling(new Id<>("web")).sendTo(leader).map(Reply::scaling))
                 .contains("scaling of web");
         assertThat(new HealthRequest.ShowTraffic("").sendTo(leader).map(Reply::traffic))

@@ -47,7 +47,11 @@ public final class MetricCalls {
                         "GET",
                         "/panal/problems",
                         call -> JsonBodies.respondJson(
-                                call, 200, health.diagnose(call.query().isSet("fresh"))))
+                                call,
+                                200,
+                                health.diagnose(
+                                        call.query().isSet("fresh"),
+                                        call.query().isSet("conditions"))))
                 .on("POST", "/panal/alerts/{name}/test", this::testAlert);
     }
 
@@ -134,7 +138,7 @@ public final class MetricCalls {
     /// keep the leader busy.
     private synchronized Diagnosis recentDiagnosis() throws IOException, InterruptedException {
         if (cacheExpiry.isOver()) {
-            cachedDiagnosis = Optional.of(health.diagnose(cachedDiagnosis.isEmpty()));
+            cachedDiagnosis = Optional.of(health.diagnose(cachedDiagnosis.isEmpty(), false));
             cacheExpiry = Deadline.after(Duration.ofSeconds(1));
         }
         return cachedDiagnosis.orElseThrow();

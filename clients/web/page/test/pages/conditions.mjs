@@ -1,0 +1,62 @@
+// The overview, a stack's page and `panal doctor` say the same of a stack in trouble.
+import { strict as assert } from 'node:assert';
+import { afterEach, describe, test } from 'node:test';
+import { eventually } from '../browser.mjs';
+import { open, page, run, until } from '../shared.mjs';
+
+/** @param {string} command @param {string} [more] further keys of the service @param {string} [rest] further parts of the file */
+const deploy = (command, more = '', rest = '') =>
+    run(`panal stack deploy --detach -c - judged <<'END'\nservices:\n  web: {image: busybox, stop_signal: KILL, command: [sh, -c, "${command}"], ${more}}\n${rest}\nEND`);
+/** @param {string} level */
+const reaches = (level) => until('/problems', ({ conditions }) => conditions.some((/** @type {any} */ { Object: { Type, Name }, Level }) => Type === 'stack' && Name === 'judged' && Level === level));
+/** @param {string} selector */
+const kindOf = async (selector) => /\b(good|busy|warn|bad)\b/.exec((await page.locator(selector).first().getAttribute('class')) ?? '')?.[1];
+
+/** Asserts that `doctor` names a problem, and that no page shows the stack as well. @param {RegExp} cause */
+async function isTroubledEverywhere(cause) {
+    await eventually(() => run('panal doctor || true'), (output) => cause.test(output));
+    await open();
+    await page.locator('.trouble').getByRole('link', { name: 'Open the stack judged' }).first().waitFor();
+    assert.equal(await page.locator('.verdict').count(), 0);
+    assert.match((await kindOf('.lines li:has(a[href$="/stacks/judged"]) .mark')) ?? '', /warn|bad/);
+    await open('stacks/judged');
+    await page.locator('.stack-status:is(.warn, .bad)').waitFor();
+    assert.match((await kindOf('.page-title .mark')) ?? '', /warn|bad/);
+    assert.ok((await page.locator('.trouble').count()) > 0);
+}
+
+describe('conditions', () => {
+    afterEach(() => run('docker node update --availability active worker1; panal stack rm --volumes judged'));
+
+    for (const [fault, command, more, cause] of /** @type {[string, string, string, RegExp][]} */ ([
+        ['tasks that end again and again', 'exit 3', 'deploy: {restart_policy: {delay: 1s}}', /judged_web: .*again and again/],
+        ['a task that no node accepts', 'sleep 900', 'deploy: {placement: {constraints: [node.labels.none==here]}}', /judged_web: .*no suitable node/],
+        ['a name without a certificate', 'httpd -f', 'deploy: {labels: {io.panal.https: "judged.example.com:80"}}', /judged.example.com .*terms/],
+    ])) {
+        test('all agree on ' + fault, async () => {
+            await deploy(command, more);
+            await isTroubledEverywhere(cause);
+        });
+    }
+
+    test('a release that responds only with 500 stays a problem, also of its route', async () => {
+        const more = 'deploy: {labels: {io.panal.https: "judged.test:80", io.panal.update.probe: "false"}, update_config: {monitor: 2s, failure_action: pause}}';
+        await deploy('httpd -f', more);
+        await reaches('well');
+        await deploy("mkdir /cgi-bin; { echo '#!/bin/sh'; echo 'echo Status: 500 No; echo'; } >/cgi-bin/index.cgi; chmod +x /cgi-bin/*; httpd -f", more);
+        await eventually(() => run('sleep 1; curl -sk --connect-to ::127.0.0.1: "https://judged.test/?[1-40]" >/dev/null; panal stack history --format {{.Verdict}} judged'), (verdicts) => verdicts.startsWith('failed'));
+        await isTroubledEverywhere(/judged_web.*5xx/);
+        assert.match((await kindOf('.site-state .mark')) ?? '', /warn|bad/);
+        await page.getByText('The last release of judged has failed').waitFor();
+    });
+
+    test('a volume on a drained node is not green, and its service does not count as well', async () => {
+        await deploy('sleep 900', 'volumes: ["data:/data"], deploy: {placement: {constraints: [node.role==worker]}, update_config: {monitor: 1s}}', 'volumes: {data: }');
+        await reaches('well');
+        await run('docker node update --availability drain worker1');
+        await isTroubledEverywhere(/volume judged_data is on worker1, which is drained/);
+        assert.match((await kindOf('.stack-volumes .mark')) ?? '', /warn|bad/);
+        await open();
+        await page.locator('.counts li', { hasText: 'services' }).getByText('0 / 1').waitFor();
+    });
+});
