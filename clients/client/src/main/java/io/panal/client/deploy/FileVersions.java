@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Maps each file of a stack to the secret or config that has the file's current content.
 ///
@@ -42,13 +43,24 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         record ToCreate(String name, JsonObject body, JsonObject previous) implements FileVersion {}
     }
 
+    /// A stack's present secrets or configs, by their names with and without the version suffix.
+    private record Stored(Map<String, JsonObject> byName, Map<String, List<JsonObject>> byBaseName) {
+        Stored(Map<String, JsonObject> byName) {
+            this(
+                    byName,
+                    byName.values().stream()
+                            .collect(Collectors.groupingBy(FileVersions::baseName, TreeMap::new, Collectors.toList())));
+        }
+    }
+
     /// Determines for each secret and config of a stack whether an existing version has the desired content, or a
     /// new version is needed.
     static FileVersions read(ParallelRequests requests, TargetStack target, CurrentStack present) throws IOException {
         List<ParallelRequests.EngineCall<FileVersion>> works = new ArrayList<>();
         for (ObjectKind kind : ObjectKind.FILES) {
+            var existing = new Stored(present.of(kind));
             for (JsonObject file : target.of(kind)) {
-                works.add(engine -> resolveVersion(engine, kind, file, present.of(kind)));
+                works.add(engine -> resolveVersion(engine, kind, file, existing));
             }
         }
         List<FileVersion> found = requests.runAll(works);
@@ -78,31 +90,26 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
 
     /// Finds the existing secret or config with the file's content, or plans a new object, with a hash suffix if
     /// the name is taken.
-    private static FileVersion resolveVersion(
-            EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> existing)
+    private static FileVersion resolveVersion(EngineClient engine, ObjectKind kind, JsonObject file, Stored existing)
             throws IOException {
         String name = file.text("Name");
+        List<JsonObject> versions = existing.byBaseName().getOrDefault(name, List.of());
         SecretView stored = kind == ObjectKind.SECRET
-                ? StackSettings.findNewestStored(existing.values().stream()
-                                .filter(object -> baseName(object).equals(name))
-                                .toList())
-                        .get(name)
+                ? StackSettings.findNewestStored(versions).get(name)
                 : null;
         if (stored != null) {
             return new FileVersion.Existing(stored.name(), stored);
         }
         JsonObject previous = JsonObject.empty();
-        for (JsonObject object : existing.values()) {
-            if (baseName(object).equals(name)) {
-                if (object.text("CreatedAt").compareTo(previous.text("CreatedAt")) > 0) {
-                    previous = object;
-                }
-                if (hasSameContent(engine, kind, new SecretView(object), file)) {
-                    return new FileVersion.Existing(object.text("Spec.Name"), object);
-                }
+        for (JsonObject object : versions) {
+            if (object.text("CreatedAt").compareTo(previous.text("CreatedAt")) > 0) {
+                previous = object;
+            }
+            if (hasSameContent(engine, kind, new SecretView(object), file)) {
+                return new FileVersion.Existing(object.text("Spec.Name"), object);
             }
         }
-        if (!existing.containsKey(name)) {
+        if (!existing.byName().containsKey(name)) {
             return new FileVersion.ToCreate(name, file, previous);
         }
         String hash = hash(

@@ -12,7 +12,9 @@ import io.panal.api.setting.LabelError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Runs the managers' service validation on a stack plan, so that errors have a line number and appear before
@@ -23,21 +25,21 @@ final class ManagerRules {
 
     private ManagerRules() {}
 
-    /// Validates one service spec as a manager would, and reports the first error at the service's line.
-    ///
-    /// @param usesByVolume the mounts of the previously checked services, by volume; this service's mounts are
-    ///     added
-    static void check(ServiceSpec spec, Map<String, List<VolumeUse>> usesByVolume, Project project) {
-        String name = Stream.of("services", "jobs")
+    /// Validates the service specs as a manager would, and reports the first error of each at the service's line.
+    static void check(List<ServiceSpec> specs, Project project) {
+        Map<String, String> namesInFile = new TreeMap<>();
+        Stream.of("services", "jobs")
                 .flatMap(section -> project.root().partsByName(section).keySet().stream())
-                .filter(key -> project.serviceName(key).equals(spec.name()))
-                .findFirst()
-                .orElseThrow();
-        String kind = project.root().part("services").has(name) ? "services" : "jobs";
-        ServiceRules.refusal(withPlaceholderIds(spec))
-                .or(() -> LabelErrors.of(spec).stream().findFirst().map(LabelError::message))
-                .or(() -> findVolumeLabelConflict(spec, usesByVolume))
-                .ifPresent(reason -> project.root().part(kind).reportError(name, reason));
+                .forEach(name -> namesInFile.putIfAbsent(project.serviceName(name), name));
+        Map<String, List<VolumeUse>> usesByVolume = new TreeMap<>();
+        for (ServiceSpec spec : specs) {
+            String name = Objects.requireNonNull(namesInFile.get(spec.name()));
+            String kind = project.root().part("services").has(name) ? "services" : "jobs";
+            ServiceRules.refusal(withPlaceholderIds(spec))
+                    .or(() -> LabelErrors.of(spec).stream().findFirst().map(LabelError::message))
+                    .or(() -> findVolumeLabelConflict(spec, usesByVolume))
+                    .ifPresent(reason -> project.root().part(kind).reportError(name, reason));
+        }
     }
 
     /// Adds the service's mounts to `usesByVolume`, and returns an error if two mounts of one volume have

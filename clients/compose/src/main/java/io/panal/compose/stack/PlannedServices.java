@@ -29,6 +29,9 @@ final class PlannedServices {
     /// The compose definitions of the services and jobs, by name.
     private final SequencedMap<String, ProjectPart> definitions;
 
+    /// The names of the services and jobs, by the name that each gets in the swarm.
+    private final Map<String, List<String>> namesBySwarmName;
+
     /// The names of the compose jobs.
     private final Set<String> jobs;
     /// The services' additional DNS names, from `links` and `container_name`.
@@ -44,6 +47,8 @@ final class PlannedServices {
         SequencedMap<String, ProjectPart> triggered = readJobs(project.root());
         jobs = triggered.keySet();
         definitions.putAll(triggered);
+        namesBySwarmName = definitions.keySet().stream()
+                .collect(Collectors.groupingBy(project::serviceName, TreeMap::new, Collectors.toList()));
         awaitedToComplete = definitions.values().stream()
                 .flatMap(part -> part.partsByName("depends_on").entrySet().stream())
                 .filter(entry -> entry.getValue()
@@ -92,9 +97,8 @@ final class PlannedServices {
 
     /// Converts one compose service or job to a swarm service spec.
     private ServiceSpec plan(String name, ProjectPart part, BindMounts binds) {
-        definitions.keySet().stream()
-                .filter(other ->
-                        !other.equals(name) && project.serviceName(other).equals(project.serviceName(name)))
+        namesBySwarmName.getOrDefault(project.serviceName(name), List.of()).stream()
+                .filter(other -> !other.equals(name))
                 .forEach(other -> part.reportError(
                         "it would have the same name in the swarm as %s: rename one".formatted(other)));
         boolean completes = awaitedToComplete.contains(name) || jobs.contains(name);

@@ -1,14 +1,12 @@
 package io.panal.compose.stack;
 
 import io.panal.api.model.ServiceSpec;
-import io.panal.api.model.VolumeUse;
 import io.panal.compose.reading.FileSource;
 import io.panal.compose.stack.StackPlan.ExternalObject;
 import io.panal.compose.tree.Mapping;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Converts a parsed compose project to a [StackPlan]. This class is the entry point of the stack planner.
@@ -31,8 +29,7 @@ public final class Stacks {
         List<ServiceSpec> services = PlannedServices.plan(planned, pins::add, builds::add);
         ProjectLabels.checkDefinitions(planned);
         if (findings.problems().isEmpty()) {
-            Map<String, List<VolumeUse>> mounted = new TreeMap<>();
-            services.forEach(spec -> ManagerRules.check(spec, mounted, planned));
+            ManagerRules.check(services, planned);
         }
         var plan = new StackPlan(
                 planned.name(),
