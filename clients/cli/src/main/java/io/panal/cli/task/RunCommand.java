@@ -134,12 +134,11 @@ public final class RunCommand {
 
     /// Connects the standard streams to the container, which then starts, and returns its exit status.
     private int attach() throws CommandFailure, IOException {
-        TaskView task = awaitTask(
-                found -> !found.text("Status.ContainerStatus.ContainerID").isEmpty(), Optional.empty());
+        TaskView task = awaitTask(found -> !found.containerId().isEmpty(), Optional.empty());
         if (hasEnded(task)) {
             throw describeFailure(task);
         }
-        String container = task.text("Status.ContainerStatus.ContainerID");
+        String container = task.containerId();
         boolean hasInput = arguments.isOn("interactive");
         boolean hasTerminal = arguments.isOn("tty");
         RequestPath streams = RequestPath.of(Operation.CONTAINER_ATTACH, container)
@@ -172,7 +171,7 @@ public final class RunCommand {
         if (!hasRun(task)) {
             throw describeFailure(task);
         }
-        return (int) task.number("Status.ContainerStatus.ExitCode");
+        return (int) task.exitCode();
     }
 
     private void sendInput(EngineDuplex process) {
@@ -257,16 +256,15 @@ public final class RunCommand {
 
     /// Returns whether a task's program has run and has exited by itself.
     private static boolean hasRun(TaskView task) {
-        return task.hasState(TaskState.COMPLETE)
-                || (task.hasState(TaskState.FAILED) && task.number("Status.ContainerStatus.ExitCode") != 0);
+        return task.hasState(TaskState.COMPLETE) || (task.hasState(TaskState.FAILED) && task.exitCode() != 0);
     }
 
     private static CommandFailure describeFailure(TaskView task) {
-        String reason = task.text("Status.Err");
+        String reason = task.error();
         return CommandFailure.withExitCode(
                 NOT_RUN,
                 "the container has not run to its end: "
-                        + (reason.isEmpty() ? "its task is " + task.text("Status.State") : reason));
+                        + (reason.isEmpty() ? "its task is " + task.stateWord() : reason));
     }
 
     /// Removes the job, on a new connection because a signal may interrupt the session's.

@@ -28,7 +28,7 @@ public final class StallPolicy {
     private long stalledChecks;
     /// The number of consecutive checks in which the manager was not stuck.
     private long healthyChecks;
-    /// The number of watchdog checks for which a reconciliation pass may be stuck before leadership is
+    /// The number of watchdog checks for which a turn may be stuck before leadership is
     /// transferred. Doubles after each stall that led to an attempted transfer.
     private long toleratedChecks = STUCK_CHECKS;
     /// Determines when a stuck leader next tries to transfer the leadership, as a number of checks that have found
@@ -78,7 +78,7 @@ public final class StallPolicy {
     }
 
     /// Records that the manager is making progress, and resets the stall count. If a leadership transfer was
-    /// attempted, also doubles the stall timeout. Otherwise a reconciliation pass that is slow on every manager
+    /// attempted, also doubles the stall timeout. Otherwise a turn that is slow on every manager
     /// would never commit.
     private void onProgress() {
         if (hasAttemptedTransfer) {

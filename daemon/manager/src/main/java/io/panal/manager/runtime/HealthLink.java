@@ -10,7 +10,7 @@ public interface HealthLink {
     /// Returns the current faults and warnings of this host.
     List<Condition> conditions();
 
-    /// Returns this node's report on floating (VRRP) IP addresses, for the leader.
+    /// Returns this node's report on moving addresses, for the leader.
     default AddressReport addresses() {
         return AddressReport.NONE;
     }

@@ -57,6 +57,6 @@ public interface NodeProxies {
     /// @param requests the number of access log lines to include
     Report fetchReport(Id<Node> node, int requests) throws IOException, InterruptedException;
 
-    /// Has a node check whether a floating (VRRP) IP address would work there, and returns the result.
+    /// Has a node check whether a moving address would work there, and returns the result.
     AddressProbe probe(Id<Node> node, MovingAddress address) throws IOException, InterruptedException;
 }

@@ -122,7 +122,7 @@ public interface Swarm extends Gate.State {
     /// @param certificateEnd the expiry of this node's certificate
     /// @param rootEnd the expiry of the swarm's root CA certificate
     /// @param transactions the commit latencies; only on managers
-    /// @param turnCpuTimes the CPU times of the leader's reconciliation passes; only on managers
+    /// @param turnCpuTimes the CPU times of the leader's turns; only on managers
     /// @param observation the manager's in-memory observations; only on managers
     record Metrics(
             String swarmId,

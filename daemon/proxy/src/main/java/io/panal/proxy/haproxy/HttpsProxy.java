@@ -212,7 +212,7 @@ public final class HttpsProxy implements AutoCloseable {
                 .anyMatch(List.of(target, target + Sites.TLS_SUFFIX)::contains);
     }
 
-    /// Returns the controller of this node's floating (VRRP) IP addresses.
+    /// Returns the controller of this node's moving addresses.
     ///
     /// The controller is updated after HAProxy, so that the node claims no address before being able to serve
     /// there.
