@@ -75,7 +75,7 @@ class MemberNamesIT {
         shell("""
                 docker service create -q --name giver --network back --hostname 'giver-{{.Task.Slot}}' \
                   --constraint node.role==worker --label 'io.panal.pre-stop=redis-cli -h witness set key 1 &&
-                    redis-cli -h witness migrate $(hostname) 6379 key 0 3000 | tee /dev/stderr | grep OK &&
+                    redis-cli -h witness migrate $(hostname) 6379 key 0 3000 replace | tee /dev/stderr | grep OK &&
                     redis-cli -h witness incr hooks' redis:7""");
         shell("docker service update -q --force giver");
         String drained = awaitHooks(1);
