@@ -36,6 +36,11 @@ class ReleaseChaosTest {
         assertThat(failures).isEmpty();
     }
 
+    @Test
+    void aServiceThatOutlastedARolledBackReleaseIsAFallbackWhileItsNodeIsDown() {
+        new History(754).run();
+    }
+
     private static final class History {
         private final List<String> steps = new ArrayList<>();
         private final SplittableRandom random;
@@ -74,7 +79,7 @@ class ReleaseChaosTest {
             }
             assertThat(awaitSteadyService() || cannotRunLastGoodRelease())
                     .as(() -> client.expect(0, "stack history --format {{.Verdict}}:{{.Note}} shop")
-                            + client.expect(0, "service ps shop_web"))
+                            + client.expect(0, "stack ps shop"))
                     .isTrue();
         }
 

@@ -6,6 +6,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.ServiceSpec.FailureAction;
 import io.panal.api.model.StackRecord.StackRelease;
+import io.panal.api.model.StackRecord.Verdict;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskSpec.RestartPolicy;
 import io.panal.api.model.TaskState;
@@ -137,7 +138,15 @@ public final class ReleaseFallbacks {
         RestartPolicy.Condition restart =
                 service.spec().taskTemplate().restart().condition().orElse(RestartPolicy.Condition.ANY);
         return restart == RestartPolicy.Condition.ANY
-                && releases.stream().anyMatch(release -> release.hasSucceeded() && hasTasksOf(service, release, view));
+                && (releases.stream().anyMatch(release -> release.hasSucceeded() && hasTasksOf(service, release, view))
+                        || releases.stream().limit(1).anyMatch(newest -> hasOutlasted(service, newest, view)));
+    }
+
+    /// Returns whether a release was closed with the rollback of other services, while this one passed its checks.
+    private static boolean hasOutlasted(Service service, StackRelease release, View view) {
+        return release.judgement().verdict() == Verdict.ROLLED_BACK
+                && !release.judgement().isOpen()
+                && has(service, release, view);
     }
 
     private static StackHistory history(Service service, View view) {
