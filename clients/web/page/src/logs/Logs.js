@@ -19,6 +19,11 @@ import { Rows } from './Rows.js';
 /** The hues of task names, in degrees. Red is left out. */
 const HUES = [250, 150, 310, 75, 200, 280, 120, 175, 225, 95];
 const DRAW_MS = 150;
+/** The pause in typing after which a range is read again for the filter. */
+const SEARCH_DELAY_MS = 400;
+
+/** @param {{ since?: number, until?: number }} range */
+const isInverted = ({ since = 0, until = Infinity }) => since > until;
 
 /** @param {Picture} picture @param {Subject} of */
 function sourcesOf(picture, of) {
@@ -51,8 +56,9 @@ function openAuthors(picture) {
  *
  * @param {import('./reading.js').Wanted} wanted
  * @param {string} subject
+ * @param {(line: Line) => boolean} isKept the filter, which applies before the limit of lines
  */
-function useLines(wanted, subject) {
+function useLines(wanted, subject, isKept) {
     const read = useSignal({ lines: /** @type {Line[]} */ ([]), hasDropped: false });
     const standing = useSignal(/** @type {import('./reading.js').Standing} */ ({ state: 'loading', why: '', missing: [] }));
     const newest = useRef({ wanted, reconnect() {} }).current;
@@ -67,6 +73,7 @@ function useLines(wanted, subject) {
         /** @type {ReturnType<typeof setTimeout> | undefined} */
         let drawing;
         function settle() {
+            lines = lines.filter(isKept);
             hasDropped ||= lines.length > MOST_LINES;
             lines = lines.sort(byTime).slice(-MOST_LINES);
         }
@@ -81,10 +88,11 @@ function useLines(wanted, subject) {
             drawing ??= setTimeout(draw, DRAW_MS);
         }
         draw();
+        if (isInverted(wanted)) return void (standing.value = { state: 'whole', why: '', missing: [] });
         standing.value = { state: 'loading', why: '', missing: [] };
         newest.reconnect = follow(() => newest.wanted, { line: add, standing: (next) => void (stop.signal.aborted || (standing.value = next)) }, stop.signal).reconnect;
         return () => stop.abort();
-    }, [wanted.scope, subject, wanted.since, wanted.until]);
+    }, [wanted.scope, subject, wanted.since, wanted.until, wanted.search]);
     return { ...read.value, ...standing.value };
 }
 
@@ -103,8 +111,16 @@ export function Logs({ scope, picture, of }) {
     const leaving = useMemo(() => new AbortController(), []);
     useEffect(() => () => leaving.abort(), []);
     const { since, until } = span.value;
-    const desired = { scope, sources: sourcesOf(picture, of), since, until };
-    const { lines, hasDropped, state, why, missing } = useLines(desired, of.kind + of.id + of.name);
+    const words = filter.value.trim().toLowerCase();
+    const settledWords = useSignal('');
+    useEffect(() => {
+        const timer = setTimeout(() => (settledWords.value = words), SEARCH_DELAY_MS);
+        return () => clearTimeout(timer);
+    }, [words]);
+    // A range may have more lines than the page keeps, so the filter applies while it is read.
+    const search = span.value.choice === 'latest' ? '' : settledWords.value;
+    const desired = { scope, sources: sourcesOf(picture, of), since, until, search };
+    const { lines, hasDropped, state, why, missing } = useLines(desired, of.kind + of.id + of.name, (line) => hasWords(line, search));
 
     /**
      * Returns the label of a line's task, without the prefix of the viewed stack, or null when only one task is viewed.
@@ -115,11 +131,12 @@ export function Logs({ scope, picture, of }) {
         const { name, hue } = authorOf(line.from);
         return of.kind === 'task' ? null : { name: of.kind === 'stack' && name.startsWith(of.name + '_') ? name.slice(of.name.length + 1) : name, hue };
     }
-    const words = filter.value.trim().toLowerCase();
-    const found = useMemo(
-        () => (words ? lines.filter((line) => `${shownAuthor(line)?.name ?? ''} ${line.isError ? 'stderr ' : ''}${plain(line.text)}`.toLowerCase().includes(words)) : lines),
-        [lines, words],
-    );
+    /** Returns whether a line has all the words, in any order. @param {Line} line @param {string} all */
+    function hasWords(line, all) {
+        const text = all && `${shownAuthor(line)?.name ?? ''} ${line.isError ? 'stderr ' : ''}${plain(line.text)}`.toLowerCase();
+        return all.split(/\s+/).every((word) => text.includes(word));
+    }
+    const found = useMemo(() => (words ? lines.filter((line) => hasWords(line, words)) : lines), [lines, words]);
     /** Rewrites the engine's "node is not available" errors with node names in place of ids. @param {string} reason */
     function explainGap(reason) {
         const nodes = [...reason.matchAll(/node (\w+) is not available/g)].map(([, id]) => picture.nodes.get(id)?.name ?? id);
@@ -132,17 +149,21 @@ export function Logs({ scope, picture, of }) {
     }
     const mayLack = span.value.choice === 'latest' && lines.length >= FIRST_LINES;
     const first = hasDropped || lines.length === MOST_LINES ? say('logs.newestOnly', { count: MOST_LINES }) : mayLack ? say('logs.tailOnly', { count: FIRST_LINES }) : '';
-    const empty = lines.length ? say('logs.noMatch', { words: filter.value }) : state === 'loading' ? say('parts.loading') : say(state === 'whole' ? 'logs.empty' : 'logs.notYet');
+    function explainEmpty() {
+        if (isInverted(desired)) return say('logs.inverted');
+        if (state === 'loading' || (search && search !== words)) return say('parts.loading');
+        return lines.length || search ? say('logs.noMatch', { words: filter.value }) : say(state === 'whole' ? 'logs.empty' : 'logs.notYet');
+    }
     return html`<div class="logs">
         <div class="logs-tools">
             <input class="input" type="search" placeholder=${say('logs.filter')} aria-label=${say('logs.filter')} value=${filter.value} onInput=${(/** @type {any} */ event) => (filter.value = event.currentTarget.value)} />
             <${Range} span=${span} />
-            <span class="grow soft">${words && say('logs.someOf', { some: found.length, all: lines.length })}</span>
+            <span class="grow soft">${words && say(search ? 'logs.found' : 'logs.someOf', { some: found.length, all: lines.length })}</span>
             ${state === 'live' && !missing.length && html`<span class="mark good">${say('logs.live')}</span>`}
-            <${Button} icon="download" label=${say('logs.download')} tip=${say('logs.downloadTip')} busy=${isSaving.value} onClick=${save} />
+            <${Button} icon="download" label=${say('logs.download')} tip=${say('logs.downloadTip')} disabled=${isInverted(desired)} busy=${isSaving.value} onClick=${save} />
         </div>
         ${state === 'broken' && html`<p class="notice warn" role="status">${say('logs.broken')} ${why}</p>`}
         ${missing.length > 0 && html`<p class="notice warn" role="status">${say('logs.missing', { why: missing.map(explainGap).join('; ') })}</p>`}
-        <${Rows} key=${[words, since, until].join()} lines=${found} authorOf=${shownAuthor} label=${say('logs.of', { name: of.name })} first=${first} empty=${empty} />
+        <${Rows} key=${[words, search, since, until].join()} lines=${found} authorOf=${shownAuthor} label=${say('logs.of', { name: of.name })} first=${first} empty=${explainEmpty()} />
     </div>`;
 }

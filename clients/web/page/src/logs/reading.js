@@ -17,7 +17,7 @@ const RETRY_MISSING_MS = 20_000;
 const MARGIN_MS = 600_000;
 
 /** @typedef {import('./lines.js').Line} Line */
-/** @typedef {{ scope: string, sources: string, since?: number, until?: number }} Wanted `sources`: such as `service=a&service=b` */
+/** @typedef {{ scope: string, sources: string, since?: number, until?: number, search?: string }} Wanted `sources`: such as `service=a&service=b` */
 
 /** @param {number} milliseconds */
 const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseconds));
@@ -96,7 +96,7 @@ export function follow(desired, tell, signal) {
         const request = desired();
         const isOver = Boolean(request.until && request.until <= Date.now());
         // The engine counts a tail from the log's end, not from that of the range.
-        const tail = request.until ? 'all' : isFirst && !request.since ? FIRST_LINES : MOST_LINES;
+        const tail = request.until || request.search ? 'all' : isFirst && !request.since ? FIRST_LINES : MOST_LINES;
         const since = Math.max(request.since ?? 0, settled.sources === request.sources ? settled.until : 0);
         const startedAt = Date.now();
         const found = new Set();

@@ -4,6 +4,7 @@ addWords({
     'logs.of': ['Logs of {name}', 'Registros de {name}'],
     'logs.filter': ['Only lines with…', 'Solo líneas con…'],
     'logs.someOf': ['{some} of {all} lines', '{some} de {all} líneas'],
+    'logs.found': ['Lines in the range: {some}', 'Líneas en el periodo: {some}'],
     'logs.range': ['Range', 'Periodo'],
     'logs.latest': ['Latest lines', 'Últimas líneas'],
     'logs.minutes': ['Last {count} minutes', 'Últimos {count} minutos'],
@@ -21,6 +22,7 @@ addWords({
 
     'logs.notYet': ['No lines have come so far.', 'Todavía no ha llegado ninguna línea.'],
     'logs.empty': ['Nothing was printed in this range.', 'No se escribió nada en este periodo.'],
+    'logs.inverted': ['“From” is after “To”.', '«Desde» es posterior a «Hasta».'],
     'logs.noMatch': ['No line contains “{words}”.', 'Ninguna línea contiene «{words}».'],
     'logs.newestOnly': ['The page keeps the newest {count} lines. A download has all of the range.', 'La página guarda las {count} líneas más recientes. La descarga contiene todo el periodo.'],
     'logs.tailOnly': ['This begins with the last {count} lines of each task. Choose a range to see more.', 'Esto empieza con las últimas {count} líneas de cada tarea. Elige un periodo para ver más.'],

@@ -86,10 +86,22 @@ describe('logs', () => {
         assert.match(broken.lines[0], /^This download is incomplete/);
     });
 
+    test('the filter searches all of a range, and takes its words in any order', async () => {
+        await page.getByLabel('Range').selectOption('Last hour');
+        await sees('later');
+        await page.getByRole('searchbox').fill('plaint stderr COM');
+        await sees('complaint');
+        await page.getByText('Lines in the range: 1', { exact: true }).waitFor();
+        await page.getByRole('searchbox').fill('');
+        await sees('later');
+    });
+
     test('a range leaves out what is outside it', async () => {
         await page.getByLabel('Range').selectOption('From – to');
         await sees('later');
         await page.getByLabel('To', { exact: true }).fill('2020-01-01T00:00');
+        await sees('“From” is after “To”.');
+        await page.getByLabel('From', { exact: true }).fill('2019-01-01T00:00');
         await sees('Nothing was printed in this range.');
     });
 });
