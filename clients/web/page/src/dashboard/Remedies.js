@@ -81,7 +81,10 @@ function describeActions(cluster, problem) {
 export function Remedies({ cluster, problem, isNamed }) {
     const running = useSignal('');
     const actions = describeActions(cluster, problem);
-    const allowed = problem.actions.filter((action) => actions[action]?.[1]);
+    const service = problem.type === 'service' ? cluster.picture.services.get(problem.object) : undefined;
+    // The card of a paused update advises a rollback, whichever cause the leader names.
+    const advised = service?.condition === 'paused' && service.canRollBack && problem.actions.includes('RESTART_SERVICE') ? ['ROLL_BACK_SERVICE'] : [];
+    const allowed = [...new Set([...advised, ...problem.actions])].filter((action) => actions[action]?.[1]);
     /** @param {string} action */
     async function run(action) {
         running.value = action;
