@@ -5,21 +5,47 @@ import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
 import * as engine from './engine.js';
-import { applyLabelEdit, formatLabels } from './labels.js';
+import { applyLabelEdit, formatLabels, hasContestedLabel } from './labels.js';
 import { IfDrained } from './WhatIf.js';
 
 /** @typedef {import('../parts/Menu.js').Item} Item */
 
 /**
- * Prompts for one value, and runs an action with the value unless the user cancels.
+ * A part of a service's or node's spec that a dialog edits as one line.
  *
- * @param {string} title
- * @param {{ label: string, value: string, [attribute: string]: unknown }} field
- * @param {(value: string) => Promise<unknown>} deed
+ * @typedef {object} Prompt
+ * @property {string} title
+ * @property {string} [text] what a change does
+ * @property {{ label: string, [attribute: string]: unknown }} field
+ * @property {(spec: any) => string} read
+ * @property {(spec: any, line: string, opened: any) => void} write applies the user's line; `opened` is the spec that the user saw
+ * @property {(spec: any, line: string, opened: any) => boolean} [isContested] whether somebody else has changed what the user has;
+ *     by default any change of the line
  */
-async function promptAndRun(title, field, deed) {
-    const formValues = await question({ title, action: say('picture.change'), fields: [{ name: 'value', required: true, ...field }] });
-    if (formValues) await attempt(() => deed(formValues.value));
+
+/**
+ * Prompts for a part of a spec, and writes it if the user has changed it. If somebody else has too, shows that and asks again.
+ *
+ * @param {string} scope
+ * @param {string} path such as `/services/web`
+ * @param {Prompt} prompt
+ */
+async function promptAndChange(scope, path, { title, text, field, read, write, isContested = (spec, _, opened) => read(spec) !== read(opened) }) {
+    const opened = (await ask('GET', engine.engineOf(scope) + path)).Spec;
+    let [line, known] = [read(opened), opened];
+    for (;;) {
+        const details = known !== opened && html`<p class="notice warn anywhere" role="alert">${say('picture.overtaken', { value: read(known) })}</p>`;
+        const fields = await question({ title, text, details, action: say('picture.change'), fields: [{ name: 'value', required: true, value: line, ...field }] });
+        if (!fields || (known === opened && fields.value === line)) return;
+        line = fields.value;
+        const isWritten = await engine.change(scope, path, (spec) => {
+            const isKnown = known !== opened && read(spec) === read(known);
+            if (isKnown || !isContested(spec, line, opened)) return write(spec, line, opened);
+            known = spec;
+            return engine.UNCHANGED;
+        });
+        if (isWritten) return;
+    }
 }
 
 /**
@@ -35,7 +61,7 @@ export async function confirmAndRun(key, name, deed, details) {
 }
 
 /**
- * Shows to which image and count a service would return, and rolls it back if the user confirms.
+ * Shows to which image and count a service would return, and what else would change, and rolls it back if the user confirms.
  *
  * @param {string} scope
  * @param {string} id
@@ -44,8 +70,11 @@ export async function confirmAndRun(key, name, deed, details) {
 export async function confirmRollBack(scope, id, name) {
     const { Spec, PreviousSpec = Spec } = await ask('GET', `${engine.engineOf(scope)}/services/${id}`);
     const [from, to] = [Spec, PreviousSpec].map((spec) => [spec.TaskTemplate.ContainerSpec.Image.replace(/@sha256:(\w{8})\w+/, '@$1'), spec.Mode.Replicated?.Replicas]);
+    const [now, before] = [Spec, PreviousSpec].map(({ TaskTemplate: { ContainerSpec, ...task }, ...service }) => ({ ...service, ...task, ...ContainerSpec, Labels: [service.Labels, ContainerSpec.Labels] }));
+    const others = Object.keys({ ...now, ...before }).filter((key) => !['Image', 'Mode'].includes(key) && JSON.stringify(now[key]) !== JSON.stringify(before[key]));
     const details = html`<ul class="consequences card">
         ${['picture.image', 'picture.replicas'].map((key, at) => to[at] !== undefined && html`<li>${say(key)}<code>${from[at] !== to[at] && `${from[at]} → `}${to[at]}</code></li>`)}
+        ${others.length > 0 && html`<li>${say('picture.alsoReturns')}<code>${others.join(', ')}</code></li>`}
     </ul>`;
     await confirmAndRun('picture.rollBack', name, () => engine.rollBack(scope, id), details);
 }
@@ -65,14 +94,26 @@ export function buildServiceMenu(scope, service) {
             icon: 'grid',
             disabled: service.mode !== 'replicated' || Boolean(service.scalesByLoad),
             onSelect: () =>
-                promptAndRun(say('picture.scaleWhat', { name }), { label: say('picture.replicas'), value: String(service.wanted), type: 'number', min: 0, max: 10000 }, (count) =>
-                    engine.scale(scope, id, Number(count)),
-                ),
+                attempt(() => promptAndChange(scope, '/services/' + id, {
+                    title: say('picture.scaleWhat', { name }),
+                    text: say('picture.scaleEffect'),
+                    field: { label: say('picture.replicas'), type: 'number', min: 0, max: 10000 },
+                    read: (spec) => String(spec.Mode.Replicated.Replicas),
+                    write: (spec, count) => void (spec.Mode.Replicated.Replicas = Number(count)),
+                })),
         },
         {
             label: say('picture.changeImage'),
             icon: 'up',
-            onSelect: () => promptAndRun(say('picture.changeImageWhat', { name }), { label: say('picture.image'), value: service.image }, (image) => engine.changeImage(scope, id, image.trim())),
+            onSelect: () =>
+                attempt(() => promptAndChange(scope, '/services/' + id, {
+                    title: say('picture.changeImageWhat', { name }),
+                    text: say('picture.changeImageEffect'),
+                    field: { label: say('picture.image') },
+                    // A digest would override a new tag.
+                    read: (spec) => spec.TaskTemplate.ContainerSpec.Image.replace(/(:[^/@]+)@.*/, '$1'),
+                    write: (spec, image) => void (spec.TaskTemplate.ContainerSpec.Image = image.trim()),
+                })),
         },
         { label: say('picture.restart'), icon: 'again', onSelect: () => confirmAndRun('picture.restart', name, () => engine.restart(scope, id)) },
         {
@@ -126,9 +167,13 @@ export function buildNodeMenu(scope, node) {
             label: say('picture.labels'),
             icon: 'text',
             onSelect: () =>
-                promptAndRun(say('picture.labelsOf', { name }), { label: say('picture.labels'), value: formatLabels(node.labels), required: false, hint: say('picture.labelsHint') }, (text) =>
-                    engine.changeLabels(scope, id, (current) => applyLabelEdit(current, node.labels, text)),
-                ),
+                attempt(() => promptAndChange(scope, '/nodes/' + id, {
+                    title: say('picture.labelsOf', { name }),
+                    field: { label: say('picture.labels'), required: false, hint: say('picture.labelsHint') },
+                    read: (spec) => formatLabels(spec.Labels ?? {}),
+                    write: (spec, line, opened) => void (spec.Labels = applyLabelEdit(spec.Labels ?? {}, opened.Labels ?? {}, line)),
+                    isContested: (spec, line, opened) => hasContestedLabel(spec.Labels ?? {}, opened.Labels ?? {}, line),
+                })),
         },
         'line',
         {

@@ -4,6 +4,9 @@ import { ask, Refusal } from '../server.js';
 /** Limits the attempts of an update that conflicts with concurrent updates. */
 const TRIES = 3;
 
+/** What the callback of `change` returns in order to send no update. */
+export const UNCHANGED = Symbol('unchanged');
+
 /** @param {Refusal | unknown} failure */
 export const isVersionConflict = (failure) => failure instanceof Refusal && /out of sequence/.test(failure.message);
 
@@ -15,15 +18,17 @@ export const engineOf = (scope) => scope + '/engine';
  *
  * @param {string} scope
  * @param {string} path such as `/services/web`
- * @param {(spec: any) => void} change
+ * @param {(spec: any) => unknown} change
  * @param {string} [more] further parameters
+ * @returns {Promise<boolean>} whether it has sent the update
  */
-async function change(scope, path, change, more = '') {
+export async function change(scope, path, change, more = '') {
     for (let left = TRIES - 1; ; left--) {
         const before = await ask('GET', engineOf(scope) + path);
-        change(before.Spec);
+        if (change(before.Spec) === UNCHANGED) return false;
         try {
-            return await ask('POST', `${engineOf(scope)}${path}/update?version=${before.Version.Index}${more}`, before.Spec);
+            await ask('POST', `${engineOf(scope)}${path}/update?version=${before.Version.Index}${more}`, before.Spec);
+            return true;
         } catch (failure) {
             if (!left || !isVersionConflict(failure)) throw failure;
         }
@@ -38,28 +43,6 @@ async function change(scope, path, change, more = '') {
  * @param {(spec: any) => void} how
  */
 export const changeService = (scope, id, how) => change(scope, '/services/' + id, how);
-
-/**
- * Sets a service's number of replicas. Fails unless the service is replicated.
- *
- * @param {string} scope
- * @param {string} id
- * @param {number} replicas
- */
-export const scale = (scope, id, replicas) =>
-    change(scope, '/services/' + id, (spec) => {
-        if (!spec.Mode.Replicated) throw new Refusal(400, 'only a replicated service is scaled');
-        spec.Mode.Replicated.Replicas = replicas;
-    });
-
-/**
- * Updates a service to another image.
- *
- * @param {string} scope
- * @param {string} id
- * @param {string} image
- */
-export const changeImage = (scope, id, image) => change(scope, '/services/' + id, (spec) => (spec.TaskTemplate.ContainerSpec.Image = image));
 
 /** Replaces all tasks, as `docker service update --force` does. @param {string} scope @param {string} id */
 export const restart = (scope, id) => change(scope, '/services/' + id, (spec) => (spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1));
@@ -97,15 +80,6 @@ export const setAvailability = (scope, id, availability) => change(scope, '/node
  * @param {'manager' | 'worker'} role
  */
 export const setRole = (scope, id, role) => change(scope, '/nodes/' + id, (spec) => (spec.Role = role));
-
-/**
- * Replaces a node's labels with a function of the present ones.
- *
- * @param {string} scope
- * @param {string} id
- * @param {(current: Record<string, string>) => Record<string, string>} edit
- */
-export const changeLabels = (scope, id, edit) => change(scope, '/nodes/' + id, (spec) => (spec.Labels = edit(spec.Labels ?? {})));
 
 /**
  * Removes a node from the swarm, without force.

@@ -24,3 +24,15 @@ export function applyLabelEdit(current, shown, text) {
     const kept = Object.entries(current).filter(([key]) => edited.has(key) || !Object.hasOwn(shown, key));
     return Object.fromEntries([...kept, ...[...edited].filter(([key, value]) => shown[key] !== value)]);
 }
+
+/**
+ * Returns whether the user's edit changes a label that somebody else has changed meanwhile, to another value.
+ *
+ * @param {Labels} current
+ * @param {Labels} shown the labels from which the line was made
+ * @param {string} text
+ */
+export function hasContestedLabel(current, shown, text) {
+    const edited = applyLabelEdit(shown, shown, text);
+    return Object.keys({ ...shown, ...edited }).some((key) => new Set([shown[key], edited[key], current[key]]).size === 3);
+}

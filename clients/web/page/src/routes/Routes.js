@@ -26,6 +26,10 @@ export const useRoutes = ({ scope, picture }, everyMs) => useAnswer(picture.node
 /** Returns a route's URL. @param {Route} route */
 export const nameOf = (route) => (route.name ? 'https://' + route.name : say('routes.refused'));
 
+/** Renders a route's URL as a link, unless it has a wildcard. @param {{ route: Route }} props */
+export const SiteLink = ({ route }) =>
+    /^[a-z0-9.-]+(\/[\w./~%-]*)?$/i.test(route.name) ? html`<a class="site" href=${nameOf(route)} target="_blank" rel="noopener noreferrer">${nameOf(route)}</a>` : html`<b>${nameOf(route)}</b>`;
+
 /** @param {Cluster} cluster @param {All['nodes']} nodes */
 const nodeTroubles = (cluster, nodes) => nodes.map((node) => ({ key: `proxy/${node.name}`, kind: 'bad', name: node.name, link: cluster.link('routes'), text: reasonOf(node.trouble) }));
 

@@ -22,4 +22,7 @@ addWords({
     'routes.noTask': ['no task is ready', 'ninguna tarea está lista'],
     'routes.ordering': ['getting a certificate', 'obteniendo un certificado'],
     'routes.failing': ['problem', 'problema'],
+    'routes.week': ['A week of requests', 'Una semana de peticiones'],
+    'routes.weekMarks': ['Each dashed line is a release.', 'Cada línea discontinua es una versión.'],
+    'routes.hourly': ['Requests an hour', 'Peticiones por hora'],
 });

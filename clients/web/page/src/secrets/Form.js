@@ -9,7 +9,7 @@ import { engineOf } from '../picture/engine.js';
 import { navigate } from '../route.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
-import { decodeBase64, encodeBase64, LIMITS, textOf } from './content.js';
+import { applyTextEdit, decodeBase64, encodeBase64, LIMITS, textOf } from './content.js';
 import { rollOutVersion } from './store.js';
 import { nextVersion, plainName, stackOf, usersOf, versionsOf } from './versions.js';
 
@@ -36,7 +36,7 @@ function Consequences({ kind, stored, store: { all, services } }) {
 /**
  * Renders the form for a name and content. A rotation also updates the services that use a previous version.
  *
- * @param {Given & { former?: Former }} given `former`: the version to rotate
+ * @param {Given & { former?: Former & { onOvertaken: () => void } }} given `former`: the version to rotate
  */
 export function Form({ cluster, kind, former }) {
     const first = textOf(decodeBase64(former?.stored.Spec.Data)) ?? '';
@@ -49,16 +49,28 @@ export function Form({ cluster, kind, former }) {
     // The new version is listed before the rotation ends, and must not count as the previous version.
     const displayedVersion = useRef(former);
     if (!isBusy.value) displayedVersion.current = former;
+    const knownNewest = useRef(former && versionsOf(former.stored, former.store.all)[0].ID);
     useUnsaved(!isBusy.value && text.value !== first ? former?.stored.Spec.Name || name.value || say(kind + '.new') : '');
     useEffect(() => void (made.value && navigate(cluster.link(kind, made.value))), [made.value]);
 
+    /** Refuses the newest version's own content, and says once that somebody else has rotated. @param {Former['stored']} stored @param {string} data */
+    async function requireNews(stored, data) {
+        const [newest] = versionsOf(stored, await ask('GET', `${engineOf(cluster.scope)}/${kind}`));
+        if (newest && newest.ID !== knownNewest.current) {
+            knownNewest.current = newest.ID;
+            former?.onOvertaken();
+            throw new Error(say('secrets.overtaken', { name: newest.Spec.Name }));
+        }
+        if (newest?.Spec.Data === data) throw new Error(say('secrets.same', { name: newest.Spec.Name }));
+    }
     async function create() {
-        // A textarea normalizes line endings, so restore CRLF if the original had CRLF.
-        const content = file.value ?? new Blob([first.includes('\r\n') ? text.value.replace(/\r?\n/g, '\r\n') : text.value]);
+        const content = file.value ?? new Blob([applyTextEdit(first, text.value)]);
         if (!content.size || content.size >= LIMITS[kind]) throw new Error(say('secrets.wrongSize', { size: size(content.size), limit: size(LIMITS[kind]) }));
+        const data = encodeBase64(new Uint8Array(await content.arrayBuffer()));
+        if (former) await requireNews(former.stored, data);
         const stack = cluster.rights.stackOf(name.value);
         const spec = former ? nextVersion(former.stored, former.store.all) : { Name: name.value, ...(stack && { Labels: { 'com.docker.stack.namespace': stack } }) };
-        const { ID } = await ask('POST', `${engineOf(cluster.scope)}/${kind}/create`, { ...spec, Data: encodeBase64(new Uint8Array(await content.arrayBuffer())) });
+        const { ID } = await ask('POST', `${engineOf(cluster.scope)}/${kind}/create`, { ...spec, Data: data });
         if (former) await rollOutVersion(cluster.scope, kind, { ID, CreatedAt: '', Spec: spec }, former.store);
         made.value = spec.Name;
     }

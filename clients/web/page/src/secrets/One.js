@@ -62,7 +62,7 @@ function Known({ cluster, kind, name, tab }) {
     /** @param {Store} store */
     function content(store) {
         if (!stored) return html`<${Missing} text=${say(kind + '.unknown', { name })} isLimited=${cluster.isLimited} />`;
-        if (isRotating) return html`<${Form} cluster=${cluster} kind=${kind} former=${{ stored, store }} />`;
+        if (isRotating) return html`<${Form} cluster=${cluster} kind=${kind} former=${{ stored, store, onOvertaken: response.again }} />`;
         const labels = Object.entries(stored.Spec.Labels ?? {}).filter(([key]) => !/^(com\.docker\.stack|io\.panal)\./.test(key));
         const facts = [
             [say('secrets.made'), html`<${Ago} at=${stored.CreatedAt} />`],

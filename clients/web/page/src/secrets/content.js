@@ -22,3 +22,23 @@ export function textOf(bytes) {
         return null;
     }
 }
+
+/**
+ * Returns the text that a user has made of `original` in a field that normalizes line endings. What the user has not touched keeps
+ * its endings, and new lines get CRLF if the original has only that.
+ *
+ * @param {string} original
+ * @param {string} edited
+ */
+export function applyTextEdit(original, edited) {
+    const split = (/** @type {string} */ text) => text.match(/[^\r\n]*(?:\r\n?|\n)|[^\r\n]+/g) ?? [];
+    const normalize = (/** @type {string} */ line) => line.replace(/\r\n?/, '\n');
+    const [before, after] = [split(original), split(edited).map(normalize)];
+    const shortest = Math.min(before.length, after.length);
+    let [start, end] = [0, 0];
+    while (start < shortest && normalize(before[start]) === after[start]) start++;
+    while (start + end < shortest && normalize(before[before.length - 1 - end]) === after[after.length - 1 - end]) end++;
+    const changed = after.slice(start, after.length - end).join('');
+    const hasOnlyCrlf = original.includes('\r\n') && !/(?<!\r)\n/.test(original);
+    return before.slice(0, start).join('') + (hasOnlyCrlf ? changed.replaceAll('\n', '\r\n') : changed) + before.slice(before.length - end).join('');
+}

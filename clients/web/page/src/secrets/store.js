@@ -10,8 +10,8 @@ import { usersOf, usesIn, versionsOf } from './versions.js';
 /** @typedef {import('./versions.js').Stored} Stored */
 /** @typedef {{ all: Stored[], services: any[] }} Store */
 
-/** Returns false for a config that stores a stack's compose file, which the stack's page shows instead. @param {Stored} stored */
-const isOwn = (stored) => !('io.panal.stack-file' in (stored.Spec.Labels ?? {}));
+/** Returns false for a config that stores a stack's compose file or setting, which the stack's page shows instead. @param {Stored} stored */
+const isOwn = (stored) => !['io.panal.stack-file', 'io.panal.stack-setting'].some((label) => label in (stored.Spec.Labels ?? {}));
 
 /**
  * Polls all secrets or configs, together with the specs of all services.

@@ -57,4 +57,6 @@ addWords({
     'secrets.removeTitle': ['Remove {name}?', '¿Eliminar {name}?'],
     'secrets.removeWhat': ['Its content cannot be brought back.', 'Su contenido no se puede recuperar.'],
     'secrets.noRollback': ['These services can then no longer be rolled back: {names}.', 'Estos servicios ya no se podrán revertir: {names}.'],
+    'secrets.overtaken': ['Somebody has made the version {name} meanwhile, so nothing was done. Rotate again to replace it.', 'Alguien creó la versión {name} mientras tanto, así que no se ha hecho nada. Rota de nuevo para sustituirla.'],
+    'secrets.same': ['{name} has this content already.', '{name} ya tiene este contenido.'],
 });

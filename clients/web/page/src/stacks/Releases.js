@@ -1,6 +1,6 @@
 // The recorded deployments of a stack, the newest first.
 import { useSignal } from '@preact/signals';
-import { Ago } from '../dashboard/formats.js';
+import { Ago, number as formatNumber } from '../dashboard/formats.js';
 import { Section } from '../dashboard/Page.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
@@ -22,13 +22,24 @@ const renderChanges = ({ Changed, Images }) =>
     ${Changed.length > CHANGES_MAX && say('stacks.moreChanges', { count: Changed.length - CHANGES_MAX })}
     ${!Changed.length && say('stacks.noChange')}`;
 
+/** Renders a release's number, verdict, author and age. @param {{ release: Release }} props */
+export const ReleaseHead = ({ release }) => html`<div class="several">
+    <b>${say('stacks.release', { number: release.Number })}</b>
+    <span class=${'mark ' + (KINDS[release.Verdict] ?? '')}>${say('stacks.verdict.' + release.Verdict.replace(' b', 'B'))}</span>
+    <span class="soft">${release.By && release.By + ', '}<${Ago} at=${release.CreatedAt} /></span>
+</div>`;
+
+/** @param {import('../routes/Week.js').Period} [period] */
+const renderRequests = (period) =>
+    period && period.Requests > 0 && html`<div>${say('stacks.releaseRequests', { requests: formatNumber(period.Requests), failed: formatNumber(period.Errors), millis: formatNumber(period.P95Millis) })}</div>`;
+
 /**
- * Renders a stack's releases with verdict, author, commit and changed images. A deployer can return to each one that differs from
- * what runs.
+ * Renders a stack's releases with verdict, author, commit, changed images and last week's requests. A deployer can return to each one
+ * that differs from what runs.
  *
- * @param {{ cluster: import('../dashboard/Dashboard.js').Cluster, name: string, releases: Release[] }} props
+ * @param {{ cluster: import('../dashboard/Dashboard.js').Cluster, name: string, releases: Release[], periods: import('../routes/Week.js').Period[] }} props
  */
-export function Releases({ cluster, name, releases }) {
+export function Releases({ cluster, name, releases, periods }) {
     const isWhole = useSignal(false);
     if (!releases.length) return null;
     const visible = isWhole.value ? releases : releases.slice(0, FIRST_RELEASES);
@@ -38,14 +49,11 @@ export function Releases({ cluster, name, releases }) {
         const mayReturn = cluster.rights.changes(name, release.Differing ?? []) && release.Differing?.length !== 0;
         return html`<li key=${number}>
             <div class="grow">
-                <div class="several">
-                    <b>${say('stacks.release', { number })}</b>
-                    <span class=${'mark ' + (KINDS[release.Verdict] ?? '')}>${say('stacks.verdict.' + release.Verdict.replace(' b', 'B'))}</span>
-                    <span class="soft">${release.By && release.By + ', '}<${Ago} at=${release.CreatedAt} /></span>
-                </div>
+                <${ReleaseHead} release=${release} />
                 ${release.ReturnsTo > 0 && html`<div>${say('stacks.returnsTo', { number: release.ReturnsTo })}</div>`}
                 ${renderSource(release)}
                 <div class="soft"><div>${release.Cause}</div>${release.Abandoned && html`<div>${say('stacks.abandoned')}</div>`}${renderChanges(release)}</div>
+                ${renderRequests(periods.find((period) => period.Release === number))}
             </div>
             ${mayReturn && html`<${Button} label=${say('stacks.return')} aria-label=${say('stacks.returnTo', { number })} onClick=${() => attempt(() => returnToRelease(cluster, name, number))} />`}
         </li>`;

@@ -18,19 +18,20 @@ function Notes({ notes, kind, title }) {
     </div>`;
 }
 
+/** Renders changes as `panal stack diff` prints them. @param {{ text: string }} props */
+export const Difference = ({ text }) => html`<div class="difference output" role="group" aria-label=${say('stacks.difference')}>
+    ${text.split('\n').filter(Boolean).map((line) => html`<code class=${line.startsWith(' ') ? 'detail ' + (SIGNS[line.charAt(4)] ?? '') : 'subject'}>${line.trimStart()}</code>`)}
+</div>`;
+
 /**
  * Renders a review's errors, the diff against the running stack, the objects that are kept, and the warnings.
  *
  * @param {{ review: Reviewed }} given
  */
 export function Review({ review: { problems, warnings, difference, kept } }) {
-    const lines = difference.split('\n').filter(Boolean);
     return html`<${Notes} notes=${problems} kind="bad" title=${say('stacks.problems')} />
-        ${lines.length > 0 &&
-        html`<div class="difference output" role="group" aria-label=${say('stacks.difference')}>
-            ${lines.map((line) => html`<code class=${line.startsWith(' ') ? 'detail ' + (SIGNS[line.charAt(4)] ?? '') : 'subject'}>${line.trimStart()}</code>`)}
-        </div>`}
-        ${!lines.length && !problems.length && html`<p class="notice unchanged">${say('stacks.same')}</p>`}
+        ${difference && html`<${Difference} text=${difference} />`}
+        ${!difference && !problems.length && html`<p class="notice unchanged">${say('stacks.same')}</p>`}
         ${kept.length > 0 && html`<p class="notice">${say('stacks.kept', { names: kept.map((entry) => entry.replace(/^\w+ /, '')).join(', ') })}</p>`}
         <${Notes} notes=${warnings} kind="warn" title=${say('stacks.warnings')} />`;
 }

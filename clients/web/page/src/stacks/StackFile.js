@@ -9,13 +9,15 @@ import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
 import { mayLeave, useUnsaved } from '../parts/unsaved.js';
 import { navigate } from '../route.js';
+import { applyTextEdit } from '../secrets/content.js';
 import { ask, Refusal } from '../server.js';
 import { say } from '../words.js';
 import { Review } from './Review.js';
 
 /**
  * @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster
- * @typedef {{ origin: 'kept' | 'written' | 'none', text: string, variables: string, revision: string }} Source
+ * @typedef {{ origin: 'kept' | 'written' | 'none', text: string, variables: string, revision: string, hasNewer: boolean }} Source
+ * @typedef {'inEffect' | 'running' | 'newest'} Choice the file of the release that runs, one written from the services, or the last one deployed
  */
 
 const FIRST = `services:
@@ -28,7 +30,7 @@ const FIRST = `services:
 `;
 
 /** @type {Source} */
-const NONE = { origin: 'none', text: '', variables: '', revision: '' };
+const NONE = { origin: 'none', text: '', variables: '', revision: '', hasNewer: false };
 
 /** Renders the editor for a new stack, with an example file. @param {{ cluster: Cluster }} given */
 export const NewStack = ({ cluster }) => html`<${Editing} cluster=${cluster} source=${NONE} />`;
@@ -39,10 +41,10 @@ export const NewStack = ({ cluster }) => html`<${Editing} cluster=${cluster} sou
  * @param {{ cluster: Cluster, stack: { name: string } }} given
  */
 export function StackFile({ cluster, stack: { name } }) {
-    const desired = useSignal({ running: false, turn: 0 });
-    const { running, turn } = desired.value;
-    const response = useAnswer(`${cluster.scope}/stacks/${encodeURIComponent(name)}/file?running=${running}&turn=${turn}`);
-    const load = async (/** @type {boolean} */ running) => (await mayLeave()) && (desired.value = { running, turn: turn + 1 });
+    const desired = useSignal({ choice: 'inEffect', turn: 0 });
+    const { choice, turn } = desired.value;
+    const response = useAnswer(`${cluster.scope}/stacks/${encodeURIComponent(name)}/file?${choice}=true&turn=${turn}`);
+    const load = async (/** @type {Choice} */ choice) => (await mayLeave()) && (desired.value = { choice, turn: turn + 1 });
     return html`<${Answered} answer=${response}>${(/** @type {Source} */ source) => html`<${Editing} key=${turn} cluster=${cluster} name=${name} source=${source} onLoad=${load} />`}<//>`;
 }
 
@@ -51,7 +53,7 @@ export function StackFile({ cluster, stack: { name } }) {
  *
  * "Deploy" sends exactly the reviewed change, which the server rejects if the stack has changed since.
  *
- * @param {{ cluster: Cluster, name?: string, source: Source, onLoad?: (running: boolean) => void }} given without `name` for a new stack
+ * @param {{ cluster: Cluster, name?: string, source: Source, onLoad?: (choice: Choice) => void }} given without `name` for a new stack
  */
 function Editing({ cluster: { scope, link }, name, source, onLoad }) {
     const first = source.origin === 'none' ? FIRST : source.text;
@@ -74,10 +76,15 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
         if (seen.value && (isRequested.current || hasDrifted.value)) form.current?.querySelector('.notice.warn, .notes, .difference, .unchanged')?.scrollIntoView({ block: 'nearest' });
     }, [seen.value]);
 
+    const readTexts = () => ({
+        text: applyTextEdit(first, reader.current()),
+        variables: applyTextEdit(source.variables, String(new FormData(form.current ?? undefined).get('variables'))),
+    });
+
     function onEdit() {
-        const variables = new FormData(form.current ?? undefined).get('variables');
+        const { text, variables } = readTexts();
         edits.current++;
-        isEdited.value = reader.current() !== first || variables !== source.variables;
+        isEdited.value = text !== first || variables !== source.variables;
         seen.value = null;
     }
 
@@ -92,7 +99,7 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
         if (!form.current?.reportValidity()) return;
         const fields = new FormData(form.current);
         const stack = name ?? String(fields.get('name'));
-        const change = { text: reader.current(), variables: fields.get('variables'), prune: fields.has('prune'), pull: fields.has('pull'), leaveData: fields.getAll('leaveData').map(String) };
+        const change = { ...readTexts(), prune: fields.has('prune'), pull: fields.has('pull'), leaveData: fields.getAll('leaveData').map(String) };
         const editAtRequest = edits.current;
         isBusy.value = true;
         const review = await attempt(() => ask('POST', `${scope}/stacks/${encodeURIComponent(stack)}/review`, change));
@@ -130,6 +137,10 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
         <div class="stack-editor card"><${Editor} path="compose.yaml" text=${first} reader=${reader} onChange=${onEdit} onSave=${review} /></div>
         <form ref=${form} onInput=${onEdit} onSubmit=${onSubmit}>
             ${source.origin === 'written' && html`<p class="notice">${say('stacks.written')}</p>`}
+            ${source.hasNewer && html`<div class="notice">
+                <p>${say('stacks.hasNewer')}</p>
+                <${Button} label=${say('stacks.loadNewer')} onClick=${() => onLoad?.('newest')} />
+            </div>`}
             ${!name && html`<label class="field"><span>${say('stacks.name')}</span>
                 <input class="input" name="name" required pattern="[A-Za-z0-9][A-Za-z0-9_\\-]{0,62}" title=${say('stacks.nameRule')} autocomplete="off" autocapitalize="off" />
             </label>`}
@@ -143,11 +154,11 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
             </div>`}
             ${isOvertaken && html`<div class="notice warn" role="alert">
                 <p>${say(source.origin === 'none' ? 'stacks.exists' : 'stacks.overtaken')}</p>
-                ${onLoad && html`<${Button} label=${say('stacks.loadTheirs')} onClick=${() => onLoad(false)} />`}
+                ${onLoad && html`<${Button} label=${say('stacks.loadTheirs')} onClick=${() => onLoad('inEffect')} />`}
             </div>`}
             ${differs && html`<div class="notice warn">
                 <p>${say(source.origin === 'kept' ? 'stacks.drifted' : 'stacks.incomplete')}</p>
-                ${source.origin === 'kept' && html`<${Button} label=${say('stacks.loadRunning')} onClick=${() => onLoad?.(true)} />`}
+                ${source.origin === 'kept' && html`<${Button} label=${say('stacks.loadRunning')} onClick=${() => onLoad?.('running')} />`}
             </div>`}
             ${currentReview && html`<${Review} review=${currentReview} />`}
             ${leftData.value.length > 0 && html`<div>

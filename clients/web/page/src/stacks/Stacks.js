@@ -1,9 +1,15 @@
 // The list of stacks, and the page of a single stack.
 import './words.js';
+import { useRef } from 'preact/hooks';
+import { useAnswer } from '../dashboard/answers.js';
 import { rankOf } from '../dashboard/conditions.js';
 import { Missing, Page } from '../dashboard/Page.js';
 import { Ago } from '../dashboard/formats.js';
 import { byName, Table } from '../dashboard/Table.js';
+import { stackPath } from '../environments/adjust.js';
+import { Environments } from '../environments/Environments.js';
+import { findFamily } from '../environments/family.js';
+import { Settings } from '../environments/Settings.js';
 import { Logs } from '../logs/Logs.js';
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
@@ -89,20 +95,34 @@ async function remove({ scope, link, picture }, name) {
 export function StackPage({ cluster, name, tab }) {
     const { picture, link, rights } = cluster;
     const above = [[say('dashboard.section.stacks'), link('stacks')]];
+    const stack = { name, services: [...picture.services.values()].filter((service) => service.stack === name) };
+    const runs = stack.services.length > 0;
+    // The editor keeps the user's text if somebody removes the stack.
+    const hasRun = useRef(false);
+    hasRun.current ||= runs;
+    // A first deployment that has failed leaves only its file.
+    const hasFile = useAnswer(!runs && rights.deploys(name) && /^[a-z0-9][\w.-]{0,62}$/i.test(name) ? stackPath(cluster, name) + '/file' : null).value?.origin === 'kept';
     if (name === '+') {
         return html`<${Page} title=${say('picture.deploy')} above=${above} fills>${rights.change ? html`<${NewStack} cluster=${cluster} />` : html`<${Missing} text=${say('dashboard.noPage')} isLimited=${cluster.isLimited} />`}<//>`;
     }
-    const stack = { name, services: [...picture.services.values()].filter((service) => service.stack === name) };
-    const tabContent = new Map(Object.entries({ '': Summary, logs: StackLogs, ...(rights.deploys(name) && { file: StackFile }) }));
-    const Shown = tabContent.get(tab);
+    /** @type {[key: string, label: string, content: unknown, isOffered: boolean][]} */
+    const all = [
+        ['', 'dashboard.tab.summary', Summary, true],
+        ['environments', 'environments.title', Environments, runs && (tab === 'environments' || findFamily(picture.services.values(), name).length > 1)],
+        ['settings', 'environments.settings', Settings, runs && rights.deploys(name)],
+        ['logs', 'dashboard.tab.logs', StackLogs, runs],
+        ['file', 'stacks.file', StackFile, (hasRun.current || hasFile) && rights.deploys(name)],
+    ];
+    const tabs = all.filter(([, , , isOffered]) => isOffered);
+    const Shown = tabs.find(([key]) => key === tab)?.[2];
     return html`<${Page}
         title=${name}
         above=${above}
-        mark=${stack.services.length > 0 && html`<${StackMark} cluster=${cluster} name=${stack.name} />`}
-        actions=${rights.changes(name, stack.services.map((service) => service.name)) && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
-        tabs=${[...tabContent.keys()].map((key) => ({ label: say(key === 'file' ? 'stacks.file' : 'dashboard.tab.' + (key || 'summary')), link: link('stacks', name, key), isShown: key === tab }))}
-        fills=${tab !== ''}
+        mark=${runs && html`<${StackMark} cluster=${cluster} name=${name} />`}
+        actions=${(runs || hasFile) && rights.changes(name, stack.services.map((service) => service.name)) && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
+        tabs=${tabs.length > 1 && tabs.map(([key, label]) => ({ label: say(label), link: link('stacks', name, key), isShown: key === tab }))}
+        fills=${tab === 'logs' || tab === 'file'}
     >
-        ${Shown ? html`<${Shown} cluster=${cluster} stack=${stack} />` : html`<${Missing} text=${say('dashboard.noPage')} isLimited=${cluster.isLimited} />`}
+        ${Shown ? html`<${Shown} cluster=${cluster} stack=${stack} />` : html`<${Missing} text=${runs ? say('dashboard.noPage') : say('stacks.noServices', { name })} isLimited=${cluster.isLimited} />`}
     <//>`;
 }

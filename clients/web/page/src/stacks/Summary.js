@@ -7,8 +7,9 @@ import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { toEvent, useDecisions } from '../picture/decisions.js';
 import { eventText } from '../picture/reasons.js';
-import { nameOf, stateOf, useRoutes } from '../routes/Routes.js';
+import { SiteLink, stateOf, useRoutes } from '../routes/Routes.js';
 import { Traffic } from '../routes/Traffic.js';
+import { useWeek, Week } from '../routes/Week.js';
 import { Usage } from '../usage/Usage.js';
 import { useVolumes } from '../volumes/troubles.js';
 import { instancesOf, standbyOf, volumeLink, VolumeMark } from '../volumes/Volumes.js';
@@ -27,11 +28,9 @@ const CHARTED_SERVICES_MAX = 3;
 function Sites({ cluster, routes }) {
     /** @param {import('../routes/Routes.js').Route} route */
     function renderSite(route) {
-        // A wildcard is no address.
-        const isAddress = /^[a-z0-9.-]+(\/[\w./~%-]*)?$/i.test(route.name);
         return html`<li key=${route.name + ' ' + route.service}>
             <${Icon} name="globe" />
-            ${isAddress ? html`<a href=${nameOf(route)} target="_blank" rel="noopener noreferrer">${nameOf(route)}</a>` : html`<b>${nameOf(route)}</b>`}
+            <${SiteLink} route=${route} />
             <span class="site-state">${stateOf(cluster, route)}</span>
             <span class="soft">${say('stacks.requests', { requests: number(route.requests), failed: number(route.failed) })}</span>
         </li>`;
@@ -77,6 +76,7 @@ export function Summary({ cluster, stack }) {
     const routes = useRoutes(cluster, 5000).value?.routes.filter((route) => isMember(route.service)) ?? [];
     const volumes = useVolumes(cluster, 5000).value?.volumes.filter((volume) => volume.stack === name || volume.services.some(isMember));
     const releases = history.value?.Releases ?? [];
+    const week = useWeek(cluster, routes.length ? name : null, 'release', releases[0]?.Number);
     const isReplaced = releases[0]?.ReturnsTo > 0 && Date.parse(releases[0].CreatedAt) > Date.parse(progress?.startedAt);
     const isWellNow = ['well', 'idle'].includes(cluster.conditions('stack', name).level);
     const deployment = progress && progress.state !== 'none' && !isReplaced && html`<${Deployment} progress=${progress} isWellNow=${isWellNow} />`;
@@ -86,9 +86,10 @@ export function Summary({ cluster, stack }) {
         ${deployment}
         <${Sites} cluster=${cluster} routes=${routes} />
         <div class="halves">
-            <${Releases} cluster=${cluster} name=${name} releases=${releases} />
+            <${Releases} cluster=${cluster} name=${name} releases=${releases} periods=${week.value?.Periods ?? []} />
             ${volumes && html`<${StackVolumes} cluster=${cluster} stack=${stack} volumes=${volumes} />`}
         </div>
+        ${routes.length > 0 && html`<${Week} cluster=${cluster} stack=${name} releases=${releases} />`}
         <${Section} title=${say('picture.services')}><${ServiceTable} cluster=${cluster} services=${services} /><//>
         ${charted.map((service) => html`<${Traffic} key=${service.id} cluster=${cluster} service=${service} />`)}
         <${Usage} cluster=${cluster} of=${{ kind: 'stack', id: name }} />

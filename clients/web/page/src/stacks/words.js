@@ -18,8 +18,8 @@ addWords({
     'stacks.nameRule': ['Letters, digits, hyphens and underscores', 'Letras, dígitos, guiones y guiones bajos'],
     'stacks.variables': ['Variables', 'Variables'],
     'stacks.variablesHint': [
-        'As in a .env file. The swarm keeps them with the compose file, except those that fill a secret.',
-        'Como en un archivo .env. El swarm las guarda con el archivo de compose, salvo las que llenan un secreto.',
+        'As in a .env file. The swarm keeps them with the compose file, except those that fill a secret. Those of Settings override them.',
+        'Como en un archivo .env. El swarm las guarda con el archivo de compose, salvo las que llenan un secreto. Las de Ajustes prevalecen sobre ellas.',
     ],
     'stacks.prune': ['Remove what the file no longer has', 'Eliminar lo que el archivo ya no tiene'],
     'stacks.leaveData': ['Leave the data in {name} behind', 'Dejar atrás los datos de {name}'],
@@ -33,6 +33,8 @@ addWords({
     ],
     'stacks.incomplete': ['It does not say all that runs. Deployed as it is, it would change this:', 'No dice todo lo que está en marcha. Desplegado tal cual, cambiaría esto:'],
     'stacks.drifted': ['What runs is not what this file says, as after a rollback. Deploying it also undoes that.', 'Lo que está en marcha no es lo que dice este archivo, como tras un rollback. Desplegarlo también deshace eso.'],
+    'stacks.hasNewer': ['This belongs to the release that runs. A newer file was deployed, and undone.', 'Esto corresponde a la versión en marcha. Se desplegó un archivo más reciente, y se deshizo.'],
+    'stacks.loadNewer': ['Open the undone file', 'Abrir el archivo deshecho'],
     'stacks.loadRunning': ['Start from what runs', 'Partir de lo que está en marcha'],
     'stacks.overtaken': ['Somebody has changed this stack since you opened its file. Your deployment may undo their work.', 'Alguien cambió este stack desde que abriste su archivo. Tu despliegue puede deshacer su trabajo.'],
     'stacks.exists': ['A stack of this name exists already, and this would change it.', 'Ya existe un stack con este nombre, y esto lo cambiaría.'],
@@ -96,6 +98,7 @@ addWords({
     'stacks.status.returned': ['{name} has returned to release {target}, and is well', '{name} ha vuelto a la versión {target} y está bien'],
     'stacks.status.returnFailed': ['The return to release {target} has failed', 'La vuelta a la versión {target} ha fallado'],
     'stacks.requests': ['Requests in 5 min: {requests}, failed: {failed}', 'Peticiones en 5 min: {requests}, fallidas: {failed}'],
+    'stacks.releaseRequests': ['Requests: {requests}, 5xx: {failed}, p95: {millis}\u00a0ms', 'Peticiones: {requests}, 5xx: {failed}, p95: {millis}\u00a0ms'],
     'stacks.events': ['Events', 'Eventos'],
     'stacks.noEvents': ['No event is recorded.', 'No hay eventos registrados.'],
 });

@@ -23,6 +23,8 @@ addWords({
     'usage.unmeasured': ['not measured', 'sin medir'],
     'usage.chart': ['{title}: at most {peak} in the last hour', '{title}: como máximo {peak} en la última hora'],
     'usage.ago': ['{minutes} min ago', 'hace {minutes} min'],
+    'usage.weekChart': ['{title}: at most {peak} in the last week', '{title}: como máximo {peak} en la última semana'],
+    'usage.weekAgo': ['7 days ago', 'hace 7 días'],
     'usage.now': ['now', 'ahora'],
     'usage.partly': ['{some} of {all} nodes', '{some} de {all} nodos'],
     'usage.silent': ['Without {names}: no numbers came from there.', 'Sin {names}: de ahí no llegaron datos.'],

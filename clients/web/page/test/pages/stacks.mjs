@@ -1,6 +1,7 @@
 // Stacks: written, reviewed, deployed, followed and removed in the page; and the charts of what they use.
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
+import { inspect, PHONE } from '../shop.mjs';
 import { api, browser, click, confirm, follow, open, page, run, until } from '../shared.mjs';
 
 /** @param {string} command @param {string} [more] services */
@@ -75,7 +76,7 @@ test('an editor learns what others have changed', async () => {
     browser.expects(/409/);
     await click('Deploy');
     await shows(/^Somebody has changed this stack/);
-    await shows('- deploy.labels.by: other');
+    await shows('- deploy.labels.by: (hidden)');
     await click('Load the newest file');
     await click('Start from what runs');
     await shows(/^This is not the original file/);
@@ -107,7 +108,58 @@ test('a return names the counts that it changes, and the editor writes no assign
     await open('stacks/counts');
     await page.locator('.releases li').last().getByRole('button', { name: /^Return/ }).click();
     await page.getByRole('dialog').getByText('0 → 1 replicas').waitFor();
-    await confirm('Cancel');
+    await confirm('Return');
+    await until('/engine/services/counts_web', (service) => service.Spec.Mode.Replicated.Replicas === 1);
+});
+
+test('after a return, the editor has the file of the release that runs, and offers the undone one', async (context) => {
+    const desktop = page.viewportSize() ?? PHONE;
+    context.after(() => Promise.all([page.setViewportSize(desktop), run('docker stack rm undone')]));
+    await page.setViewportSize(PHONE);
+    for (const [note, command] of [['good', 'sleep 900'], ['broken', 'false']]) {
+        const text = `# the ${note} one\nservices: {web: {image: busybox, command: "${command}", stop_signal: KILL, deploy: {update_config: {monitor: 2s, failure_action: pause}}}}`;
+        await browser.ask('POST', api + '/stacks/undone', { text, revision: (await browser.ask('GET', api + '/stacks/undone/file')).revision });
+        await until('/releases/undone', (history) => history.Releases?.[0].Verdict === (note === 'good' ? 'succeeded' : 'failed'));
+    }
+    await open();
+    await page.locator('.remedies').getByRole('link', { name: 'Open the stack undone' }).click();
+    await page.locator('.stack-status').getByRole('button', { name: 'Return to release 1' }).click();
+    await confirm('Return');
+    await shows('undone has returned to release 1, and is well');
+    await follow('Compose file');
+    await shows('# the good one');
+    await shows(/^Nothing would change/);
+    await inspect(page, 'stack-file-returned');
+    await click('Open the undone file');
+    await shows('# the broken one');
+    await shows(/^What runs is not what this file says/);
+    assert.equal(await page.getByRole('button', { name: 'Deploy', exact: true }).count(), 0);
+});
+
+test('the editor takes the stored settings, and its review shows only the values that the user has typed', async (context) => {
+    context.after(() => run('docker stack rm stored'));
+    const fileWith = (/** @type {string} */ word, /** @type {string} */ key) =>
+        `services: {web: {image: busybox, environment: {URL: "${word}:\${PIN}", WORD: ${word}}, secrets: [key], deploy: {replicas: 0}}}\nsecrets: {key: {${key}}}`;
+    await run(`set -e; cd $(mktemp -d); echo PIN=0 >.env; printf 'name: stored\\n%s' '${fileWith('early', 'environment: HOME')}' >compose.yaml
+        panal stack deploy -d; panal env set -d PIN=4711; panal env set -d --service web ADDED=kept; echo sesame | panal secret set -d key`);
+    const container = async () => (await browser.ask('GET', api + '/engine/services/stored_web')).Spec.TaskTemplate.ContainerSpec;
+    const { Secrets } = await container();
+    await open('stacks/stored/file');
+    await write(fileWith('late', 'file: key.txt'));
+    await click('Review the changes');
+    await shows('+ environment: WORD=late');
+    assert.deepEqual((await page.locator('.difference .detail').allInnerTexts()).sort(), ['+ environment: URL=(hidden)', '+ environment: WORD=late', '- environment: URL=(hidden)', '- environment: WORD=(hidden)']);
+    await click('Deploy');
+    await shows(/^Deployed$/);
+    assert.deepEqual([(await container()).Env, (await container()).Secrets], [['ADDED=kept', 'URL=late:4711', 'WORD=late'], Secrets]);
+});
+
+test('a stack that does not exist has no logs to follow, and nothing to remove', async () => {
+    for (const tab of ['', '/logs', '/file']) {
+        await Promise.all([page.waitForResponse(/api.*stacks\/nothing\/file$/), open('stacks/nothing' + tab)]);
+        await shows('No service belongs to a stack called nothing.');
+        assert.equal(await page.locator('main').locator('button, .page-tabs, .mark').count(), 0);
+    }
 });
 
 test('a stack has charts of what it uses', async () => {

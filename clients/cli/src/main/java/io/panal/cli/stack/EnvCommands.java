@@ -1,24 +1,17 @@
 package io.panal.cli.stack;
 
-import io.panal.api.model.StackSetting;
 import io.panal.api.text.Printable;
-import io.panal.api.text.StackImageNames;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.project.StackNames;
 import io.panal.cli.table.ListKind;
-import io.panal.client.deploy.StackPatch;
 import io.panal.client.deploy.StackSettings;
 import io.panal.client.deploy.StackVariables;
-import io.panal.client.deploy.StackVariables.Variable;
+import io.panal.client.deploy.StoredVariables;
+import io.panal.client.deploy.VariableChange;
 import io.panal.client.session.CommandFailure;
-import io.panal.client.view.ServiceSpecView;
-import io.panal.client.view.ServiceView;
-import io.panal.compose.reading.Projects;
-import io.panal.compose.stack.StackPlan;
-import io.panal.compose.tree.Mapping;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,10 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Implements `panal env`, whose variables the swarm keeps for a stack.
@@ -110,23 +100,9 @@ public final class EnvCommands {
     private static int set(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, String> values = readValues(arguments, session);
         SettingTarget target = SettingTarget.of(arguments, session);
-        StackSettings settings = StackSettings.read(session.engine(), target.stack());
-        SortedMap<String, Variable> next = new TreeMap<>(settings.variables().byName());
-        for (Map.Entry<String, String> value : values.entrySet()) {
-            Variable old = next.get(value.getKey());
-            next.put(
-                    value.getKey(),
-                    arguments.has("service")
-                            ? new Variable(value.getValue(), readServices(arguments, target), true)
-                            : old != null
-                                    ? new Variable(value.getValue(), old.services(), old.isLimited())
-                                    : new Variable(
-                                            value.getValue(),
-                                            chooseServices(value.getKey(), target, next, values),
-                                            false));
-        }
-        return store(
-                target, settings, new StackVariables(next), "set " + String.join(", ", values.keySet()), arguments);
+        StoredVariables variables = target.readVariables();
+        VariableChange change = variables.set(values, arguments.all("service"));
+        return finish(target, change, variables.store(change, "set " + String.join(", ", values.keySet())), arguments);
     }
 
     private static Map<String, String> readValues(Arguments arguments, Session session) throws CommandFailure {
@@ -146,97 +122,18 @@ public final class EnvCommands {
         return values;
     }
 
-    private static List<String> readServices(Arguments arguments, SettingTarget target) throws CommandFailure {
-        List<String> known = target.services().stream()
-                .map(service -> service.spec().nameInStack())
-                .toList();
-        for (String name : arguments.all("service")) {
-            if (!known.isEmpty() && !known.contains(name)) {
-                throw CommandFailure.because("stack %s has no service %s: it has %s"
-                        .formatted(target.stack(), name, String.join(", ", new TreeSet<>(known))));
-            }
-        }
-        return arguments.all("service");
-    }
-
-    /// Returns the services that get a new variable which nothing uses yet: those whose image the stack builds.
-    private static List<String> chooseServices(
-            String name, SettingTarget target, Map<String, Variable> stored, Map<String, String> values)
-            throws CommandFailure {
-        Map<String, String> all = new TreeMap<>(new StackVariables(new TreeMap<>(stored)).forFiles());
-        all.putAll(values);
-        Optional<Mapping> files = target.readFiles(all);
-        all.put(name, all.get(name) + "0");
-        Optional<Mapping> others = target.readFiles(all);
-        Map<String, Mapping> definitions = VariableChange.listDefinitions(files);
-        boolean isUsed = target.services().stream()
-                        .anyMatch(service -> service.spec().variables().containsKey(name))
-                || definitions.values().stream()
-                        .anyMatch(service ->
-                                service.mappingAt("environment").at(name).isPresent())
-                || (files.isPresent()
-                        && others.filter(other -> Projects.differingKeys(files.get(), other)
-                                        .isEmpty())
-                                .isEmpty());
-        // Files that cannot be read yet lack other stored values, and may use this one too.
-        if (isUsed || (files.isEmpty() && target.services().isEmpty())) {
-            return List.of();
-        }
-        List<String> built = Stream.concat(
-                        definitions.keySet().stream()
-                                .filter(service -> definitions
-                                        .getOrDefault(service, files.orElseThrow())
-                                        .at("build")
-                                        .isPresent()),
-                        target.services().stream()
-                                .map(ServiceView::spec)
-                                .filter(spec -> isBuilt(spec, target.stack()))
-                                .map(ServiceSpecView::nameInStack))
-                .distinct()
-                .sorted()
-                .toList();
-        if (built.isEmpty()) {
-            throw CommandFailure.because(
-                    "no service of stack %s uses %s or has `build`: name the services with --service"
-                            .formatted(target.stack(), name));
-        }
-        return built;
-    }
-
-    private static boolean isBuilt(ServiceSpecView spec, String stack) {
-        return StackImageNames.ofCompose(stack, spec.nameInStack())
-                .equals(spec.labels().get(StackPlan.IMAGE_LABEL));
-    }
-
     private static int unset(Arguments arguments, Session session) throws CommandFailure, IOException {
         SettingTarget target = SettingTarget.of(arguments, session);
-        StackSettings settings = StackSettings.read(session.engine(), target.stack());
-        SortedMap<String, Variable> next = new TreeMap<>(settings.variables().byName());
-        for (String name : arguments.operands()) {
-            if (next.remove(name) == null) {
-                throw CommandFailure.because("stack %s has no stored variable %s: `panal env ls` lists them"
-                        .formatted(target.stack(), name));
-            }
-        }
-        return store(
-                target,
-                settings,
-                new StackVariables(next),
-                "unset " + String.join(", ", arguments.operands()),
-                arguments);
+        StoredVariables variables = target.readVariables();
+        VariableChange change = variables.unset(arguments.operands());
+        return finish(
+                target, change, variables.store(change, "unset " + String.join(", ", arguments.operands())), arguments);
     }
 
-    /// Stores the variables, and gives them to the running services.
-    private static int store(
-            SettingTarget target, StackSettings settings, StackVariables next, String message, Arguments arguments)
+    /// Waits for the changed services, and fails if the change has not reached all places.
+    private static int finish(SettingTarget target, VariableChange change, Set<String> changed, Arguments arguments)
             throws CommandFailure, IOException {
-        var change = new VariableChange(target, settings.variables(), next);
-        if (next.byName().isEmpty()) {
-            settings.remove(StackSetting.VARIABLES);
-        } else if (!next.equals(settings.variables())) {
-            settings.store(StackSetting.VARIABLES, next.format());
-        }
-        target.await(new StackPatch(target.session(), target.stack(), message).apply(change::applyTo), arguments);
+        target.await(changed, arguments);
         if (!change.unapplied().isEmpty() && !target.services().isEmpty()) {
             throw CommandFailure.because(
                     "the change is stored, but has not reached %s: `panal stack deploy --no-build` applies it from the files"

@@ -5,6 +5,8 @@ import io.panal.cli.command.Session;
 import io.panal.cli.project.StackNames;
 import io.panal.client.deploy.Rollout;
 import io.panal.client.deploy.StackPatch;
+import io.panal.client.deploy.StackSettings;
+import io.panal.client.deploy.StoredVariables;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.ServiceView;
 import io.panal.compose.reading.Projects;
@@ -49,6 +51,11 @@ record SettingTarget(String stack, List<ServiceView> services, Optional<Request>
         return request.map(files -> Projects.read(files.withVariables(variables), StackFile.disk(session)))
                 .filter(ReadResult.Read.class::isInstance)
                 .map(result -> ((ReadResult.Read) result).project());
+    }
+
+    /// Fetches the stack's stored variables, in order to change them.
+    StoredVariables readVariables() throws CommandFailure, IOException {
+        return new StoredVariables(session, StackSettings.read(session.engine(), stack), services, this::readFiles);
     }
 
     /// Waits for the services that have changed, unless `--detach` is set.

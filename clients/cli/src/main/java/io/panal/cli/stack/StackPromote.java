@@ -1,10 +1,6 @@
 package io.panal.cli.stack;
 
-import io.panal.api.model.ReleaseSource;
 import io.panal.api.model.ServiceSpec;
-import io.panal.api.model.StackRecord;
-import io.panal.api.request.Operation;
-import io.panal.api.text.ImageNames;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
@@ -12,12 +8,10 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.project.StackNames;
 import io.panal.client.deploy.DataGuard;
 import io.panal.client.deploy.ImagePinning.ChosenImage;
-import io.panal.client.deploy.PreviewStack;
+import io.panal.client.deploy.Promotion;
 import io.panal.client.deploy.StackPatch;
 import io.panal.client.deploy.TargetStack;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
-import io.panal.client.view.ReleaseView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import io.panal.compose.stack.StackPlan;
@@ -67,89 +61,28 @@ final class StackPromote {
             throw CommandFailure.because(
                     "stack %s cannot be promoted to itself: choose the target with -e".formatted(source));
         }
-        ReleaseView tested = chooseRelease(source, arguments, session);
-        String origin = "promoted from %s %d".formatted(source, tested.releaseNumber());
-        JsonObject commit = tested.source();
+        Promotion promotion = Promotion.of(session, source, arguments.text("release"));
+        List<Promotion.Receiver> receivers = plan.services().stream()
+                .map(spec -> new Promotion.Receiver(
+                        spec.name(),
+                        spec.taskTemplate().image(),
+                        isBuilt(spec, plan),
+                        !StackPlan.volumes(spec).isEmpty()))
+                .toList();
         var release = new StackDeploy.Release(
                 TargetStack.of(plan),
-                StackDeploy.pinning(arguments, session).withChosen(chooseImages(plan, source, tested, session)),
-                new ReleaseSource(
-                        commit.text("Commit"),
-                        commit.text("Subject"),
-                        commit.isTrue("Dirty"),
-                        arguments.has("message") ? origin + ": " + arguments.text("message") : origin));
+                StackDeploy.pinning(arguments, session).withChosen(promotion.chooseImages(plan.name(), receivers)),
+                promotion.describe(arguments.text("message")));
         if (arguments.isOn("dry-run")) {
             session.out()
                     .print(StackDeploy.toDeployment(release, arguments, session).preview());
             return 0;
         }
         session.out()
-                .println("Promoting release %d of %s to %s".formatted(tested.releaseNumber(), source, plan.name()));
+                .println("Promoting release %d of %s to %s"
+                        .formatted(promotion.tested().releaseNumber(), source, plan.name()));
         StackDeploy.deploy(plan, release, arguments, session);
         return 0;
-    }
-
-    /// Returns the release of `--release`, or else the newest one, which must have succeeded.
-    private static ReleaseView chooseRelease(String source, Arguments arguments, Session session)
-            throws CommandFailure, IOException {
-        List<ReleaseView> releases = ReleaseView.listOf(
-                session.engine().get(Operation.STACK_RELEASES, source).trees("Releases"));
-        ReleaseView chosen = releases.stream()
-                .filter(release -> !arguments.has("release")
-                        || arguments.text("release").equals(Long.toString(release.releaseNumber())))
-                .findFirst()
-                .orElseThrow(() -> CommandFailure.because(
-                        "stack %1$s has no release %2$s: `panal stack history %1$s` lists its releases"
-                                .formatted(source, arguments.text("release"))));
-        if (!arguments.has("release") && !chosen.verdict().equals(StackRecord.Verdict.SUCCEEDED.word())) {
-            // An older release instead would ship other code than the user has just deployed.
-            throw CommandFailure.because(
-                    "release %2$d of %1$s has not succeeded (%3$s): wait for it or repair it, or choose one of `panal stack history %1$s` with --release"
-                            .formatted(source, chosen.releaseNumber(), chosen.verdict()));
-        }
-        return chosen;
-    }
-
-    /// Returns the tested image of each service that builds its image or takes it from the same repository. A
-    /// service with a volume keeps another tag, because a database's version belongs to its data.
-    private static Map<String, ChosenImage> chooseImages(
-            StackPlan plan, String source, ReleaseView tested, Session session) throws CommandFailure, IOException {
-        Map<String, ServiceSpecView> running = listSpecs(source, session);
-        Map<String, ChosenImage> images = new TreeMap<>();
-        for (ServiceSpec spec : plan.services()) {
-            String twin = PreviewStack.rename(spec.name(), plan.name(), source);
-            String written = spec.taskTemplate().image();
-            String image = tested.images().get(twin);
-            boolean isBuilt = isBuilt(spec, plan);
-            if (image == null && isBuilt) {
-                throw CommandFailure.because(
-                        "release %d of %s has no service %s, so nothing has built its image: deploy it there first"
-                                .formatted(tested.releaseNumber(), source, twin));
-            }
-            if (image != null
-                    && (isBuilt
-                            || isSameProgram(
-                                    written, image, !StackPlan.volumes(spec).isEmpty()))) {
-                ChosenImage current = ChosenImage.of(running.getOrDefault(twin, ServiceSpecView.none()), isBuilt);
-                images.put(
-                        spec.name(),
-                        current.reference().equals(image)
-                                ? current
-                                : new ChosenImage(image, List.of(), isBuilt ? source : ""));
-            } else if (image != null) {
-                session.err()
-                        .println("%s runs %s, as its files say; %s has %s"
-                                .formatted(spec.name(), written, twin, ImageNames.withoutDigest(image)));
-            }
-        }
-        return images;
-    }
-
-    private static boolean isSameProgram(String written, String tested, boolean hasData) {
-        String one = ImageNames.full(ImageNames.withoutDigest(written));
-        String other = ImageNames.full(ImageNames.withoutDigest(tested));
-        return !ImageNames.hasDigest(written)
-                && (hasData ? one.equals(other) : ImageNames.repository(one).equals(ImageNames.repository(other)));
     }
 
     /// Returns the running image of each service whose image the files build.

@@ -3,6 +3,7 @@ package io.panal.client.deploy;
 import io.panal.api.codec.PackedFiles;
 import io.panal.api.model.Settings;
 import io.panal.api.text.ImageNames;
+import io.panal.api.text.StackImageNames;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.Redaction;
@@ -63,7 +64,8 @@ final class Differences {
 
     /// Compares two values at a spec path recursively, and adds diff lines. Null means an absent field.
     private void diffValues(String path, @Nullable Object previous, @Nullable Object desired) {
-        boolean isSaidElsewhere = path.endsWith("SecretID") || path.endsWith("ConfigID");
+        boolean isSaidElsewhere =
+                path.endsWith("SecretID") || path.endsWith("ConfigID") || path.endsWith(StackImageNames.PROMOTED_LABEL);
         if (isSaidElsewhere || (previous == null ? desired == null : previous.equals(desired))) {
             return;
         }
@@ -116,20 +118,22 @@ final class Differences {
     /// Adds a diff line with the sign `-` or `+`, the compose key and the value. Skips a null value.
     private void add(String sign, String path, @Nullable Object value) {
         if (value != null) {
-            lines.add(sign + " " + ComposeNames.key(path) + ": " + formatOrRedact(path, value));
+            lines.add(sign + " " + ComposeNames.key(path) + ": " + formatOrRedact(sign, path, value));
         }
     }
 
     /// Formats a spec value for a diff, or returns `(hidden)` for a possibly secret value when redaction is on.
-    private String formatOrRedact(String path, Object value) {
+    private String formatOrRedact(String sign, String path, Object value) {
         String key = ComposeNames.key(path);
         String text = ComposeNames.value(path, value);
         boolean isShown = value instanceof Number
                 || value instanceof Boolean
                 || switch (redaction) {
-                    case NONE -> true;
-                    case VARIABLES -> !mayHavePassword(key, text);
-                    case TEXTS -> NEVER_HIDDEN.contains(key);
+                    case Redaction.Level.NONE -> true;
+                    case Redaction.Level.VARIABLES -> !mayHavePassword(key, text);
+                    case Redaction.Level.TEXTS -> NEVER_HIDDEN.contains(key);
+                    case Redaction.Untyped untyped ->
+                        !mayHavePassword(key, text) || (sign.equals("+") && untyped.isTyped(value.toString()));
                 };
         if (isShown) {
             return text;
@@ -152,12 +156,20 @@ final class Differences {
         if (PackedFiles.isPacked(previous) || PackedFiles.isPacked(desired)) {
             return truncate(ofFiles(entries(previous), entries(desired)));
         }
-        if (redaction != Redaction.NONE) {
+        if (redaction.equals(Redaction.VARIABLES) || redaction.equals(Redaction.TEXTS)) {
             return List.of("~ content: " + HIDDEN);
         }
         String old = new String(previous, StandardCharsets.UTF_8);
         String fresh = new String(desired, StandardCharsets.UTF_8);
-        return (old + fresh).indexOf(0) < 0 ? truncate(ofTexts(old, fresh)) : List.of("~ binary content");
+        if ((old + fresh).indexOf(0) >= 0) {
+            return List.of("~ binary content");
+        }
+        return truncate(ofTexts(old, fresh).stream()
+                .map(line -> redaction instanceof Redaction.Untyped untyped
+                                && (line.startsWith("-") || !untyped.isTyped(line))
+                        ? line.substring(0, 2) + HIDDEN
+                        : line)
+                .toList());
     }
 
     /// Returns the files of a directory that is packed into a config, by path; empty for other content.

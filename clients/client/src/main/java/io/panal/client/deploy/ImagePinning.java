@@ -46,7 +46,7 @@ public record ImagePinning(
                                     isBuilt ? spec.labels().getOrDefault(CurrentStack.LABEL, "") : ""));
         }
 
-        private void applyTo(ServiceSpecView spec) {
+        void applyTo(ServiceSpecView spec) {
             container(spec).put("Image", reference);
             if (!builtFor.isEmpty() && !builtFor.equals(spec.labels().get(CurrentStack.LABEL))) {
                 container(spec).make("Labels").put(StackImageNames.PROMOTED_LABEL, builtFor);

@@ -38,6 +38,13 @@ final class Preview {
         return preview.out.toString();
     }
 
+    /// Lists updates of services, each followed by the differences.
+    static String ofUpdates(List<DeploymentStep.Update> updates, Redaction redaction) {
+        var preview = new Preview(redaction);
+        updates.forEach(preview::appendStep);
+        return preview.out.toString();
+    }
+
     private void appendLine(String text) {
         out.append(text).append('\n');
     }
@@ -54,7 +61,7 @@ final class Preview {
                 appendLine("~ " + step.subject() + ": a new version of "
                         + copiedPath(body).orElse(FileVersions.baseName(previous)));
                 appendDetails(
-                        kind == ObjectKind.CONFIG && redaction != Redaction.TEXTS
+                        kind == ObjectKind.CONFIG && !redaction.equals(Redaction.TEXTS)
                                 ? Differences.ofContents(
                                         decodeBase64(previous.text("Spec.Data")),
                                         decodeBase64(body.text("Data")),

@@ -4,11 +4,13 @@ import io.panal.api.Hashes;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.RefusedException;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.Redaction;
 import io.panal.client.view.NetworkView;
+import io.panal.client.view.ReleaseView;
 import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,29 +31,66 @@ import java.util.stream.Stream;
 ///
 /// @param services the services sorted by name, followed by adopted services
 /// @param secrets the secrets of the stack
-/// @param file the compose file that the dashboard stored, if any
+/// @param files the compose files that the dashboard has stored, the newest first
+/// @param variables the variables of `panal env set`
 public record RunningStack(
-        String name, List<ServiceView> services, List<SecretView> secrets, Optional<StoredComposeFile> file) {
-    /// Fetches the services, secrets and stored compose file of a stack. All are empty for an unknown stack.
+        String name,
+        List<ServiceView> services,
+        List<SecretView> secrets,
+        List<StoredComposeFile> files,
+        StackVariables variables) {
+    /// Fetches the services, secrets, stored files and variables of a stack. All are empty for an unknown stack.
     public static RunningStack read(EngineClient engine, String name) throws IOException {
+        List<JsonObject> configs = engine.list(CurrentStack.listRequest(Operation.CONFIG_LIST, name));
         return new RunningStack(
                 name,
                 ServiceView.listOf(engine.list(CurrentStack.listRequest(Operation.SERVICE_LIST, name))).stream()
                         .sorted(Comparator.comparing(service -> service.name()))
                         .toList(),
                 SecretView.listOf(engine.list(CurrentStack.listRequest(Operation.SECRET_LIST, name))),
-                StoredComposeFile.read(engine, name));
+                StoredComposeFile.findAll(configs),
+                StackSettings.findVariables(configs));
     }
 
-    /// Returns a hash that changes with the stored compose file and with each service's spec; an empty string if
-    /// the stack does not exist.
+    /// Fetches the stack's history, and returns the stored file of the release that runs, if there is one.
+    public Optional<StoredComposeFile> findFileInEffect(EngineClient engine) throws IOException {
+        if (files.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return StoredComposeFile.findInEffect(
+                    files,
+                    ReleaseView.listOf(
+                            engine.get(Operation.STACK_RELEASES, name).trees("Releases")));
+        } catch (RefusedException refused) {
+            // Docker records no releases.
+            if (refused.isNotFound()) {
+                return Optional.of(files.getFirst());
+            }
+            throw refused;
+        }
+    }
+
+    /// Returns the names of the stack's secrets without their versions, each with whether its value is stored.
+    public SortedMap<String, Boolean> listSecrets() {
+        Set<String> stored = StackSettings.findNewestStored(secrets).keySet();
+        SortedMap<String, Boolean> names = new TreeMap<>();
+        secrets.stream().map(FileVersions::baseName).forEach(secret -> names.put(secret, stored.contains(secret)));
+        return names;
+    }
+
+    /// Returns a hash that changes with the stored compose file, the stored variables and each service's spec; an
+    /// empty string if the stack does not exist.
     public String revision() {
-        String all = file.map(kept -> kept.number() + kept.createdAt()).orElse("")
+        String all = files.stream()
+                        .findFirst()
+                        .map(kept -> kept.number() + kept.createdAt())
+                        .orElse("")
                 + services.stream()
                         .map(service -> Json.plain(
                                 CanonicalSpec.of(service.spec(), Map.of()).map()))
                         .collect(Collectors.joining());
-        return all.isEmpty() ? "" : Hashes.hex(all);
+        return all.isEmpty() ? "" : Hashes.hex(all + variables.format());
     }
 
     /// Returns the name of the secret's version that a service uses, or else of the newest version.
@@ -86,7 +126,7 @@ public record RunningStack(
                     "the file has a service %s already: export %s by itself".formatted(adopted.name(), service.name()));
         }
         return new RunningStack(
-                name, Stream.concat(services.stream(), Stream.of(adopted)).toList(), secrets, file);
+                name, Stream.concat(services.stream(), Stream.of(adopted)).toList(), secrets, files, variables);
     }
 
     /// Returns the `stack diff` lines between a target and these services and networks, without querying any

@@ -7,6 +7,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.session.Redaction;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import io.panal.compose.tree.Problem;
@@ -78,7 +79,7 @@ public final class StackDeployment {
     ///
     /// @throws CommandFailure if the swarm would reject the deployment
     public String preview() throws CommandFailure, IOException {
-        DryRunResult prospect = toDryRunResult(computeValidChanges());
+        DryRunResult prospect = toDryRunResult(computeValidChanges(), session.redaction());
         warn(prospect.warnings());
         List<String> refusals = new ArrayList<>(prospect.refusals());
         refusals.addAll(prospect.data().describe());
@@ -104,16 +105,16 @@ public final class StackDeployment {
             DataGuard.Verdict data) {}
 
     /// Computes the effects of [#run] without changing anything. Rejections are returned instead of thrown.
-    public DryRunResult dryRun() throws CommandFailure, IOException {
-        return toDryRunResult(computeChangesWithRetry());
+    public DryRunResult dryRun(Redaction redaction) throws CommandFailure, IOException {
+        return toDryRunResult(computeChangesWithRetry(), redaction);
     }
 
     /// Has the swarm check the planned changes, and describes them.
-    private DryRunResult toDryRunResult(StackChanges planned) throws CommandFailure, IOException {
+    private DryRunResult toDryRunResult(StackChanges planned, Redaction redaction) throws CommandFailure, IOException {
         StackChanges now = new DryRunChecks(session.engine(), target).check(planned);
         DataGuard.Verdict data = planned.refusals().isEmpty() ? checkData() : DataGuard.Verdict.NONE;
         return new DryRunResult(
-                Preview.of(now.changes(), now.volumes(), session.redaction()),
+                Preview.of(now.changes(), now.volumes(), redaction),
                 Stream.concat(now.warnings().stream(), data.warnings().stream()).toList(),
                 now.changes().kept(),
                 PreflightChecks.findMissingExternals(now.present(), target),

@@ -1,11 +1,13 @@
 package io.panal.client.deploy;
 
 import io.panal.api.model.Label;
+import io.panal.api.model.ReleaseSource;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.session.Redaction;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import io.panal.kernel.system.Interrupts;
@@ -14,22 +16,45 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 
 /// Changes the running services of a stack as one release, without its files.
-public record StackPatch(ClientSession session, String stack, String message) {
+public record StackPatch(ClientSession session, String stack, ReleaseSource source) {
     /// The number of attempts, of which another client or a new leader may end each.
     private static final int ATTEMPTS_MAX = 40;
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
+    /// Prepares a release that records only a message.
+    public StackPatch(ClientSession session, String stack, String message) {
+        this(session, stack, ReleaseSource.NONE.withMessage(message));
+    }
+
     /// Fetches a stack's services, as a deployment sees them.
     public static List<ServiceView> listServices(EngineClient engine, String stack) throws IOException {
         return ServiceView.listOf(engine.list(
                 CurrentStack.listRequest(Operation.SERVICE_LIST, stack).with("insertDefaults", false)));
+    }
+
+    /// Returns what [#apply] would do to these services, as `stack diff` prints it.
+    public static String preview(List<ServiceView> services, Consumer<ServiceSpecView> change, Redaction redaction) {
+        List<DeploymentStep.Update> updates = new ArrayList<>();
+        for (ServiceView service : services) {
+            ServiceSpecView spec = service.spec().copy();
+            change.accept(spec);
+            if (!spec.equals(service.spec())) {
+                updates.add(new DeploymentStep.Update(
+                        service,
+                        spec,
+                        new ServiceSpecView(CanonicalSpec.of(service.spec(), Map.of())),
+                        new ServiceSpecView(CanonicalSpec.of(spec, Map.of()))));
+            }
+        }
+        return Preview.ofUpdates(updates, redaction);
     }
 
     /// Updates each service whose spec `change` modifies, and returns their names. `change` must be idempotent.
@@ -42,9 +67,8 @@ public record StackPatch(ClientSession session, String stack, String message) {
                 return changed;
             } catch (IOException failure) {
                 if (attempt == ATTEMPTS_MAX || FailureKind.of(failure) == FailureKind.REFUSED) {
-                    throw CommandFailure.because(
-                            "the value is stored, but not all services have it: %s\nRun the command again, or deploy the stack."
-                                    .formatted(failure.getMessage()));
+                    throw CommandFailure.because("not all services have the change: %s\nRepeat it, or deploy the stack."
+                            .formatted(failure.getMessage()));
                 }
             }
             try {
@@ -71,12 +95,13 @@ public record StackPatch(ClientSession session, String stack, String message) {
                 }
                 session.engine()
                         .post(
-                                RequestPath.of(Operation.SERVICE_UPDATE, service.id())
+                                StepOutcome.addOrigin(
+                                                RequestPath.of(Operation.SERVICE_UPDATE, service.id()),
+                                                deployment,
+                                                source)
                                         .with("version", service.number("Version.Index"))
                                         .with("registryAuthFrom", "spec")
-                                        .with("deployment", deployment)
-                                        .with("companions", ",")
-                                        .with("message", message),
+                                        .with("companions", ","),
                                 spec.map());
             }
         }

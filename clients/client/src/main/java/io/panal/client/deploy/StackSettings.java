@@ -12,6 +12,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.client.view.SecretView;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
@@ -48,6 +49,22 @@ public final class StackSettings {
             throws IOException {
         return SecretView.listOf(engine.list(RequestPath.of(operation)
                 .filters(Map.of("label", List.of(CurrentStack.LABEL + "=" + stack, label.key())))));
+    }
+
+    /// Fetches the previews whose settings the user may read, each with its expiry; that is empty if it is no
+    /// time.
+    public static Map<String, String> readPreviews(EngineClient engine) throws IOException {
+        Map<String, String> expiries = new TreeMap<>();
+        SecretView.listOf(engine.list(RequestPath.of(Operation.CONFIG_LIST)
+                        .filter("label", Label.STACK_SETTING.key() + "=" + StackSetting.EXPIRY.word())))
+                .stream()
+                .sorted(Comparator.comparingLong(SecretView::version))
+                .forEachOrdered(config -> expiries.put(
+                        config.labels().getOrDefault(CurrentStack.LABEL, ""),
+                        StackSetting.parseExpiry(StackSetting.decode(config.data()))
+                                .map(Instant::toString)
+                                .orElse("")));
+        return expiries;
     }
 
     /// Fetches the newest stored version of each secret of a stack, by the name without a version.

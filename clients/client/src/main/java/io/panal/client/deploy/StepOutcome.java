@@ -28,11 +28,7 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
     record RequestContext(String header, String deployment, TargetStack target, String service, ReleaseSource source) {
         /// Adds the deployment ID, the commit and the message to a request's query.
         RequestPath addOrigin(RequestPath path) {
-            return path.with("deployment", deployment)
-                    .with("commit", source.commit())
-                    .with("subject", source.subject())
-                    .with("dirty", source.dirty() ? "1" : "")
-                    .with("message", source.message());
+            return StepOutcome.addOrigin(path, deployment, source);
         }
 
         /// Adds the deployment ID, and the services that share a volume with this service, to a request's
@@ -43,6 +39,15 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
                     .with("companions", String.join(",", target.servicesSharingVolume(service, true)) + ",")
                     .with("neighbours", String.join(",", target.servicesSharingVolume(service, false)));
         }
+    }
+
+    /// Adds what a release records to a request's query.
+    static RequestPath addOrigin(RequestPath path, String deployment, ReleaseSource source) {
+        return path.with("deployment", deployment)
+                .with("commit", source.commit())
+                .with("subject", source.subject())
+                .with("dirty", source.dirty() ? "1" : "")
+                .with("message", source.message());
     }
 
     /// Sends a step to the daemon, capturing a failure in the result instead of throwing.

@@ -7,14 +7,17 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.SecretView;
+import io.panal.client.view.ServiceSpecView;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Stores the values of a stack's secrets in the swarm, for `panal secret set` and for previews.
@@ -25,12 +28,22 @@ public record StoredSecrets(ClientSession session, String stack) {
     ///
     /// @param name the secret's full name without a version
     public SecretView store(String name, byte[] value) throws CommandFailure, IOException {
-        String data = Base64.getEncoder().encodeToString(value);
+        Optional<SecretView> stored = findStored(name, value);
+        return stored.isPresent()
+                ? stored.get()
+                : create(
+                        name,
+                        RequestPath.of(Operation.SECRET_CREATE),
+                        Base64.getEncoder().encodeToString(value));
+    }
+
+    /// Returns the stored version of a secret, if it has this value.
+    public Optional<SecretView> findStored(String name, byte[] value) throws CommandFailure, IOException {
         SecretView stored = StackSettings.readSecrets(session.engine(), stack).get(name);
-        if (stored != null && SecretContents.isEqual(session.engine(), stored, data)) {
-            return stored;
-        }
-        return create(name, RequestPath.of(Operation.SECRET_CREATE), data);
+        boolean isEqual = stored != null
+                && SecretContents.isEqual(
+                        session.engine(), stored, Base64.getEncoder().encodeToString(value));
+        return isEqual ? Optional.ofNullable(stored) : Optional.empty();
     }
 
     /// Stores the value of another stack's stored secret, which the manager copies.
@@ -66,9 +79,13 @@ public record StoredSecrets(ClientSession session, String stack) {
 
     /// Makes a release in which the services use this version of a secret, and returns their names.
     public Set<String> release(SecretView version, String message) throws CommandFailure, IOException {
-        String name = FileVersions.baseName(version);
+        return new StackPatch(session, stack, message).apply(switchTo(FileVersions.baseName(version), version));
+    }
+
+    /// Returns the change that makes a service use this version of a secret.
+    public Consumer<ServiceSpecView> switchTo(String name, SecretView version) throws CommandFailure, IOException {
         Set<String> versions = listVersions(name).stream().map(SecretView::name).collect(Collectors.toSet());
-        return new StackPatch(session, stack, message).apply(spec -> {
+        return spec -> {
             for (JsonObject reference : spec.secrets()) {
                 if (versions.contains(reference.text("SecretName"))) {
                     reference.put("SecretName", version.name()).put("SecretID", version.id());
@@ -78,7 +95,7 @@ public record StoredSecrets(ClientSession session, String stack) {
             versions.forEach(
                     old -> replacements.put(old, new FileVersions.FileVersion.Existing(version.name(), version)));
             LabelledSecrets.resolveVersions(spec, replacements);
-        });
+        };
     }
 
     /// Lets the next deployment read a secret's file again. Returns false if no value is stored.

@@ -75,9 +75,8 @@ public final class ServerSession implements ClientSession, AutoCloseable {
         }
     }
 
-    /// Leaves nothing out: a page shows a diff only beside the editor, which has the same values.
     @Override
     public Redaction redaction() {
-        return Redaction.NONE;
+        return Redaction.VARIABLES;
     }
 }

@@ -16,6 +16,7 @@ import io.panal.compose.tree.Scalar;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +48,9 @@ public record EditedComposeFile(String stack, String text, String variables) {
     private static final String READS_AS_COMPOSE = "; the page reads it as compose does: to get Docker's result,"
             + " edit the key, or use `panal stack deploy --read-as docker`";
 
+    /// Encloses the name of a stored variable in place of its value. It is a character for private use.
+    private static final String MARK = "\uE000";
+
     /// Limits the size of the expanded project, in characters, because all users share the server's memory. The
     /// limit allows a range of 5,000 ports.
     private static final long EXPANDED_SIZE_MAX = 4_000_000;
@@ -75,20 +79,29 @@ public record EditedComposeFile(String stack, String text, String variables) {
         }
     }
 
+    /// Reads this file with these variables in place of its own; empty if it is not valid so.
+    Optional<Mapping> readWith(Map<String, String> stored) {
+        synchronized (EditedComposeFile.class) {
+            return readProject(Set.of(), stored) instanceof ReadResult.Read read
+                    ? Optional.of(read.project())
+                    : Optional.empty();
+        }
+    }
+
     /// Returns a warning for each way in which `docker stack deploy` would read this compose file differently.
     ///
     /// The comparison treats the variables as exported to Docker's environment, because the user entered the
     /// variables for this file.
-    List<Note> compareWithDocker() {
+    List<Note> compareWithDocker(Map<String, String> stored) {
         Set<DockerRule> rules = EnumSet.complementOf(EnumSet.of(DockerRule.NO_DOT_ENV, DockerRule.MERGING));
         synchronized (EditedComposeFile.class) {
-            if (!(readProject(Set.of()) instanceof ReadResult.Read compose)
-                    || findDifferingKeys(compose, rules).isEmpty()) {
+            if (!(readProject(Set.of(), stored) instanceof ReadResult.Read compose)
+                    || findDifferingKeys(compose, rules, stored).isEmpty()) {
                 return List.of();
             }
             List<Note> warnings = new ArrayList<>();
             for (DockerRule rule : rules) {
-                List<String> keys = findDifferingKeys(compose, Set.of(rule));
+                List<String> keys = findDifferingKeys(compose, Set.of(rule), stored);
                 if (!keys.isEmpty()) {
                     warnings.add(new Note(0, rule.describeFor(keys) + READS_AS_COMPOSE));
                 }
@@ -99,22 +112,24 @@ public record EditedComposeFile(String stack, String text, String variables) {
 
     /// Returns the compose keys whose values change when the file is parsed with the given `docker stack deploy`
     /// rules; empty if that parsing fails.
-    private List<String> findDifferingKeys(ReadResult.Read compose, Set<DockerRule> rules) {
-        return readProject(rules) instanceof ReadResult.Read docker
+    private List<String> findDifferingKeys(ReadResult.Read compose, Set<DockerRule> rules, Map<String, String> stored) {
+        return readProject(rules, stored) instanceof ReadResult.Read docker
                 ? Projects.differingKeys(compose.project(), docker.project())
                 : List.of();
     }
 
     /// Parses this compose file, applying the given rules of `docker stack deploy`.
-    private ReadResult readProject(Set<DockerRule> rules) {
+    ///
+    /// @param stored the stack's stored variables, which override those of the editor
+    private ReadResult readProject(Set<DockerRule> rules, Map<String, String> stored) {
         var request = new Request(
                 VIRTUAL_DIRECTORY, List.of(COMPOSE_PATH), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
-        return Projects.read(request.withRules(rules), this::readVirtualFile, EXPANDED_SIZE_MAX);
+        return Projects.read(request.withRules(rules).withVariables(stored), this::readVirtualFile, EXPANDED_SIZE_MAX);
     }
 
     /// Parses this file and plans the stack's deployment. The caller holds the class's lock.
     private PlanResult planLocked(RunningStack running) {
-        return switch (readProject(Set.of())) {
+        return switch (readProject(Set.of(), running.variables().forFiles())) {
             case ReadResult.Read read -> plan(read, running);
             case ReadResult.Refused(List<Problem> problems) -> failedResult(problems, List.of());
         };
@@ -135,12 +150,14 @@ public record EditedComposeFile(String stack, String text, String variables) {
                     List.of(new Problem(read.project().place(), "", "the file has no services")), List.of());
         }
         Mapping project = withExistingSecrets(read, running);
-        return switch (Stacks.plan(project, this::readVirtualFile, new NoHost(), read.environment())) {
+        return switch (Stacks.plan(
+                project, this::readVirtualFile, new NoHost(running.listSecrets()), read.environment())) {
             case Planning.Refused(List<Problem> problems) -> failedResult(problems, read.remarks());
             case Planning.Planned(StackPlan plan, List<Problem> remarks) -> {
                 List<Problem> warnings = new ArrayList<>(read.remarks());
                 warnings.addAll(remarks);
                 warnings.addAll(findSecretLeaks(read));
+                warnings.addAll(findOverridden(read, running));
                 List<Problem> builds = plan.builds().stream()
                         .map(build -> new Problem(
                                 build.place(),
@@ -148,7 +165,12 @@ public record EditedComposeFile(String stack, String text, String variables) {
                                 "the page builds no images: set `image`, or use `panal stack deploy`"))
                         .toList();
                 yield builds.isEmpty()
-                        ? new PlanResult(Optional.of(plan), List.of(), toNotes(warnings), variablesWithoutSecrets(read))
+                        ? new PlanResult(
+                                Optional.of(plan),
+                                List.of(),
+                                toNotes(warnings),
+                                variablesWithoutSecrets(
+                                        read, running.variables().forFiles().keySet()))
                         : failedResult(builds, warnings);
             }
         };
@@ -172,10 +194,11 @@ public record EditedComposeFile(String stack, String text, String variables) {
         Mapping kept = all;
         for (String key : all.entries().keySet()) {
             Mapping secret = all.mappingAt(key);
+            String name = secret.text("name").orElse(running.name() + "_" + key);
             Optional<String> version = secret.text("environment")
                     .filter(variable -> !read.environment().containsKey(variable))
-                    .flatMap(_ -> running.versionOfSecret(secret.text("name").orElse(running.name() + "_" + key)));
-            if (version.isPresent()) {
+                    .flatMap(_ -> running.versionOfSecret(name));
+            if (version.isPresent() && !running.listSecrets().getOrDefault(name, false)) {
                 kept = kept.with(
                         key,
                         Mapping.of("external", Scalar.ofPlain(secret.place(), "true"))
@@ -216,16 +239,54 @@ public record EditedComposeFile(String stack, String text, String variables) {
         return warnings;
     }
 
-    /// Returns the `.env` text to store in the swarm, which omits the variables that hold secrets.
-    private String variablesWithoutSecrets(ReadResult.Read read) {
-        Map<String, String> kept = new LinkedHashMap<>(read.environment());
-        boolean hasSecret = kept.keySet().removeAll(secretVariables(read));
+    /// Returns a warning for each variable of the editor that has no effect, because the stack has a stored value.
+    private List<Problem> findOverridden(ReadResult.Read read, RunningStack running) {
+        Set<String> names = new TreeSet<>(running.variables().forFiles().keySet());
+        Mapping secrets = read.project().mappingAt("secrets");
+        for (String key : secrets.entries().keySet()) {
+            Mapping secret = secrets.mappingAt(key);
+            if (running.listSecrets().getOrDefault(secret.text("name").orElse(stack + "_" + key), false)) {
+                secret.text("environment").ifPresent(names::add);
+            }
+        }
+        if (!names.isEmpty()) {
+            names.retainAll(readVariables(Map.of()).keySet());
+        }
+        return names.stream()
+                .map(name -> new Problem(
+                        read.project().place(),
+                        "",
+                        "the value of `%s` is stored in the stack's settings, so the one here has no effect"
+                                .formatted(name)))
+                .toList();
+    }
+
+    /// Returns the editor's variables together with the overriding ones; empty if they are not valid so.
+    private Map<String, String> readVariables(Map<String, String> overrides) {
+        return new EditedComposeFile(stack, "services: {a: {image: a}}", variables).readProject(Set.of(), overrides)
+                        instanceof ReadResult.Read read
+                ? read.environment()
+                : Map.of();
+    }
+
+    /// Returns the `.env` text to store in the swarm, which omits the variables that hold secrets. A reference to
+    /// a stored variable stays a reference.
+    private String variablesWithoutSecrets(ReadResult.Read read, Set<String> stored) {
+        if (Collections.disjoint(read.environment().keySet(), secretVariables(read))) {
+            return variables;
+        }
+        Map<String, String> kept = new LinkedHashMap<>(
+                readVariables(stored.stream().collect(Collectors.toMap(name -> name, name -> MARK + name + MARK))));
+        kept.keySet().removeAll(stored);
+        readVariables(Map.of()).forEach(kept::putIfAbsent);
+        if (!kept.keySet().removeAll(secretVariables(read))) {
+            return variables;
+        }
         kept.remove(PROJECT_NAME);
-        return !hasSecret
-                ? variables
-                : kept.entrySet().stream()
-                        .map(variable -> variable.getKey() + "=" + quoteIfNeeded(variable.getValue()) + "\n")
-                        .collect(Collectors.joining());
+        return kept.entrySet().stream()
+                .map(variable -> variable.getKey() + "="
+                        + quoteIfNeeded(variable.getValue()).replaceAll(MARK + "(.*?)" + MARK, "\\${$1}") + "\n")
+                .collect(Collectors.joining());
     }
 
     /// Quotes and escapes a value for a `.env` file, if the value has special characters.
@@ -254,7 +315,14 @@ public record EditedComposeFile(String stack, String text, String variables) {
 
     /// A [ClientHost] without files, for the dashboard. Reports every path as existing, so that an error names the
     /// real reason instead of a missing file.
-    private record NoHost() implements ClientHost {
+    ///
+    /// @param secrets whether the swarm has the value of each of the stack's secrets
+    private record NoHost(Map<String, Boolean> secrets) implements ClientHost {
+        @Override
+        public boolean isSecretStored(String name) {
+            return secrets.getOrDefault(name, false);
+        }
+
         @Override
         public Files readFiles(String path, int atMostBytes) {
             return new Files.NotCopyable("the page has no files");

@@ -4,11 +4,13 @@ import io.panal.client.deploy.ImagePinning;
 import io.panal.client.deploy.Rollout;
 import io.panal.client.deploy.RunningStack;
 import io.panal.client.deploy.StackDeployment;
+import io.panal.client.deploy.StackVariables;
 import io.panal.client.deploy.StoredComposeFile;
 import io.panal.client.deploy.TargetStack;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.session.Redaction;
 import io.panal.client.stack.EditedComposeFile.Note;
 import io.panal.compose.stack.StackPlan;
 import java.io.IOException;
@@ -30,7 +32,8 @@ public record StackEditing(ClientSession session) {
     /// @param origin the file's origin: `kept` if stored by a deployment from the dashboard, `written` if
     ///     generated from the services, or `none` if the stack does not exist
     /// @param revision the stack's revision; see [RunningStack#revision]
-    public record Source(String origin, String text, String variables, String revision) {}
+    /// @param hasNewer whether the swarm keeps a newer file, whose release was undone
+    public record Source(String origin, String text, String variables, String revision, boolean hasNewer) {}
 
     /// A request from the dashboard to deploy an edited compose file.
     ///
@@ -57,26 +60,44 @@ public record StackEditing(ClientSession session) {
     /// A confirmed change whose compose file is stored in the swarm, and which is ready to be deployed.
     public record AcceptedChange(StackPlan plan, Change change) {}
 
-    /// Returns a stack's compose file for editing: the stored file if one exists, otherwise a file generated from
-    /// the services. The text is empty for an unknown stack.
+    /// Returns a stack's compose file for editing: the stored file of the release that runs if one exists,
+    /// otherwise a file generated from the services. The text is empty for an unknown stack.
     public Source loadSource(String stack) throws CommandFailure, IOException {
         RunningStack running = RunningStack.read(session.engine(), stack);
-        if (running.file().isPresent()) {
-            StoredComposeFile kept = running.file().get();
-            return new Source("kept", kept.text(), kept.variables(), running.revision());
+        if (running.services().isEmpty()) {
+            return toSource(running, running.files().stream().findFirst());
         }
-        return running.services().isEmpty() ? new Source("none", "", "", "") : generateSource(running);
+        Optional<StoredComposeFile> file = running.findFileInEffect(session.engine());
+        return file.isPresent()
+                ? toSource(running, file)
+                : generateSource(running, !running.files().isEmpty());
+    }
+
+    /// Returns a stack's newest stored file, also if its release was undone.
+    public Source loadNewestSource(String stack) throws CommandFailure, IOException {
+        RunningStack running = RunningStack.read(session.engine(), stack);
+        return toSource(running, running.files().stream().findFirst());
+    }
+
+    private static Source toSource(RunningStack running, Optional<StoredComposeFile> file) {
+        return file.map(kept -> new Source(
+                        "kept",
+                        kept.text(),
+                        kept.variables(),
+                        running.revision(),
+                        !kept.equals(running.files().getFirst())))
+                .orElse(new Source("none", "", "", "", false));
     }
 
     /// Generates a compose file from the stack's running services, ignoring any stored file.
     public Source generateSource(String stack) throws CommandFailure, IOException {
-        return generateSource(RunningStack.read(session.engine(), stack));
+        return generateSource(RunningStack.read(session.engine(), stack), false);
     }
 
     /// Generates a compose file for the dashboard's editor from the stack's running services.
-    private Source generateSource(RunningStack running) throws CommandFailure, IOException {
+    private Source generateSource(RunningStack running, boolean hasNewer) throws CommandFailure, IOException {
         JsonObject project = running.project(session.engine(), false);
-        return new Source("written", Yaml.serialize(project), "", running.revision());
+        return new Source("written", Yaml.serialize(project), "", running.revision(), hasNewer);
     }
 
     /// Validates an edited compose file and computes the diff against the running stack, without changing the
@@ -88,8 +109,11 @@ public record StackEditing(ClientSession session) {
             return new Review(planned.problems(), planned.warnings(), "", List.of(), running.revision(), List.of());
         }
         List<Note> warnings = new ArrayList<>(planned.warnings());
+        var redaction = new Redaction.Untyped(running.variables().byName().values().stream()
+                .map(StackVariables.Variable::value)
+                .toList());
         StackDeployment.DryRunResult prospect =
-                deployment(planned.plan().get(), change).dryRun();
+                deployment(planned.plan().get(), change).dryRun(redaction);
         List<Note> problems = new ArrayList<>(EditedComposeFile.toNotes(prospect.missing()));
         prospect.refusals().forEach(refusal -> problems.add(new Note(0, refusal)));
         prospect.data().refusals().forEach(refusal -> problems.add(new Note(0, refusal.replace("\n  ", ". "))));
@@ -104,7 +128,7 @@ public record StackEditing(ClientSession session) {
         }
         prospect.warnings().forEach(warning -> warnings.add(new Note(0, warning)));
         if (!prospect.difference().isEmpty()) {
-            warnings.addAll(change.file().compareWithDocker());
+            warnings.addAll(change.file().compareWithDocker(running.variables().forFiles()));
         }
         return new Review(List.of(), warnings, prospect.difference(), prospect.kept(), running.revision(), List.of());
     }
@@ -125,9 +149,12 @@ public record StackEditing(ClientSession session) {
             throw CommandFailure.because(
                     planned.problems().stream().map(Note::text).collect(Collectors.joining("\n")));
         }
-        long number = running.file().map(StoredComposeFile::number).orElse(0L) + 1;
+        long number = running.files().isEmpty() ? 1 : running.files().getFirst().number() + 1;
+        long inEffect = running.findFileInEffect(session.engine())
+                .map(StoredComposeFile::number)
+                .orElse(0L);
         var kept = new StoredComposeFile(number, file.text(), planned.keptVariables(), "");
-        return kept.store(session.engine(), file.stack())
+        return kept.store(session.engine(), file.stack(), inEffect)
                 ? planned.plan().map(plan -> new AcceptedChange(plan, change))
                 : Optional.empty();
     }

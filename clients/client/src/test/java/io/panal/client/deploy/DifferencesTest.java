@@ -25,7 +25,7 @@ class DifferencesTest {
             'Labels':{}            | 'Labels':{'key':'abc'} | VARIABLES | + labels.key: (hidden)
             'Image':'a:1@sha256:1' | 'Image':'a:2@sha256:2' | TEXTS     | - image: a:1; + image: a:2
             """)
-    void aChangeShowsNoValueThatMayBeAPassword(String before, String after, Redaction redaction, String expected)
+    void aChangeShowsNoValueThatMayBeAPassword(String before, String after, Redaction.Level redaction, String expected)
             throws IOException {
         String spec = "{'TaskTemplate':{'ContainerSpec':{%s}}}";
 
@@ -42,7 +42,7 @@ class DifferencesTest {
             a b   | b     | NONE      | - a
             a     | b     | VARIABLES | ~ content: (hidden)
             """)
-    void aConfigShowsOnlyItsChangedLines(String before, String after, Redaction redaction, String expected) {
+    void aConfigShowsOnlyItsChangedLines(String before, String after, Redaction.Level redaction, String expected) {
         assertThat(String.join("; ", Differences.ofContents(toLines(before), toLines(after), redaction)))
                 .isEqualTo(expected);
     }

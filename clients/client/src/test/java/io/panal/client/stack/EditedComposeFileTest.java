@@ -3,6 +3,7 @@ package io.panal.client.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.client.deploy.RunningStack;
+import io.panal.client.deploy.StackVariables;
 import io.panal.client.json.JsonObject;
 import io.panal.client.view.SecretView;
 import io.panal.compose.stack.StackPlan;
@@ -11,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Tests that an untrusted compose file from the dashboard cannot read the server's files, exhaust memory, or leak
 /// secrets.
 class EditedComposeFileTest {
-    private static final RunningStack EMPTY_STACK = new RunningStack("shop", List.of(), List.of(), Optional.empty());
+    private static final RunningStack EMPTY_STACK =
+            new RunningStack("shop", List.of(), List.of(), List.of(), StackVariables.NONE);
     private static final String WITH_SECRET =
             "{services: {a: {image: x, secrets: [key], environment: [B]}}, secrets: {key: {environment: KEY}}}";
 
@@ -128,13 +130,28 @@ class EditedComposeFileTest {
         var secret = JsonObject.of(Map.of("ID", "1", "Spec", Map.of("Name", "shop_key")));
 
         StackPlan next = new EditedComposeFile("shop", WITH_SECRET, kept)
-                .plan(new RunningStack("shop", List.of(), List.of(new SecretView(secret)), Optional.empty()))
+                .plan(new RunningStack(
+                        "shop", List.of(), List.of(new SecretView(secret)), List.of(), StackVariables.NONE))
                 .plan()
                 .orElseThrow();
 
         assertThat(kept).doesNotContain("sesame");
         assertThat(next.secrets()).isEmpty();
         assertThat(next.services().toString()).contains("shop_key", "B=a \"$b\" \\ #\nc");
+    }
+
+    @Test
+    void storedVariablesFillTheFileAndAreNotKeptWithIt() {
+        var stored = new StackVariables(new TreeMap<>(Map.of(
+                "PIN", new StackVariables.Variable("4711", List.of(), false),
+                "MODE", new StackVariables.Variable("live", List.of(), false))));
+
+        var planned = new EditedComposeFile("shop", WITH_SECRET, "KEY=sesame\nMODE=test\nB=db:${PIN}/${MODE}")
+                .plan(new RunningStack("shop", List.of(), List.of(), List.of(), stored));
+
+        assertThat(planned.plan().orElseThrow().services().toString()).contains("B=db:4711/live");
+        assertThat(planned.keptVariables().lines()).containsExactlyInAnyOrder("MODE=test", "B=\"db:${PIN}/${MODE}\"");
+        assertThat(planned.warnings().toString()).contains("`MODE` is stored").doesNotContain("4711");
     }
 
     @Test

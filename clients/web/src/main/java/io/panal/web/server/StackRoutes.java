@@ -2,8 +2,11 @@ package io.panal.web.server;
 
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.RefusedException;
+import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.ServerSession;
+import io.panal.client.stack.AdjustedStack;
+import io.panal.client.stack.Adjustment;
 import io.panal.client.stack.EditedComposeFile;
 import io.panal.client.stack.StackEditing;
 import io.panal.http.Call;
@@ -24,8 +27,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// The HTTP endpoints that read, diff, deploy and remove stacks, using the code of `panal stack`. All are denied
-/// to read-only users.
+/// The HTTP endpoints that read, diff, deploy, adjust and remove stacks, using the code of the commands. All are
+/// denied to read-only users.
 final class StackRoutes implements RouteGroup {
     /// The maximum number of characters in a compose file and the file's variables, when submitted from the
     /// dashboard.
@@ -77,11 +80,45 @@ final class StackRoutes implements RouteGroup {
         }
     }
 
-    /// A callback that performs one operation of [StackEditing] against a manager.
+    /// The JSON body that reviews or applies an [Adjustment].
+    ///
+    /// @param name the variable, the secret, or the stack from which to promote
+    /// @param value the value of the variable or secret, or the message of maintenance
+    /// @param revision the revision of the effect that the user has confirmed
+    private record AdjustmentRequest(
+            @Nullable String action,
+            @Nullable String name,
+            @Nullable String value,
+            @Nullable List<String> services,
+            @Nullable String revision) {
+        /// Converts this request body.
+        ///
+        /// @throws HttpRefusal 400 for an unknown action, and 413 if the value is too long
+        Adjustment toAdjustment() throws HttpRefusal {
+            String subject = Objects.requireNonNullElse(name, "");
+            String text = Objects.requireNonNullElse(value, "");
+            if (text.length() > FILE_LENGTH_MAX) {
+                throw new HttpRefusal(413, "the page takes %d characters at most".formatted(FILE_LENGTH_MAX));
+            }
+            return switch (Objects.requireNonNullElse(action, "")) {
+                case "promote" -> new Adjustment.Promote(requireStackName(subject));
+                case "setVariable" ->
+                    new Adjustment.SetVariable(subject, text, Objects.requireNonNullElse(services, List.of()));
+                case "unsetVariable" -> new Adjustment.UnsetVariable(subject);
+                case "setSecret" -> new Adjustment.SetSecret(subject, text);
+                case "unsetSecret" -> new Adjustment.UnsetSecret(subject);
+                case "beginMaintenance" -> new Adjustment.BeginMaintenance(text);
+                case "endMaintenance" -> new Adjustment.EndMaintenance();
+                default -> throw new HttpRefusal(400, "unknown action");
+            };
+        }
+    }
+
+    /// A callback that performs one operation on a stack against a manager.
     @FunctionalInterface
     private interface StackOperation<T> {
-        /// Reads, reviews or stores a stack's compose file through a manager, and returns the result.
-        T apply(StackEditing stacks) throws CommandFailure, IOException;
+        /// Reads or changes a stack through a manager, and returns the result.
+        T apply(ClientSession session) throws CommandFailure, IOException;
     }
 
     StackRoutes(ClusterAccess access) {
@@ -95,20 +132,81 @@ final class StackRoutes implements RouteGroup {
                 .on("POST", stack + "/review", this::review)
                 .on("POST", stack, this::deploy)
                 .on("GET", stack + "/deployment", this::respondWithProgress)
+                .on("GET", stack + "/settings", this::respondWithSettings)
+                .on("POST", stack + "/adjustment/review", this::reviewAdjustment)
+                .on("POST", stack + "/adjustment", this::adjust)
                 .on("DELETE", stack, this::remove);
     }
 
-    /// Responds with a stack's compose file. With the parameter `running`, generates the file from the running
-    /// services.
+    /// Responds with the compose file of the release that runs. The parameter `running` generates the file from
+    /// the running services, and `newest` selects the file that was deployed last.
     private void respondWithComposeFile(Call call) throws IOException {
         String name = authorizeStack(call).name();
-        boolean isGenerated = call.query().isSet("running");
+        JsonRecords.respond(call.exchange(), 200, run(access.manager(call), session -> {
+            var stacks = new StackEditing(session);
+            if (call.query().isSet("running")) {
+                return stacks.generateSource(name);
+            }
+            return call.query().isSet("newest") ? stacks.loadNewestSource(name) : stacks.loadSource(name);
+        }));
+    }
+
+    /// Responds with a stack's stored variables, its secrets and its message of maintenance.
+    private void respondWithSettings(Call call) throws IOException {
+        String name = authorizeChange(call).name();
         JsonRecords.respond(
                 call.exchange(),
                 200,
-                run(
-                        access.manager(call),
-                        stacks -> isGenerated ? stacks.generateSource(name) : stacks.loadSource(name)));
+                run(access.manager(call), session -> new AdjustedStack(session, name).settings()));
+    }
+
+    /// Responds with the effect and the warnings of an adjustment, without making it.
+    private void reviewAdjustment(Call call) throws IOException {
+        String name = authorizeChange(call).name();
+        Adjustment adjustment = authorize(call, JsonRecords.read(call.exchange(), AdjustmentRequest.class));
+        var warnings = new ByteArrayOutputStream();
+        AdjustedStack.Effect effect =
+                run(access.manager(call), warnings, session -> new AdjustedStack(session, name).review(adjustment));
+        JsonRecords.respond(
+                call.exchange(),
+                200,
+                Map.of(
+                        "effect",
+                        effect,
+                        "warnings",
+                        warnings.toString(StandardCharsets.UTF_8).lines().toList()));
+    }
+
+    /// Makes a reviewed adjustment. The stack's newest release then tells the result.
+    ///
+    /// @throws HttpRefusal 409 if the stack has changed since the review, or is being deployed
+    private void adjust(Call call) throws IOException {
+        StackKey stack = authorizeChange(call);
+        AdjustmentRequest request = JsonRecords.read(call.exchange(), AdjustmentRequest.class);
+        Adjustment adjustment = authorize(call, request);
+        String revision = Objects.requireNonNullElse(request.revision(), "");
+        refuseIfChanging(stack);
+        // Ignore a client disconnect: once stored, a value must reach the services too.
+        call.exchange().setDisconnectListener(() -> {});
+        if (!run(
+                access.manager(call),
+                session -> new AdjustedStack(session, stack.name()).apply(adjustment, revision))) {
+            throw overtaken(stack);
+        }
+        JsonRecords.respond(call.exchange(), 200, Map.of());
+    }
+
+    /// Returns a request's adjustment. A promotion needs the right to deploy its source too.
+    private Adjustment authorize(Call call, AdjustmentRequest request) throws IOException {
+        Adjustment adjustment = request.toAdjustment();
+        if (adjustment instanceof Adjustment.Promote(String source)) {
+            access.requireDeployRight(call, source);
+        }
+        return adjustment;
+    }
+
+    private static HttpRefusal overtaken(StackKey stack) {
+        return new HttpRefusal(409, "somebody has changed stack %s meanwhile: review it again".formatted(stack.name()));
     }
 
     /// Responds with the changes that deploying the submitted compose file would make, without deploying.
@@ -116,7 +214,8 @@ final class StackRoutes implements RouteGroup {
         StackKey stack = authorizeChange(call);
         StackEditing.Change change =
                 JsonRecords.read(call.exchange(), ChangeRequest.class).toChange(stack);
-        JsonRecords.respond(call.exchange(), 200, run(access.manager(call), stacks -> stacks.review(change)));
+        JsonRecords.respond(
+                call.exchange(), 200, run(access.manager(call), session -> new StackEditing(session).review(change)));
     }
 
     /// Starts deploying a reviewed compose file in the background.
@@ -131,9 +230,10 @@ final class StackRoutes implements RouteGroup {
         // Ignore a client disconnect: once stored, the file must be deployed too.
         call.exchange().setDisconnectListener(() -> {});
         StackEditing.AcceptedChange accepted = run(
-                        manager, stacks -> stacks.accept(change, Objects.requireNonNullElse(request.revision(), "")))
-                .orElseThrow(() -> new HttpRefusal(
-                        409, "somebody has changed stack %s meanwhile: review it again".formatted(stack.name())));
+                        manager,
+                        session -> new StackEditing(session)
+                                .accept(change, Objects.requireNonNullElse(request.revision(), "")))
+                .orElseThrow(() -> overtaken(stack));
         var deployment = new Deployment(manager, accepted, access.identify(call));
         startDeployment(stack, deployment);
         JsonRecords.respond(call.exchange(), 202, deployment.progress());
@@ -180,18 +280,26 @@ final class StackRoutes implements RouteGroup {
         access.requireWriteAccess(call);
         // This refuses the key of a session that does not exist.
         var _ = access.identify(call);
-        String name = call.name("name");
+        return new StackKey(call.names().getOrDefault("key", ""), requireStackName(call.name("name")));
+    }
+
+    private static String requireStackName(String name) throws HttpRefusal {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}")) {
             throw new HttpRefusal(
                     400, "a stack's name may contain only letters, digits, hyphens and underscores: " + name);
         }
-        return new StackKey(call.names().getOrDefault("key", ""), name);
+        return name;
     }
 
     /// Runs a stack command against a manager, and converts a rejection to an HTTP error.
     private static <T> T run(DaemonAddress manager, StackOperation<T> operation) throws IOException {
-        try (var session = new ServerSession(manager, new PrintStream(OutputStream.nullOutputStream()))) {
-            return operation.apply(new StackEditing(session));
+        return run(manager, OutputStream.nullOutputStream(), operation);
+    }
+
+    private static <T> T run(DaemonAddress manager, OutputStream output, StackOperation<T> operation)
+            throws IOException {
+        try (var session = new ServerSession(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
+            return operation.apply(session);
         } catch (CommandFailure refused) {
             throw new HttpRefusal(400, refused.text());
         } catch (RefusedException refused) {

@@ -1,6 +1,7 @@
 package io.panal.web.server;
 
 import io.panal.api.request.Operation;
+import io.panal.client.deploy.StackSettings;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
@@ -12,16 +13,23 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.web.http.JsonRecords;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/// The HTTP endpoints for CPU and memory usage, scaling load, request statistics and stack releases, open to
+/// The HTTP endpoints for CPU and memory usage, scaling load, request statistics, releases and previews, open to
 /// read-only users too. The response is an empty object if the manager has no such data.
 record UsageRoutes(ClusterAccess access) implements RouteGroup {
+    /// The period whose requests a stack's page shows.
+    private static final Duration REQUESTS_PERIOD = Duration.ofDays(7);
+
     @Override
     public void register(Router router) {
         router.on("GET", access.path() + "/usage", this::respondWithUsage);
         router.on("GET", access.path() + "/traffic/{service}", this::respondWithTraffic);
+        router.on("GET", access.path() + "/requests/{stack}", this::respondWithRequests);
+        router.on("GET", access.path() + "/previews", call -> respond(call, StackSettings::readPreviews));
         router.on(
                 "GET",
                 access.path() + "/releases/{stack}",
@@ -49,6 +57,16 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
                 engine -> Map.of(
                         "Routes",
                         engine.list(path).stream().map(JsonObject::map).toList()));
+    }
+
+    /// Responds with a week of a stack's requests by release or, with the parameter `hourly`, by hour. The paths
+    /// are left out, because they may contain tokens.
+    private void respondWithRequests(Call call) throws IOException {
+        RequestPath path = RequestPath.of(Operation.ROUTE_TOP)
+                .with("stack", call.name("stack"))
+                .with("since", Instant.now().minus(REQUESTS_PERIOD).getEpochSecond())
+                .with("hourly", call.query().isSet("hourly"));
+        respond(call, engine -> engine.get(path).put("Paths", List.of()).map());
     }
 
     /// Fetches an API path from a manager, and relays the JSON to the browser.

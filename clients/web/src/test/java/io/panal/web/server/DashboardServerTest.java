@@ -122,7 +122,15 @@ class DashboardServerTest {
         assertThat(sendRequest("POST", "/api/cluster/engine/services/create").statusCode())
                 .isEqualTo(403);
         assertThat(sendRequest("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(403);
-        for (String call : List.of("POST ", "DELETE ", "GET /file", "POST /review", "GET /deployment")) {
+        for (String call : List.of(
+                "POST ",
+                "DELETE ",
+                "GET /file",
+                "POST /review",
+                "GET /deployment",
+                "GET /settings",
+                "POST /adjustment",
+                "POST /adjustment/review")) {
             String[] words = call.split(" ", -1);
             assertThat(sendRequest(words[0], "/api/cluster/stacks/web" + words[1])
                             .statusCode())

@@ -1,6 +1,5 @@
-package io.panal.cli.stack;
+package io.panal.client.deploy;
 
-import io.panal.client.deploy.StackVariables;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.compose.reading.Projects;
 import io.panal.compose.tree.Mapping;
@@ -16,7 +15,7 @@ import java.util.TreeSet;
 ///
 /// A variable may also be a part of others, as a password is of a URL. The files show these, when they are read
 /// with the old values and with the new ones.
-final class VariableChange {
+public final class VariableChange {
     private final StackVariables before;
     private final StackVariables after;
     private final Optional<Mapping> oldFiles;
@@ -24,14 +23,14 @@ final class VariableChange {
     /// The places in the files that the change affects, and that only a deployment can apply.
     private final Set<String> unapplied = new TreeSet<>();
 
-    VariableChange(SettingTarget target, StackVariables before, StackVariables after) {
+    VariableChange(StoredVariables.ProjectFiles files, StackVariables before, StackVariables after) {
         this.before = before;
         this.after = after;
-        newFiles = target.readFiles(after.forFiles());
+        newFiles = files.read(after.forFiles());
         // The files may need a value that only the first deployer had.
         Map<String, String> standIns = new TreeMap<>(after.forFiles());
         standIns.replaceAll((name, value) -> before.forFiles().getOrDefault(name, value + "0"));
-        oldFiles = target.readFiles(before.forFiles()).or(() -> target.readFiles(standIns));
+        oldFiles = files.read(before.forFiles()).or(() -> files.read(standIns));
         if (oldFiles.isPresent() && newFiles.isPresent()) {
             Projects.differingKeys(oldFiles.get(), newFiles.get()).stream()
                     .filter(key -> !key.matches("(services|jobs)\\..+\\.environment\\..+"))
@@ -64,7 +63,7 @@ final class VariableChange {
     }
 
     /// Changes a running service's spec. Idempotent.
-    void applyTo(ServiceSpecView spec) {
+    public void applyTo(ServiceSpecView spec) {
         String service = spec.nameInStack();
         Map<String, String> running = spec.variables();
         Map<String, String> next = new TreeMap<>(running);
@@ -107,7 +106,13 @@ final class VariableChange {
         }
     }
 
-    Set<String> unapplied() {
+    /// Returns the variables after the change.
+    StackVariables after() {
+        return after;
+    }
+
+    /// Returns the places that only a deployment can change. Complete after [#applyTo] has seen each service.
+    public Set<String> unapplied() {
         return unapplied;
     }
 }
