@@ -1,6 +1,7 @@
 // A broken shop on three phones: the viewer sees why, the deployer returns, and the administrator restores.
 import { strict as assert } from 'node:assert';
 import { after, before, describe, test } from 'node:test';
+import { createNotes } from '../notes.mjs';
 import { createShop, inspect, PHONE } from '../shop.mjs';
 import { createLink, createUser, panal, runInside, signIn, swarm } from './swarm.mjs';
 
@@ -59,6 +60,36 @@ describe('an application', () => {
         await confirm('Use the link');
         await page.waitForURL('**/cluster/stacks');
         assert.doesNotMatch(await panal('service ls'), /shop_web/);
+        await close();
+    });
+});
+
+describe('environments', () => {
+    const notes = createNotes(swarm.image.replace('nginx', 'busybox'), (command) => runInside('one', command));
+    before(async () => {
+        await createUser('nuria', { Deploy: ['notes-*'], Grants: { Names: ['notes.test', '*.notes.test'] } });
+        await createUser('nando', { Deploy: ['notes-staging'], View: ['notes-production'], Grants: { Names: ['*.notes.test'] } });
+        await notes.open();
+    });
+    after(async () => {
+        await notes.close();
+        await panal('user rm nuria nando');
+    });
+
+    test('who deploys only staging sees production, and can neither promote nor read its settings', async () => {
+        const { page, button, close } = await signIn('nando', { viewport: PHONE });
+        await page.goto('/cluster/stacks/notes-production/environments');
+        await page.getByRole('region', { name: 'notes-production' }).getByText('Release 1').waitFor();
+        await page.getByRole('region', { name: 'notes-staging' }).getByText('Release 1').waitFor();
+        assert.equal(await button(/^Promote/).or(page.getByRole('link', { name: 'Settings' })).count(), 0);
+        assert.equal(await page.evaluate(async () => (await fetch('/api/cluster/stacks/notes-production/settings')).status), 403);
+        await close();
+    });
+
+    test('a deployer promotes, changes settings, closes the site for maintenance, and sees its week', async () => {
+        const { page, close } = await signIn('nuria', { viewport: PHONE, colorScheme: 'dark' });
+        await page.goto('/cluster/stacks/notes-production');
+        for (const step of [notes.promote, notes.changeSettings, notes.closeForMaintenance, notes.seeWeek]) await step(page);
         await close();
     });
 });
