@@ -5,7 +5,7 @@ import { test } from 'node:test';
 Object.assign(globalThis, { localStorage: { getItem: () => 'en' }, document: { documentElement: {} }, location: new URL('http://panal/'), addEventListener() {}, setInterval() {} });
 const { language } = await import('../src/words.js');
 const { Refusal } = await import('../src/server.js');
-const { eventText, reasonOf } = await import('../src/picture/reasons.js');
+const { eventText, formatReason, reasonOf } = await import('../src/picture/reasons.js');
 const { conditionOf } = await import('../src/picture/states.js');
 
 test("a reason is in the reader's language, or else a quotation", () => {
@@ -27,6 +27,15 @@ test("a reason is in the reader's language, or else a quotation", () => {
         language.value = 'es';
         assert.equal(reasonOf(message), es);
     }
+});
+
+test("a kind with values becomes a sentence in the reader's language", () => {
+    const failure = { Kind: 'BECAUSE', Values: [{ Kind: 'A_TASK_FAILED' }, { Kind: 'QUOTATION', Text: 'costs $1' }] };
+    const reason = { Kind: 'OF_SERVICE', Values: [{ Text: 'web' }, failure] };
+    language.value = 'en';
+    assert.equal(formatReason(reason), 'service web: a task has failed: “costs $1”');
+    language.value = 'es';
+    assert.equal(formatReason(reason), 'servicio web: una tarea ha fallado: «costs $1»');
 });
 
 test("the error of a failed task's event is translated too", () => {

@@ -1,7 +1,8 @@
 // Shows the problems that the leader reports. Docker reports none, so the rules of troubles.js apply there.
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
-import { sentence } from '../parts/sentence.js';
+import { explained } from '../parts/sentence.js';
+import { translate } from '../picture/reasons.js';
 import { say } from '../words.js';
 import { useAnswer } from './answers.js';
 import { findStack, Remedies } from './Remedies.js';
@@ -9,7 +10,7 @@ import { NewestOutput, ServiceTrouble, TroubleCard } from './Trouble.js';
 import { looksTroubled, urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
-/** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string, refersToTasks: boolean, actions: string[] }} Problem */
+/** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string, refersToTasks: boolean, actions: string[], explanation?: import('../picture/reasons.js').Explanation }} Problem */
 
 /** The polling interval. A problem can arise merely because time passes, without any event. */
 const EVERY_MS = 3000;
@@ -40,12 +41,12 @@ const effectList = (cluster, effects) =>
     effects.length > 0 &&
     html`<p class="several">
         <span class="soft">${say('dashboard.affects')}</span>
-        ${effects.slice(0, EFFECTS).map((effect) => html`<a key=${effect.id} class=${'mark ' + kindOf(effect)} title=${effect.cause} href=${linkOf(cluster, effect) ?? cluster.link('nodes')}>${effect.type === 'volume' && html`<${Icon} name="disk" />`}${effect.name || say('dashboard.managers')}</a>`)}
+        ${effects.slice(0, EFFECTS).map((effect) => html`<a key=${effect.id} class=${'mark ' + kindOf(effect)} title=${translate(effect.cause, effect.explanation?.Reason)} href=${linkOf(cluster, effect) ?? cluster.link('nodes')}>${effect.type === 'volume' && html`<${Icon} name="disk" />`}${effect.name || say('dashboard.managers')}</a>`)}
         ${effects.length > EFFECTS && html`<span class="soft">+${effects.length - EFFECTS}</span>`}
     </p>`;
 
 /** Renders a remedy, unless it only refers to what a service's card shows anyway. @param {Problem} problem */
-const renderAdvice = ({ cure, refersToTasks }) => cure && !refersToTasks && sentence(cure);
+const renderAdvice = ({ cure, refersToTasks, explanation }) => !refersToTasks && explained(cure, explanation?.Remedy);
 
 /** Renders the output behind failing requests or an undone update. @param {Cluster} cluster @param {Problem} problem */
 function renderOutput(cluster, { type, object, actions }) {
@@ -80,7 +81,7 @@ export function problemCards(cluster, problems, detailed, linksStacks) {
                 ${stacks.size > 0 && html`<div class="remedies">${[...stacks].slice(0, STACK_LINKS_MAX).map((name) => html`<a class="button" href=${cluster.link('stacks', name)}>${say('dashboard.openStack', { name })}</a>`)}</div>`}`;
             if (service && looksTroubled(service) && problem === problems.find((first) => serviceOf(first) === service)) return html`<${ServiceTrouble} key=${problem.id} cluster=${cluster} service=${service} severity=${kindOf(problem)} isBrief=${at >= detailed}>${renderAdvice(problem)}${footer}<//>`;
             return html`<${TroubleCard} key=${problem.id} kind=${kindOf(problem)} name=${problem.name || 'Swarm'} link=${linkOf(cluster, problem)} at=${problem.since}>
-                ${problem.cause ? [problem.cause, problem.cure].filter(Boolean).map(sentence) : html`<p>${say('dashboard.askAdministrator')}</p>`}
+                ${problem.cause ? [explained(problem.cause, problem.explanation?.Reason), explained(problem.cure, problem.explanation?.Remedy)] : html`<p>${say('dashboard.askAdministrator')}</p>`}
                 ${at < detailed && renderOutput(cluster, problem)}
                 ${footer}
             <//>`;

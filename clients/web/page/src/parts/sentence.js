@@ -1,10 +1,21 @@
 // Renders messages that come from the swarm.
+import { translate } from '../picture/reasons.js';
 import { language } from '../words.js';
 import { html } from './html.js';
 
 /** Capitalizes the first word, unless it is a name such as `shop.test` or `shop_web`. @param {string} text */
 const capitalize = (text) => (/^[\w-]+[._]\w/.test(text) ? text : text[0].toUpperCase() + text.slice(1));
 
-/** Renders an English message as a capitalized paragraph, with text between backticks as code. @param {string} text */
-export const sentence = (text) =>
-    html`<p class="verbatim" lang=${language.value === 'en' ? undefined : 'en'}>${capitalize(text).split('`').map((part, at) => (at % 2 ? html`<code>${part}</code>` : part))}</p>`;
+/** Renders a capitalized paragraph, with text between backticks as code. @param {string} text @param {string} lang */
+const paragraph = (text, lang) =>
+    html`<p class="verbatim" lang=${lang === language.value ? undefined : lang}>${capitalize(text).split('`').map((part, at) => (at % 2 ? html`<code>${part}</code>` : part))}</p>`;
+
+/** Renders an English message that has no kind. @param {string} text */
+export const sentence = (text) => paragraph(text, 'en');
+
+/**
+ * Renders a message in the user's language, or in English if it has no kind. Renders nothing for an empty message.
+ *
+ * @param {string} text @param {import('../picture/reasons.js').Reason} [reason]
+ */
+export const explained = (text, reason) => text && (reason && reason.Kind !== 'QUOTATION' ? paragraph(translate(text, reason), language.value) : sentence(text));

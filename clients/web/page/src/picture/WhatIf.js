@@ -2,10 +2,10 @@
 import { useAnswer } from '../dashboard/answers.js';
 import { Answered, Section } from '../dashboard/Page.js';
 import { html } from '../parts/html.js';
-import { sentence } from '../parts/sentence.js';
+import { explained } from '../parts/sentence.js';
 import { say } from '../words.js';
 
-/** @typedef {{ Severity: 'critical' | 'warning' | 'note', Object: { Name: string }, Effect: string, Cure: string }} Consequence */
+/** @typedef {{ Severity: 'critical' | 'warning' | 'note', Object: { Name: string }, Effect: string, Cure: string, Explanation?: import('./reasons.js').Explanation }} Consequence */
 /** @typedef {{ Survives?: boolean, Partial?: boolean, Consequences?: Consequence[] }} Forecast empty from Docker */
 
 /** The polling interval. Each request runs a manager's scheduler, so the page does not refetch at each change. */
@@ -20,7 +20,7 @@ const listOf = ({ Consequences: all = [] }) =>
         ${all.slice(0, SHOWN).map(
             (one) => html`<li>
                 <p class="row"><b>${one.Object.Name || 'Swarm'}</b><span class=${'mark ' + MARKS[one.Severity]}>${say('picture.whatIf.' + one.Severity)}</span></p>
-                ${sentence(one.Effect)} ${one.Cure && html`<div class="soft">${sentence(one.Cure)}</div>`}
+                ${explained(one.Effect, one.Explanation?.Reason)} ${one.Cure && html`<div class="soft">${explained(one.Cure, one.Explanation?.Remedy)}</div>`}
             </li>`,
         )}
         ${all.length > SHOWN && html`<li class="soft">${say('picture.whatIf.more', { count: all.length - SHOWN })}</li>`}

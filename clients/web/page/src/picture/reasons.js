@@ -4,11 +4,14 @@ import { REASONS } from './reasonKinds.js';
 
 const HOLE = /(\{[*"+]?\})/;
 
-const KNOWN = REASONS.map(([source, es, en]) => {
+/** @typedef {{ Kind?: string, Values?: Reason[], Text?: string }} Reason a kind with its values; without a kind, a name or a number */
+/** @typedef {{ Reason?: Reason, Remedy?: Reason }} Explanation */
+
+const KNOWN = Object.values(REASONS).flatMap(([en, es, source]) => {
+    if (!source) return [];
     const parts = source.split(HOLE);
-    const pattern = parts.map((part, at) => (at % 2 === 0 ? part.replace(/[().]/g, '\\$&') : part === '{}' ? '(\\S+)' : '(.+)'));
-    const same = parts.map((part, at) => (at % 2 === 0 ? part : '$' + (at + 1) / 2));
-    return { pattern: new RegExp(`^${pattern.join('')}$`, 's'), holes: parts.filter((_, at) => at % 2), isList: source.includes('; '), es, en: en ?? same.join('') };
+    const pattern = parts.map((part, at) => (at % 2 === 0 ? part.replace(/[().|[\]$+*?]/g, '\\$&') : part === '{}' ? '(\\S+)' : '(.+)'));
+    return { pattern: new RegExp(`^${pattern.join('')}$`, 's'), holes: parts.filter((_, at) => at % 2), isList: source.includes('; '), es, en };
 });
 
 /**
@@ -25,6 +28,17 @@ const withoutJson = (text) =>
 
 /** Puts untranslated text into the quotation marks of the user's language. @param {string} text */
 export const quote = (text) => (language.value === 'es' ? `«${text}»` : `“${text}”`);
+
+/** Makes the sentence of a reason in the user's language. @param {Reason} reason @returns {string} */
+export function formatReason({ Kind, Values = [], Text = '' }) {
+    if (!Kind) return Text;
+    if (!REASONS[Kind]) return quote(withoutJson(Text));
+    const [en, es] = REASONS[Kind];
+    return localize({ en, es }).replace(/\$(\d)/g, (_, number) => formatReason(Values[number - 1]));
+}
+
+/** Returns the sentence that the swarm has sent, or in another language that of its reason. @param {string} text @param {Reason} [reason] */
+export const translate = (text, reason) => (reason && language.value !== 'en' ? formatReason(reason) : text);
 
 /** Translates a reason that contains a semicolon, or else each of the reasons between semicolons. @param {string} text @returns {string} */
 const nestedReasons = (text) => (KNOWN.some(({ pattern, isList }) => isList && pattern.test(text)) ? reasonOf(text) : text.split('; ').map(reasonOf).join('; '));

@@ -1,6 +1,7 @@
 package io.panal.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.api.reason.AddressText;
 import io.panal.api.text.Printable;
 import java.time.Instant;
 import java.util.List;
@@ -61,7 +62,7 @@ public record AddressReport(List<String> interfaces, List<State> states) {
         /// Returns a message that names the MAC of another host with the same address; empty if there is no
         /// conflict.
         public Optional<String> describeConflict() {
-            return conflictingMac.map(mac -> "another host, with the MAC %s, has it too".formatted(mac));
+            return conflictingMac.map(mac -> AddressText.ADDRESS_CONFLICT.format(mac));
         }
     }
 
@@ -85,7 +86,7 @@ public record AddressReport(List<String> interfaces, List<State> states) {
 
         /// Returns a message for users that names the firewall chain and the blocked port.
         public String describe() {
-            return "the firewall's %s blocks port %d".formatted(chain, port);
+            return AddressText.PORT_BLOCKED.format(chain, port);
         }
     }
 

@@ -243,8 +243,13 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         Objects.requireNonNull(severity, "a condition needs a severity");
         Objects.requireNonNull(since, "a condition needs a time");
         subject = Printable.line(subject, SUBJECT_CHARACTERS_MAX);
-        cause = Printable.line(cause, TEXT_CHARACTERS_MAX);
-        cure = Printable.line(cure, TEXT_CHARACTERS_MAX);
+        cause = limit(cause);
+        cure = limit(cure);
+    }
+
+    /// Cuts a cause or a remedy to one line of limited length.
+    static String limit(String sentence) {
+        return Printable.line(sentence, TEXT_CHARACTERS_MAX);
     }
 
     /// Creates a critical condition, with no subject or start time yet.

@@ -2,6 +2,7 @@ package io.panal.api.model;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.api.Hashes;
+import io.panal.api.reason.PlacementText;
 import java.util.List;
 
 /// A host resource that a task needs and that only the host can check, such as a bind source, a device or a free
@@ -34,15 +35,15 @@ public sealed interface HostRequirement {
     /// not see.
     default String describe() {
         return switch (this) {
-            case BindSource(String path) -> "the bind source " + path;
-            case VolumeDirectory(String volume, String _) -> "the directory that volume %s binds".formatted(volume);
-            case Device(String path) -> "the device " + path;
+            case BindSource(String path) -> PlacementText.BIND_SOURCE.format(path);
+            case VolumeDirectory(String volume, String _) -> PlacementText.BOUND_DIRECTORY.format(volume);
+            case Device(String path) -> PlacementText.DEVICE.format(path);
             case VendorDevices(var request) ->
                 request.deviceIds().isEmpty()
-                        ? "the requested GPUs"
-                        : "the device " + String.join(" or ", request.deviceIds());
-            case ConfigNetwork(String name) -> "the configuration network " + name;
-            case HostPort(var protocol, int number) -> "a free port %d/%s".formatted(number, protocol.word());
+                        ? PlacementText.REQUESTED_GPUS.format()
+                        : PlacementText.DEVICE.format(String.join(" or ", request.deviceIds()));
+            case ConfigNetwork(String name) -> PlacementText.CONFIGURATION_NETWORK.format(name);
+            case HostPort(var protocol, int number) -> PlacementText.FREE_HOST_PORT.format(number, protocol.word());
         };
     }
 

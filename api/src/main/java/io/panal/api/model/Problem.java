@@ -1,8 +1,12 @@
 package io.panal.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.api.codec.Since;
 import io.panal.api.model.Condition.Kind;
 import io.panal.api.model.Condition.Severity;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Explanation;
+import io.panal.api.reason.Reason;
 import io.panal.api.text.Printable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,6 +23,7 @@ import java.util.Optional;
 /// @param follows the id of the node or service whose problem is the root cause; empty if there is none
 /// @param refersToTasks whether the remedy only points to `panal service why`
 /// @param actions the steps of the remedy that a program can take, in the order of `cure`
+/// @param explanation the cause and the remedy as kinds with values; empty where it is stored, or not requested
 public record Problem(
         String id,
         Kind kind,
@@ -30,7 +35,8 @@ public record Problem(
         String follows,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks,
 
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RemedyAction> actions) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RemedyAction> actions,
+        @Since("0.5.0") Optional<Explanation> explanation) {
     /// The object that a problem affects.
     ///
     /// @param type the kind of object: `swarm`, `node`, `service`, `volume`, `route`, `address` or `alert`
@@ -69,6 +75,14 @@ public record Problem(
     /// Converts a fault of an object, such as a node, to an entry in the swarm's problem list. The entry's stable
     /// ID combines the object and the fault's key.
     public static Problem of(Subject object, Condition condition) {
+        return of(object, Finding.of(condition));
+    }
+
+    /// Converts a finding about an object to an entry in the swarm's problem list.
+    public static Problem of(Subject object, Finding finding) {
+        Condition condition = finding.toCondition();
+        var explanation = new Explanation(
+                finding.cause().rewrite(Condition::limit), finding.remedy().rewrite(Condition::limit));
         String owner = object.id().isEmpty() ? object.type() : object.type() + "/" + object.id();
         return new Problem(
                 owner + "/" + condition.key(),
@@ -80,29 +94,54 @@ public record Problem(
                 condition.cure(),
                 "",
                 false,
-                List.of());
+                List.of(),
+                Optional.of(explanation));
     }
 
     /// Creates the problem for a condition that a node has reported, and prefixes the cause with the node's name.
-    public static Problem reportedBy(Subject node, Condition condition) {
-        return of(node, condition.withCause("node %s: %s".formatted(node.name(), condition.cause())));
+    public static Problem reportedBy(Subject node, Finding finding) {
+        return of(node, finding.withCause(CommonText.OF_NODE.with(node.name(), finding.cause())));
     }
 
-    /// Returns a copy whose cause and remedy are each cut to a single line of limited length.
+    /// Returns the cause and the remedy as kinds with values, also if the problem has arrived without them.
+    public Explanation explain() {
+        return explanation.orElseGet(() -> Explanation.recover(cause, cure));
+    }
+
+    /// Returns a copy that has only the English sentences.
+    public Problem withoutExplanation() {
+        return new Problem(
+                id, kind, severity, object, since, cause, cure, follows, refersToTasks, actions, Optional.empty());
+    }
+
+    /// Returns a copy whose cause and remedy are each cut to a single line of limited length, without explanation.
     public Problem truncate(int charactersMax) {
         String briefCause = Printable.line(cause, charactersMax);
         String briefRemedy = Printable.line(cure, charactersMax);
-        return new Problem(id, kind, severity, object, since, briefCause, briefRemedy, follows, refersToTasks, actions);
+        return new Problem(
+                id,
+                kind,
+                severity,
+                object,
+                since,
+                briefCause,
+                briefRemedy,
+                follows,
+                refersToTasks,
+                actions,
+                Optional.empty());
     }
 
     /// Returns a copy with another description of the fault.
-    public Problem withCause(String other) {
-        return new Problem(id, kind, severity, object, since, other, cure, follows, refersToTasks, actions);
+    public Problem withCause(Reason other) {
+        var next = Optional.of(new Explanation(other, explain().remedy()));
+        return new Problem(
+                id, kind, severity, object, since, other.sentence(), cure, follows, refersToTasks, actions, next);
     }
 
     /// Returns a copy marked as having no specific remedy: the advice only refers the user to `panal service why`.
     public Problem withTaskReferral() {
-        return new Problem(id, kind, severity, object, since, cause, cure, follows, true, actions);
+        return new Problem(id, kind, severity, object, since, cause, cure, follows, true, actions, explanation);
     }
 
     /// Returns a copy marked as a consequence of a node's problem; an empty `node` clears the mark.
@@ -112,12 +151,14 @@ public record Problem(
 
     /// Returns a copy marked as a consequence of the problem of the node or service with this id.
     public Problem withRootCause(String objectId) {
-        return new Problem(id, kind, severity, object, since, cause, cure, objectId, refersToTasks, actions);
+        return new Problem(
+                id, kind, severity, object, since, cause, cure, objectId, refersToTasks, actions, explanation);
     }
 
     /// Returns a copy whose remedy has exactly these actions.
     public Problem withActions(RemedyAction... steps) {
-        return new Problem(id, kind, severity, object, since, cause, cure, follows, refersToTasks, List.of(steps));
+        return new Problem(
+                id, kind, severity, object, since, cause, cure, follows, refersToTasks, List.of(steps), explanation);
     }
 
     /// Returns a copy without actions.
@@ -127,6 +168,6 @@ public record Problem(
 
     /// Returns a copy with another severity and the same id.
     public Problem withSeverity(Severity other) {
-        return new Problem(id, kind, other, object, since, cause, cure, follows, refersToTasks, actions);
+        return new Problem(id, kind, other, object, since, cause, cure, follows, refersToTasks, actions, explanation);
     }
 }

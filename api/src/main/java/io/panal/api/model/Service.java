@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.api.codec.Since;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.UpdateText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -186,7 +186,7 @@ public record Service(
     public Service wakeForUpdate(Instant now) {
         Scaling woken = scaling.orElse(Scaling.NONE).withStep(new Scaling.Step(now, 1, "an update is tried: 1"));
         var status = new UpdateStatus(
-                UpdateState.UPDATING, Optional.of(now), Optional.empty(), ReasonKind.UPDATING.format());
+                UpdateState.UPDATING, Optional.of(now), Optional.empty(), UpdateText.UPDATING.format());
         return withScaling(spec.withScaledCount(1), woken).withUpdateStatus(status);
     }
 

@@ -1,5 +1,7 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.StandbyText;
 import io.panal.api.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,7 +109,14 @@ public record Standby(
 
     /// Describes for users the writes that a volume's replica lacks, such as `no write` or `up to 36s of writes`.
     public static String describeLoss(Duration loss) {
-        return loss.isZero() ? "no write" : "up to %s of writes".formatted(Durations.format(loss.toNanos()));
+        return explainLoss(loss).sentence();
+    }
+
+    /// Returns the loss of writes as a reason.
+    public static Reason explainLoss(Duration loss) {
+        return loss.isZero()
+                ? StandbyText.NO_WRITE.with()
+                : StandbyText.WRITES_OF.with(Durations.format(loss.toNanos()));
     }
 
     /// Returns whether the replication round with this number is in progress.

@@ -4,7 +4,7 @@ import io.panal.api.model.HttpsSettings;
 import io.panal.api.model.Label;
 import io.panal.api.model.Route;
 import io.panal.api.model.Secret;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.RouteText;
 
 /// The origin of a host name's TLS certificate: the user, the swarm's private CA, or an ACME CA.
 public sealed interface CertificateSource {
@@ -40,14 +40,14 @@ public sealed interface CertificateSource {
             return new PrivateCa();
         }
         if (host.startsWith("*.") && settings.dnsSecrets().isEmpty()) {
-            return new None(ReasonKind.WILDCARD_NEEDS_DNS.format(Label.HTTPS_CERTIFICATE.key()));
+            return new None(RouteText.WILDCARD_NEEDS_DNS.format(Label.HTTPS_CERTIFICATE.key()));
         }
         // Home networks and offices use these, which are not in the public DNS.
         if (settings.usesLetsEncrypt() && host.matches(".*\\.(local|localdomain|lan|home|home\\.arpa|corp)")) {
-            return new None(ReasonKind.NAME_NOT_PUBLIC.format());
+            return new None(RouteText.NAME_NOT_PUBLIC.format());
         }
         return settings.areTermsAccepted()
                 ? new Acme(settings.directory())
-                : new None(ReasonKind.TERMS_NOT_ACCEPTED.format());
+                : new None(RouteText.TERMS_NOT_ACCEPTED.format());
     }
 }

@@ -2,7 +2,7 @@ package io.panal.api.route;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.RouteText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -37,12 +37,12 @@ public record RouteStatus(
             return Optional.of(problem);
         }
         if (end.filter(now::isAfter).isPresent()) {
-            return Optional.of(ReasonKind.CERTIFICATE_EXPIRED.format());
+            return Optional.of(RouteText.CERTIFICATE_EXPIRED.format());
         }
         return end.filter(at -> isUserSupplied && at.isBefore(now.plus(EXPIRY_WARNING_PERIOD)))
                 .map(_ -> service.isEmpty()
-                        ? ReasonKind.DASHBOARD_CERTIFICATE_EXPIRES.format()
-                        : ReasonKind.CERTIFICATE_EXPIRES.format());
+                        ? RouteText.DASHBOARD_CERTIFICATE_EXPIRES.format()
+                        : RouteText.CERTIFICATE_EXPIRES.format());
     }
 
     /// Returns a copy with `reason` as the error shown for the route.

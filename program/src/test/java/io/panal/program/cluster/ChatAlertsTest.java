@@ -11,6 +11,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Label;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Secret;
+import io.panal.api.reason.Reason;
 import io.panal.core.health.AlertMessage;
 import io.panal.core.health.AlertPlan;
 import io.panal.core.health.Receiver;
@@ -195,7 +196,7 @@ class ChatAlertsTest {
         Problem problem = Problem.of(
                         Problem.Subject.SWARM,
                         Condition.critical(Condition.Kind.SERVICES, "", "run `panal service why a_b_c`"))
-                .withCause(cause);
+                .withCause(Reason.quotation(cause));
         return new AlertMessage(List.of(problem), List.of(), List.of(), List.of())
                 .body(receiver, new Id<>("s"), Instant.EPOCH);
     }

@@ -2,62 +2,90 @@ package io.panal.tidy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.DurationText;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.ReasonKinds;
+import io.panal.api.reason.Wording;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Keeps the sentences of the daemon and the translations of the page together.
 class ReasonKindsTest {
-    private static final Pattern VALUE = Pattern.compile("\\$(\\d)");
+    private static final Pattern VALUE = Pattern.compile("\\$\\d");
+    private static final Pattern COMMAND = Pattern.compile("`[^`]*`");
 
-    @ParameterizedTest
-    @EnumSource(ReasonKind.class)
-    void eachKindHasBothLanguagesWithTheSameValues(ReasonKind kind) {
-        int holes =
-                (int) kind.sentence().chars().filter(letter -> letter == '{').count();
-        Set<Integer> expected = kind.plainEnglish().isEmpty()
-                ? IntStream.rangeClosed(1, holes).boxed().collect(Collectors.toSet())
-                : findValues(kind.plainEnglish());
+    @Test
+    void eachKindHasBothLanguagesWithTheSameValuesAndCommands() {
+        assertThat(ReasonKinds.all()).allSatisfy(kind -> {
+            String english = formatEnglish(kind);
+            String spanish = kind.wording().spanish();
 
-        assertThat(kind.spanish()).isNotBlank().isNotEqualTo(kind.sentence());
-        assertThat(findValues(kind.spanish())).isEqualTo(expected).allMatch(number -> number <= holes);
-        assertThat(kind.format(Collections.nCopies(holes, "x").toArray())).doesNotContain("{", "}");
+            assertThat(spanish).as(kind.name()).isNotBlank();
+            assertThat(findAll(VALUE, spanish)).as(kind.name()).isEqualTo(findAll(VALUE, english));
+            assertThat(findAll(COMMAND, spanish)).as(kind.name()).isEqualTo(findAll(COMMAND, english));
+            if (english.matches(".*[a-z]{2}.*")) {
+                assertThat(spanish).as(kind.name()).isNotEqualTo(english);
+            }
+        });
     }
 
-    /// A kind that no code uses would let the daemon's sentence drift away from its translation.
+    @Test
+    void noTwoKindsHaveTheSameNameOrSentence() {
+        assertThat(ReasonKinds.all()).extracting(ReasonKind::name).doesNotHaveDuplicates();
+        assertThat(ReasonKinds.all())
+                .extracting(kind -> kind.wording().english())
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void eachTableIsListed() {
+        List<String> tables = Code.MAIN.stream()
+                .filter(type -> type.isEnum() && type.isAssignableTo(ReasonKind.class))
+                .map(type -> type.getName())
+                .toList();
+
+        assertThat(ReasonKinds.all().stream().map(kind -> kind.getClass().getName()))
+                .containsAll(tables);
+    }
+
+    /// A kind that no code uses would let the daemon's sentence drift away from its translation. Docker's durations
+    /// are only recovered, which `StoredSentencesTest` checks.
     @Test
     void mainCodeUsesEachKind() {
-        Set<String> used = Code.MAIN.get(ReasonKind.class).getFieldAccessesToSelf().stream()
-                .filter(access -> !access.getOriginOwner().isEquivalentTo(ReasonKind.class))
+        Set<String> used = Code.MAIN.stream()
+                .flatMap(type -> type.getFieldAccessesFromSelf().stream())
+                .filter(access -> access.getTargetOwner().isAssignableTo(ReasonKind.class))
+                .filter(access -> !access.getOriginOwner().equals(access.getTargetOwner())
+                        || access.getOrigin().getName().equals("sanitize"))
                 .map(access -> access.getTarget().getName())
                 .collect(Collectors.toSet());
 
-        assertThat(ReasonKind.values()).extracting(ReasonKind::name).isSubsetOf(used);
+        assertThat(ReasonKinds.all())
+                .filteredOn(kind -> !(kind instanceof DurationText) && !used.contains(kind.name()))
+                .isEmpty();
     }
 
     @Test
     void thePagesTableIsMadeFromTheKinds() throws IOException {
-        String table = Stream.of(ReasonKind.values())
-                .map(kind -> Stream.of(kind.sentence(), kind.spanish(), kind.plainEnglish())
+        String table = ReasonKinds.all().stream()
+                .map(kind -> Stream.of(formatEnglish(kind), kind.wording().spanish(), findPattern(kind))
                         .filter(text -> !text.isEmpty())
                         .map(text -> "'" + text.replace("'", "\\'") + "'")
-                        .collect(Collectors.joining(", ", "    [", "],\n")))
+                        .collect(Collectors.joining(", ", "    " + kind.name() + ": [", "],\n")))
                 .collect(Collectors.joining("", """
-                        // ReasonKindsTest makes this file from ReasonKind.java.
+                        // ReasonKindsTest makes this file from the tables of io.panal.api.reason.
 
-                        /** @type {[sentence: string, es: string, en?: string][]} */
-                        export const REASONS = [
-                        """, "];\n"));
+                        /** @type {Record<string, [en: string, es: string, pattern?: string]>} */
+                        export const REASONS = {
+                        """, "};\n"));
         Path file = Sources.ROOT.resolve("clients/web/page/src/picture/reasonKinds.js");
         if (Boolean.getBoolean("panal.rewrite")) {
             Files.writeString(file, table);
@@ -68,10 +96,26 @@ class ReasonKindsTest {
                 .isEqualTo(table);
     }
 
-    private static Set<Integer> findValues(String translation) {
-        return VALUE.matcher(translation)
-                .results()
-                .map(value -> Integer.valueOf(value.group(1)))
-                .collect(Collectors.toSet());
+    /// Returns the sentence with its holes, if the page gets sentences of this kind without the kind.
+    private static String findPattern(ReasonKind kind) {
+        String table = kind.getClass().getSimpleName();
+        String sentence = kind.wording().english();
+        return table.matches("(Task|Placement|Route|Update|Decision|Node|VolumeWait)Text") && !sentence.contains("{1")
+                ? sentence
+                : "";
+    }
+
+    /// Returns the English that the page shows, with `$1`, `$2` for the values.
+    private static String formatEnglish(ReasonKind kind) {
+        Wording wording = kind.wording();
+        return wording.plainEnglish().isEmpty()
+                ? kind.format(IntStream.rangeClosed(1, wording.parse().valueCount())
+                        .mapToObj(number -> "$" + number)
+                        .toArray())
+                : wording.plainEnglish();
+    }
+
+    private static Set<String> findAll(Pattern part, String sentence) {
+        return part.matcher(sentence).results().map(match -> match.group()).collect(Collectors.toSet());
     }
 }

@@ -1,14 +1,18 @@
 package io.panal.client.engine;
 
+import io.panal.api.reason.ConflictText;
+import io.panal.api.reason.StoredSentences;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Signals that the daemon responded with an HTTP error status.
 public final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
+
+    /// What precedes the sentence in an error of the swarm, which Docker words as gRPC does.
+    private static final String DESCRIPTION_MARK = " desc = ";
 
     /// The HTTP status of the daemon's response, 400 to 599.
     private final int status;
@@ -66,9 +70,9 @@ public final class RefusedException extends IOException {
 
     /// Returns the name of the service that already uses the requested port, if the error is a port conflict.
     public Optional<String> portHolder() {
-        Matcher holder = Pattern.compile("(?:in use by|such as that of|80 and 443, and) service '([^']+)'")
-                .matcher(reason);
-        return holder.find() ? Optional.of(holder.group(1)) : Optional.empty();
+        int description = reason.lastIndexOf(DESCRIPTION_MARK);
+        return ConflictText.findHolder(StoredSentences.recover(
+                description < 0 ? reason : reason.substring(description + DESCRIPTION_MARK.length())));
     }
 
     /// Returns whether the status is 404: the object does not exist, or the daemon lacks the endpoint.

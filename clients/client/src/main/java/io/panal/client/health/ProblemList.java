@@ -32,9 +32,12 @@ public record ProblemList(boolean isOfSwarm, String node, List<ProblemView> entr
         return read(engine, isFresh ? path.with("fresh", 1) : path);
     }
 
-    /// Fetches the problems with the condition of each stack, service, volume and route; empty for Docker.
+    /// Fetches the problems with their explanations, and the condition of each stack, service, volume and route;
+    /// empty for Docker.
     public static Optional<ProblemList> readWithConditions(EngineClient engine) throws IOException {
-        return read(engine, RequestPath.of(Operation.SYSTEM_PROBLEMS).with("conditions", 1));
+        return read(
+                engine,
+                RequestPath.of(Operation.SYSTEM_PROBLEMS).with("conditions", 1).with("explain", 1));
     }
 
     private static Optional<ProblemList> read(EngineClient engine, RequestPath path) throws IOException {

@@ -8,6 +8,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.view.ProblemView;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// The swarm's health problems, as sent to the dashboard page.
@@ -28,6 +29,7 @@ public record ProblemsResponse(boolean lists, List<Entry> problems, List<Object>
     /// @param follows the id of the problem that causes this problem; empty if there is none
     /// @param refersToTasks whether the remedy only points to the tasks' errors and output
     /// @param actions the steps of the remedy that the page can offer as buttons
+    /// @param explanation the cause and the remedy as kinds with values; empty if they are hidden
     public record Entry(
             String id,
             String severity,
@@ -39,7 +41,8 @@ public record ProblemsResponse(boolean lists, List<Entry> problems, List<Object>
             String cure,
             String follows,
             boolean refersToTasks,
-            List<String> actions) {}
+            List<String> actions,
+            Map<String, Object> explanation) {}
 
     /// Fetches the swarm's problems from a manager.
     ///
@@ -73,6 +76,7 @@ public record ProblemsResponse(boolean lists, List<Entry> problems, List<Object>
                 isHidden ? "" : problem.remedy(),
                 list.causeOf(problem).orElse(""),
                 problem.refersToTasks(),
-                problem.actions());
+                problem.actions(),
+                isHidden ? Map.of() : ReasonJson.explain(problem, problem.cause(), problem.remedy()));
     }
 }

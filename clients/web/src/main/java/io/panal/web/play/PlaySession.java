@@ -1,8 +1,8 @@
 package io.panal.web.play;
 
 import io.panal.api.model.TaskState;
+import io.panal.api.reason.NodeText;
 import io.panal.api.request.Operation;
-import io.panal.api.text.ReasonKind;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.view.NodeView;
 import io.panal.client.view.TaskView;
@@ -169,7 +169,7 @@ public final class PlaySession {
     ///
     /// @throws HttpRefusal 409 if no manager responds
     public MachineName manager() throws IOException {
-        return findManager(states.running()).orElseThrow(() -> new HttpRefusal(409, ReasonKind.NO_MANAGER.format()));
+        return findManager(states.running()).orElseThrow(() -> new HttpRefusal(409, NodeText.NO_MANAGER.format()));
     }
 
     /// Returns the daemon addresses to try for the swarm's state: all running machines except the unplugged

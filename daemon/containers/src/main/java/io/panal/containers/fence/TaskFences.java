@@ -3,6 +3,7 @@ package io.panal.containers.fence;
 import io.panal.api.model.Condition;
 import io.panal.api.model.Id;
 import io.panal.api.model.Task;
+import io.panal.api.reason.RuntimeText;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
@@ -404,10 +405,9 @@ public final class TaskFences implements AutoCloseable {
     /// Returns a health note if tasks were stopped because no leader renewed their leases; otherwise an empty
     /// list. The note ends when a leader sends the desired state again.
     public List<Condition> conditions() {
-        String cause = "its fenced tasks are stopped, because it has had no leader with a quorum for %d s"
-                .formatted(Fences.LEASE.toSeconds());
+        String cause = RuntimeText.FENCED_TASKS_STOPPED.format(Fences.LEASE.toSeconds());
         return hasUnreportedLapse
-                ? List.of(Condition.note(Condition.Kind.RUNTIME, cause, "a leader with a quorum starts them again")
+                ? List.of(Condition.note(Condition.Kind.RUNTIME, cause, RuntimeText.LEADER_RESTARTS_THEM.format())
                         .withSubject("fence"))
                 : List.of();
     }

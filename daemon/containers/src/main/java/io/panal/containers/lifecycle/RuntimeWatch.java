@@ -4,7 +4,9 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RuntimeText;
 import io.panal.containerd.tasks.GetRequest;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
@@ -61,7 +63,7 @@ public final class RuntimeWatch {
         if (!containerd.isHealthy()) {
             return List.of(Condition.critical(
                     Kind.RUNTIME,
-                    "containerd does not respond, so no container starts or stops",
+                    RuntimeText.CONTAINERD_SILENT.format(),
                     Remedy.KILL_CONTAINERD.text(containerd.socket().resolveSibling("containerd.pid"))));
         }
         killedShimReports.values().removeIf(Deadline::isOver);
@@ -71,9 +73,7 @@ public final class RuntimeWatch {
             findSuspect(container.view()).ifPresent(suspects::add);
             if (container.life.isClosed() && tracked.find(container.id()).isPresent()) {
                 found.add(containerWarning(
-                        container.view(),
-                        "after an internal error, the daemon no longer manages container %s",
-                        "restart the daemon, and report its log"));
+                        container.view(), RuntimeText.CONTAINER_UNMANAGED, RuntimeText.RESTART_AND_REPORT.format()));
             }
         }
         Map<String, Suspect> hanging = suspects.isEmpty() ? Map.of() : findUnresponsive(suspects);
@@ -143,24 +143,21 @@ public final class RuntimeWatch {
         if (isOverdue && suspect.process().hasEnded() && shim.isPresent()) {
             LOG.log(WARNING, () -> "killed the silent shim of a container that has ended id=" + container.id());
             shim.get().destroyForcibly();
-            Condition ended = containerWarning(
-                    container,
-                    "the shim of container %s hung after the container had ended",
-                    Remedy.SHIM_KILLED.text());
+            Condition ended = containerWarning(container, RuntimeText.SHIM_HUNG, Remedy.SHIM_KILLED.text());
             killedShimReports.put(ended, Deadline.after(RETENTION));
             return ended;
         }
         return containerWarning(
                 container,
-                "the shim of container %s does not respond, so its state and health are unknown",
+                RuntimeText.SHIM_SILENT,
                 shim.map(process -> Remedy.KILL_SHIM.text(process.pid())).orElse(Remedy.END_SHIM.text()));
     }
 
     /// Creates a runtime warning about one container.
     ///
-    /// @param cause a format string with a placeholder for the container's name
-    private static Condition containerWarning(Container container, String cause, String remedy) {
-        return Condition.warning(Kind.RUNTIME, cause.formatted(container.plan().name()), remedy)
+    /// @param cause a kind that takes the container's name
+    private static Condition containerWarning(Container container, ReasonKind cause, String remedy) {
+        return Condition.warning(Kind.RUNTIME, cause.format(container.plan().name()), remedy)
                 .withSubject(container.id());
     }
 }

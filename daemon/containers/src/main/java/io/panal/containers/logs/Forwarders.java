@@ -1,7 +1,8 @@
 package io.panal.containers.logs;
 
 import io.panal.api.model.Condition;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RuntimeText;
 import io.panal.containers.forwarding.Receivers;
 import io.panal.containers.plan.LogPlan;
 import io.panal.kernel.system.HeldLock;
@@ -66,7 +67,7 @@ public final class Forwarders implements AutoCloseable {
             try {
                 Files.write(position, LogPosition.endOf(log).bytes());
             } catch (IOException full) {
-                reportLoss(plan.forwarding().get(), "the position in the log cannot be stored: " + full.getMessage());
+                reportLoss(plan.forwarding().get(), RuntimeText.LOG_POSITION_LOST.format(full.getMessage()));
             }
         }
         resume(plan, log);
@@ -102,7 +103,7 @@ public final class Forwarders implements AutoCloseable {
             }
         } catch (IOException failed) {
             if (!work.isStopped) {
-                reportLoss(work.plan, "the log cannot be read: " + failed.getMessage());
+                reportLoss(work.plan, RuntimeText.LOG_UNREADABLE.format(failed.getMessage()));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -153,7 +154,7 @@ public final class Forwarders implements AutoCloseable {
         if (forwarder != null) {
             forwarder.forwarding().isStopped = true;
             forwarder.thread().interrupt();
-            reportLoss(forwarder.forwarding().plan, "the log was deleted before they were sent");
+            reportLoss(forwarder.forwarding().plan, RuntimeText.LOG_DELETED.format());
         }
     }
 
@@ -164,8 +165,7 @@ public final class Forwarders implements AutoCloseable {
 
     /// Raises a ten-minute warning that a container's log lines have not reached the log destination.
     private void reportLoss(LogPlan.Forwarding plan, String reason) {
-        String cause = "lines of %s were skipped, and have not reached the log receiver (%s): %s"
-                .formatted(plan.sender().name(), receiverName(plan), reason);
+        String cause = RuntimeText.LINES_SKIPPED.format(plan.sender().name(), receiverName(plan), reason);
         Condition condition = Condition.warning(Condition.Kind.RUNTIME, cause, Remedy.MEND_LOG_RECEIVER.text())
                 .withSubject("skipped " + receiverName(plan));
         if (losses.put(receiverName(plan), new Loss(condition, Deadline.after(LOSS_REPORT_DURATION))) == null) {
@@ -213,12 +213,11 @@ public final class Forwarders implements AutoCloseable {
                 "receiver " + receiverName(work.plan),
                 group.stream().anyMatch(Forwarders::isRecent) ? Condition.Severity.WARNING : Condition.Severity.NOTE,
                 Instant.EPOCH,
-                "the log receiver (%s) takes no lines of %s%s: %s"
-                        .formatted(
+                (group.size() > 1 ? RuntimeText.RECEIVER_STUCK_FOR_MANY : RuntimeText.RECEIVER_STUCK)
+                        .format(
                                 receiverName(work.plan),
                                 work.plan.sender().name(),
-                                group.size() > 1 ? " and others" : "",
-                                work.failure.orElse("it does not respond")),
+                                work.failure.orElse(RuntimeText.NO_RESPONSE.format())),
                 Remedy.START_LOG_RECEIVER.text()));
     }
 

@@ -2,7 +2,8 @@ package io.panal.containers.reserve;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.HostText;
+import io.panal.api.reason.Remedy;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.system.CgroupShares.Use;
@@ -89,10 +90,8 @@ public final class HostReserve {
     /// exhausted memory and recent OOM kills.
     public List<Condition> reconcileMemoryLimit() throws IOException {
         if (!cgroups.prepare(parentCgroup, "memory")) {
-            return List.of(Condition.note(
-                    Kind.MEMORY,
-                    "the kernel counts no memory of containers, so none is kept back",
-                    Remedy.COUNT_MEMORY.text()));
+            return List.of(
+                    Condition.note(Kind.MEMORY, HostText.MEMORY_NOT_COUNTED.format(), Remedy.COUNT_MEMORY.text()));
         }
         Use host = cgroups.memoryOfHost();
         Use share = cgroups.memory(parentCgroup);
@@ -110,15 +109,16 @@ public final class HostReserve {
                     findLargestConsumer(group -> cgroups.memory(group).used());
             found.add(Condition.critical(
                     Kind.MEMORY,
-                    "memory has run out: containers use %d of their %d MiB%s"
-                            .formatted(share.used() / MIB, desired / MIB, describeLargestConsumer(largest)),
+                    HostText.CONTAINER_MEMORY_FULL
+                            .with(share.used() / MIB, desired / MIB)
+                            .and(describeLargestConsumer(largest))
+                            .sentence(),
                     largest.map(tenant -> memoryLimitRemedy(tenant, desired / 2 / MIB))
                             .orElse(Remedy.ADD_MEMORY.text())));
         } else if (host.remaining() < Math.min(host.limit() / 25, 128 * MIB)) {
             found.add(Condition.critical(
                     Kind.MEMORY,
-                    "memory has run out: %d of %d MiB are in use, %d of them by containers"
-                            .formatted(host.used() / MIB, host.limit() / MIB, share.used() / MIB),
+                    HostText.HOST_MEMORY_FULL.format(host.used() / MIB, host.limit() / MIB, share.used() / MIB),
                     Remedy.RESERVE_MEMORY.text()));
         }
         return found;
@@ -151,15 +151,13 @@ public final class HostReserve {
             if (read(tenant, group -> cgroups.memory(group).limit()) < CgroupShares.UNLIMITED) {
                 found.add(Condition.note(
                                 Kind.MEMORY,
-                                "%s has lost %d of its processes at its own limit of memory"
-                                        .formatted(tenant.name(), count),
+                                HostText.KILLED_AT_LIMIT.format(tenant.name(), count),
                                 Remedy.RAISE_LIMIT.text())
                         .withSubject(tenant.name()));
             } else {
                 found.add(Condition.warning(
                                 Kind.MEMORY,
-                                "out of memory: the kernel has killed %d of the processes of %s"
-                                        .formatted(count, tenant.name()),
+                                HostText.KILLED_FOR_MEMORY.format(count, tenant.name()),
                                 memoryLimitRemedy(tenant, cgroups.memoryOfHost().limit() / 3 / MIB))
                         .withSubject(tenant.name()));
             }
@@ -174,9 +172,7 @@ public final class HostReserve {
     public List<Condition> reconcilePidLimit() throws IOException {
         if (!cgroups.prepare(parentCgroup, "pids")) {
             return List.of(Condition.note(
-                    Kind.PROCESSES,
-                    "the kernel counts no processes of containers, so none are kept back",
-                    Remedy.COUNT_PROCESSES.text()));
+                    Kind.PROCESSES, HostText.PROCESSES_NOT_COUNTED.format(), Remedy.COUNT_PROCESSES.text()));
         }
         Use host = cgroups.processesOfHost();
         Use share = cgroups.processes(parentCgroup);
@@ -196,8 +192,10 @@ public final class HostReserve {
                 : Optional.empty();
         return List.of(Condition.critical(
                 Kind.PROCESSES,
-                "processes have run out: %d of %d are in use, %d of them by containers%s"
-                        .formatted(host.used(), host.limit(), share.used(), describeLargestConsumer(largest)),
+                HostText.PROCESSES_FULL
+                        .with(host.used(), host.limit(), share.used())
+                        .and(describeLargestConsumer(largest))
+                        .sentence(),
                 largest.map(tenant -> pidLimitRemedy(tenant, Math.max(PIDS_PER_START, limit / 4)))
                         .orElse(Remedy.STOP_PROGRAMS.text())));
     }
@@ -225,7 +223,7 @@ public final class HostReserve {
     /// Returns a message suffix that names the container with the highest usage; an empty string without a
     /// container.
     private static String describeLargestConsumer(Optional<RunningContainer> largest) {
-        return largest.map(tenant -> "; the largest is " + tenant.name()).orElse("");
+        return largest.map(tenant -> HostText.THE_LARGEST.format(tenant.name())).orElse("");
     }
 
     /// Returns advice for the user on setting a memory limit for the container, or for a task's service.

@@ -2,7 +2,8 @@ package io.panal.containers.specification;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RuntimeText;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import java.io.IOException;
@@ -96,8 +97,9 @@ public final class AppArmor {
                 .findFirst()
                 .map(first -> Condition.warning(
                         Kind.RUNTIME,
-                        "AppArmor does not confine container %s%s"
-                                .formatted(first, names.size() > 1 ? " and %d more".formatted(names.size() - 1) : ""),
+                        names.size() > 1
+                                ? RuntimeText.MANY_UNCONFINED.format(first, names.size() - 1)
+                                : RuntimeText.UNCONFINED.format(first),
                         Remedy.REPLACE_UNCONFINED.text()));
     }
 
@@ -144,15 +146,13 @@ public final class AppArmor {
             }
             LOG.log(Level.WARNING, "containers run without an AppArmor profile: apparmor_parser refused it: " + output);
             loadFailure = Optional.of(Condition.warning(
-                    Kind.RUNTIME,
-                    "containers run unconfined, because apparmor_parser failed: " + output,
-                    Remedy.REPAIR_APPARMOR.text()));
+                    Kind.RUNTIME, RuntimeText.PARSER_FAILED.format(output), Remedy.REPAIR_APPARMOR.text()));
         } catch (IOException missing) {
             LOG.log(
                     Level.WARNING,
                     () -> "containers run without an AppArmor profile: apt-get install apparmor; reason="
                             + missing.getMessage());
-            String cause = "containers run unconfined, because apparmor_parser did not start: " + missing.getMessage();
+            String cause = RuntimeText.PARSER_MISSING.format(missing.getMessage());
             // An administrator may have left the package out on purpose.
             loadFailure = Optional.of(
                     Files.exists(PARSER)

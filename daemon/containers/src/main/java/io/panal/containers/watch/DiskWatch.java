@@ -2,7 +2,8 @@ package io.panal.containers.watch;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.HostText;
+import io.panal.api.reason.Remedy;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.MountPlan;
@@ -76,9 +77,7 @@ public final class DiskWatch {
                                 ? Condition.critical(
                                         Kind.DISK, frozenMessage(dataRoot), Remedy.THAW_DISK.text(dataRoot))
                                 : Condition.critical(
-                                        Kind.DISK,
-                                        "the disk of %s does not respond, so every write waits".formatted(dataRoot),
-                                        Remedy.CHECK_DISK.text()))
+                                        Kind.DISK, HostText.DISK_SILENT.format(dataRoot), Remedy.CHECK_DISK.text()))
                         .withSubject(Condition.STALL)
                         .withSince(open.since()));
     }
@@ -98,9 +97,8 @@ public final class DiskWatch {
                 ? found
                 : List.of(Condition.critical(
                                 Kind.DISK,
-                                "the disk of %s takes no writes: %s"
-                                        .formatted(
-                                                dataRoot, result.get().error().orElseThrow()),
+                                HostText.DISK_UNWRITABLE.format(
+                                        dataRoot, result.get().error().orElseThrow()),
                                 Remedy.REPAIR_DISK.text())
                         .withSubject(result.get().hasFailed() ? Condition.UNWRITABLE : ""));
     }
@@ -179,41 +177,45 @@ public final class DiskWatch {
         return step == Step.ENTER
                 ? Condition.warning(Kind.VOLUMES, frozenMessage(path), Remedy.THAW_DISK.text(path))
                 : Condition.warning(
-                        Kind.VOLUMES,
-                        "the file system of %s does not respond, so its containers wait".formatted(path),
-                        Remedy.RESTORE_SHARE.text());
+                        Kind.VOLUMES, HostText.FILE_SYSTEM_SILENT.format(path), Remedy.RESTORE_SHARE.text());
     }
 
     /// Returns the user's message for a frozen file system, on which all writes block.
     private static String frozenMessage(Path path) {
-        return "the disk of %s is frozen, so every write waits".formatted(path);
+        return HostText.DISK_FROZEN.format(path);
     }
 
     /// Reports a mounted file system that fails, is read-only, or is low on space or inodes; empty if healthy.
     private static Optional<Condition> findMountCondition(Path path, Result result) {
         DiskSpace space = result.space();
-        String disk = "the disk of %s, to which a container may write, ".formatted(path);
+
         if (result.error().isPresent()) {
             return Optional.of(Condition.warning(
-                    Kind.VOLUMES, disk + "fails: " + result.error().orElseThrow(), Remedy.RESTORE_SHARE.text()));
+                    Kind.VOLUMES,
+                    HostText.MOUNT_FAILS.format(path, result.error().orElseThrow()),
+                    Remedy.RESTORE_SHARE.text()));
         }
         if (space.isReadOnly()) {
             return Optional.of(
                     result.wasWritable()
-                            ? Condition.warning(Kind.VOLUMES, disk + "has become read-only", Remedy.REPAIR_DISK.text())
-                            : Condition.note(Kind.VOLUMES, disk + "is read-only", Remedy.REPAIR_DISK.text()));
+                            ? Condition.warning(
+                                    Kind.VOLUMES,
+                                    HostText.MOUNT_BECAME_READ_ONLY.format(path),
+                                    Remedy.REPAIR_DISK.text())
+                            : Condition.note(
+                                    Kind.VOLUMES, HostText.MOUNT_READ_ONLY.format(path), Remedy.REPAIR_DISK.text()));
         }
         if (space.freeBytes() < space.bytes() / FREE_SPACE_DIVISOR) {
             return Optional.of(Condition.warning(
                     Kind.VOLUMES,
-                    disk + "is %d %% full".formatted(100 - 100 * space.freeBytes() / space.bytes()),
+                    HostText.MOUNT_NEARLY_FULL.format(path, 100 - 100 * space.freeBytes() / space.bytes()),
                     Remedy.FREE_SPACE.text(path)));
         }
         // CephFS has no fixed number of inodes, and shows -1 as free.
         return space.freeInodes() >= 0
                         && space.freeInodes() < Math.min(FREE_INODES_MIN, space.inodes() / FREE_SPACE_DIVISOR)
-                ? Optional.of(
-                        Condition.warning(Kind.VOLUMES, disk + "has run out of inodes", Remedy.FREE_INODES.text(path)))
+                ? Optional.of(Condition.warning(
+                        Kind.VOLUMES, HostText.MOUNT_LACKS_INODES.format(path), Remedy.FREE_INODES.text(path)))
                 : Optional.empty();
     }
 
@@ -225,23 +227,19 @@ public final class DiskWatch {
         String spaceRemedy = Remedy.FREE_SPACE.text(data);
         List<Condition> found = new ArrayList<>();
         if (space.isReadOnly()) {
-            found.add(Condition.critical(
-                            Kind.DISK, "the disk of %s is read-only".formatted(data), Remedy.REPAIR_DISK.text())
+            found.add(Condition.critical(Kind.DISK, HostText.DISK_READ_ONLY.format(data), Remedy.REPAIR_DISK.text())
                     .withSubject(Condition.UNWRITABLE));
         } else if (space.freeBytes() < FREE_BYTES_MIN) {
             found.add(Condition.critical(
-                    Kind.DISK,
-                    "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20),
-                    spaceRemedy));
+                    Kind.DISK, HostText.DISK_FULL.format(data, space.freeBytes() >> 20), spaceRemedy));
         } else if (space.freeBytes() < space.bytes() / FREE_SPACE_DIVISOR) {
             found.add(Condition.warning(
                     Kind.DISK,
-                    "the disk of %s is %d %% full".formatted(data, 100 - 100 * space.freeBytes() / space.bytes()),
+                    HostText.DISK_NEARLY_FULL.format(data, 100 - 100 * space.freeBytes() / space.bytes()),
                     spaceRemedy));
         }
         if (space.freeInodes() < space.inodes() / FREE_SPACE_DIVISOR) {
-            String cause = "the disk of %s has %d of %d inodes left: without them no file can be created"
-                    .formatted(data, space.freeInodes(), space.inodes());
+            String cause = HostText.DISK_LACKS_INODES.format(data, space.freeInodes(), space.inodes());
             String inodeRemedy = Remedy.FREE_INODES.text(data);
             found.add((space.freeInodes() < FREE_INODES_MIN
                             ? Condition.critical(Kind.DISK, cause, inodeRemedy)

@@ -7,8 +7,8 @@ import io.panal.api.model.PortConfig;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
+import io.panal.api.reason.TaskText;
 import io.panal.api.text.Durations;
-import io.panal.api.text.ReasonKind;
 import io.panal.core.Actor;
 import io.panal.core.SteadyTime;
 import io.panal.core.fence.Fences;
@@ -295,11 +295,11 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             return endedTask.withStatus(
                     now, TaskState.FAILED, "started", unhealthyError(task.checkOutput(), exitCode), exitCode);
         }
-        String exit = ReasonKind.EXIT.format(exitCode);
+        String exit = TaskText.EXIT.format(exitCode);
         if (exitCode != 0 && outOfMemory) {
             TaskStatus failed = TaskStatus.of(now, TaskState.FAILED, "started");
             return endedTask.withStatus(
-                    failed.withError(TaskStatus.Reason.OUT_OF_MEMORY, ReasonKind.OUT_OF_MEMORY.format(exit)), exitCode);
+                    failed.withError(TaskStatus.Reason.OUT_OF_MEMORY, TaskText.OUT_OF_MEMORY.format(exit)), exitCode);
         }
         return exitCode == 0
                 ? endedTask.withStatus(now, TaskState.COMPLETE, "finished", "", 0)
@@ -313,7 +313,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 .map(TaskRequests::container)
                 .filter(spec -> spec.grace().isPositive() && !spec.stopSignal().matches("(?i)(SIG)?KILL|9"))
                 .map(spec ->
-                        ReasonKind.KILLED.format(Durations.format(spec.grace().toNanos())))
+                        TaskText.KILLED.format(Durations.format(spec.grace().toNanos())))
                 .orElse("");
     }
 
@@ -321,12 +321,12 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     /// because tables show only the beginning of an error.
     private static String unhealthyError(String output, int exitCode) {
         if (output.isEmpty()) {
-            String unhealthy = ReasonKind.UNHEALTHY.format();
-            return exitCode == 0 ? unhealthy : ReasonKind.EXIT_BECAUSE.format(exitCode, unhealthy);
+            String unhealthy = TaskText.UNHEALTHY.format();
+            return exitCode == 0 ? unhealthy : TaskText.EXIT_BECAUSE.format(exitCode, unhealthy);
         }
         return exitCode == 0
-                ? ReasonKind.UNHEALTHY_BECAUSE.format(output)
-                : ReasonKind.UNHEALTHY_EXIT_BECAUSE.format(output, exitCode);
+                ? TaskText.UNHEALTHY_BECAUSE.format(output)
+                : TaskText.UNHEALTHY_EXIT_BECAUSE.format(output, exitCode);
     }
 
     /// Ends a task after a host error: as rejected during preparation, otherwise as failed.

@@ -6,8 +6,8 @@ import io.panal.api.codec.Since;
 import io.panal.api.model.Id;
 import io.panal.api.model.NodeStorage;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.TaskText;
 import io.panal.api.text.Printable;
-import io.panal.api.text.ReasonKind;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -155,7 +155,7 @@ public record VolumeReports(
     /// @param isFull whether the replica's node lacks disk space
     public record RoundFailed(String standby, long round, String reason, boolean isFull) implements OrderStatus {
         public RoundFailed {
-            reason = reason.isBlank() ? ReasonKind.NONE_GIVEN.format() : truncate(reason);
+            reason = reason.isBlank() ? TaskText.NONE_GIVEN.format() : truncate(reason);
         }
     }
 
@@ -189,7 +189,7 @@ public record VolumeReports(
         }
 
         public Failed {
-            why = why.isBlank() ? ReasonKind.NONE_GIVEN.format() : truncate(why);
+            why = why.isBlank() ? TaskText.NONE_GIVEN.format() : truncate(why);
         }
     }
 

@@ -1,18 +1,20 @@
 package io.panal.core.decision;
 
+import io.panal.api.reason.DecisionText;
 /// The reason why a moving address has moved to another node, as inferred by the leader when that node reports the
 /// move.
+
 public enum AddressReason {
     /// No node was known to have the moving address before.
-    NO_HOLDER("it had no known holder"),
+    NO_HOLDER(DecisionText.NO_KNOWN_HOLDER.format()),
     /// The node that had the moving address is down.
-    HOLDER_DOWN("its holder is down"),
+    HOLDER_DOWN(DecisionText.HOLDER_DOWN.format()),
     /// The node that had the moving address is drained.
-    DRAIN("its holder is drained"),
+    DRAIN(DecisionText.HOLDER_DRAINED.format()),
     /// The previous node has given up the moving address.
-    RELEASED("its holder gave it up"),
+    RELEASED(DecisionText.HOLDER_RELEASED.format()),
     /// The previous node has stopped advertising the moving address by VRRP.
-    HOLDER_SILENT("its holder no longer announced it");
+    HOLDER_SILENT(DecisionText.HOLDER_SILENT.format());
 
     /// The phrase that explains a moving address's move in the log and the decision history.
     private final String sentence;

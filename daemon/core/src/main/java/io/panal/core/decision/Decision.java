@@ -3,7 +3,7 @@ package io.panal.core.decision;
 import io.panal.api.model.AnonymousVolume;
 import io.panal.api.model.Service;
 import io.panal.api.model.Volume;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.DecisionText;
 import java.time.Duration;
 
 /// An action that the leader takes on the swarm, such as a rollback or failover, with the reason.
@@ -12,7 +12,7 @@ import java.time.Duration;
 /// committed. Nodes appear by hostname, because the history outlives the nodes.
 public sealed interface Decision {
     /// The reason string for every decision that a user's command has caused.
-    String USER_REQUEST = ReasonKind.USER_REQUEST.format();
+    String USER_REQUEST = DecisionText.USER_REQUEST.format();
 
     /// Records that the leader has marked a node as down.
     record NodeDown(String node, String reason) implements Decision {}

@@ -3,6 +3,7 @@ package io.panal.core.decision;
 import io.panal.api.model.Deployment;
 import io.panal.api.model.Service;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.DecisionText;
 import io.panal.api.text.Durations;
 import io.panal.api.text.Printable;
 import io.panal.core.decision.DecisionSummary.Category;
@@ -39,7 +40,8 @@ public final class DecisionTexts {
             case Decision.NodeDown(String node, String reason) ->
                 new Builder(Category.NODE, Subject.ofNode(node), "down").buildWarning(reason);
             case Decision.NodeBack(String node) ->
-                new Builder(Category.NODE, Subject.ofNode(node), "back").buildInfo("it has connected again");
+                new Builder(Category.NODE, Subject.ofNode(node), "back")
+                        .buildInfo(DecisionText.CONNECTED_AGAIN.format());
             case Decision.AddressMove(String address, String from, String to, AddressReason reason) ->
                 new Builder(Category.NODE, Subject.ofAddress(address), "moved")
                         .withFromAndTo(from, to)
@@ -66,7 +68,10 @@ public final class DecisionTexts {
             case Decision.RebalanceStart(Service service, int tasks, Decision.Initiator by) ->
                 new Builder(Category.CHANGE, subjectOf(service), "rebalancing")
                         .withDetail("tasks", tasks)
-                        .buildInfo(by == Decision.Initiator.USER ? Decision.USER_REQUEST : "its members share a node");
+                        .buildInfo(
+                                by == Decision.Initiator.USER
+                                        ? Decision.USER_REQUEST
+                                        : DecisionText.MEMBERS_SHARE_NODE.format());
             case Decision.FilesLeft left ->
                 new Builder(Category.CHANGE, subjectOf(left.service()), "files left behind")
                         .withDetail("path", left.volume().path())
@@ -74,9 +79,8 @@ public final class DecisionTexts {
                         .withDetail("volume", left.volume().name())
                         .buildWarning(
                                 left.next().equals(left.node())
-                                        ? "the new task does not mount this anonymous volume"
-                                        : "the new task runs on %s, and an anonymous volume does not move"
-                                                .formatted(left.next()));
+                                        ? DecisionText.ANONYMOUS_VOLUME_UNMOUNTED.format()
+                                        : DecisionText.ANONYMOUS_VOLUME_LEFT.format(left.next()));
             case Decision.Move move ->
                 new Builder(Category.CHANGE, subjectOf(move.volume()), "moved")
                         .withFromAndTo(move.from(), move.to())

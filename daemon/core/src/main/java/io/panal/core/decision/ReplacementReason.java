@@ -1,19 +1,19 @@
 package io.panal.core.decision;
 
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.DecisionText;
 /// The reason why the leader replaced tasks. New constants are compatible with older Panal versions, because only
 /// a reason's text is stored.
 
 public enum ReplacementReason {
-    FAILED(ReasonKind.TASKS_FAILED.format()),
-    REJECTED(ReasonKind.TASKS_REJECTED.format()),
-    COMPLETED(ReasonKind.TASKS_COMPLETED.format()),
-    STOPPED(ReasonKind.TASKS_STOPPED.format()),
-    NODE_DOWN(ReasonKind.TASKS_NODE_DOWN.format()),
-    NODE_REMOVED(ReasonKind.TASKS_NODE_REMOVED.format()),
-    DRAIN(ReasonKind.TASKS_NODE_DRAINED.format()),
-    VOLUME(ReasonKind.TASKS_VOLUME_MOVED.format()),
-    UNSUITABLE_NODE(ReasonKind.TASKS_NODE_UNSUITABLE.format());
+    FAILED(DecisionText.TASKS_FAILED.format()),
+    REJECTED(DecisionText.TASKS_REJECTED.format()),
+    COMPLETED(DecisionText.TASKS_COMPLETED.format()),
+    STOPPED(DecisionText.TASKS_STOPPED.format()),
+    NODE_DOWN(DecisionText.TASKS_NODE_DOWN.format()),
+    NODE_REMOVED(DecisionText.TASKS_NODE_REMOVED.format()),
+    DRAIN(DecisionText.TASKS_NODE_DRAINED.format()),
+    VOLUME(DecisionText.TASKS_VOLUME_MOVED.format()),
+    UNSUITABLE_NODE(DecisionText.TASKS_NODE_UNSUITABLE.format());
 
     /// The phrase that explains the replacement of tasks in the log and the decision history.
     private final String sentence;

@@ -1,19 +1,19 @@
 package io.panal.core.decision;
 
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.DecisionText;
 /// The reason why a volume moved or failed over to another node. Only the text is stored, so a later Panal version
 /// may add constants.
 
 public enum VolumeReason {
-    USER(ReasonKind.USER_REQUEST.format()),
-    DRAIN("its node is drained"),
-    REBALANCE("its service is rebalanced"),
-    NODE_DOWN("its node is down"),
-    DISK_FAILED("the disk of its node takes no writes"),
-    FILES_MISSING("its files are missing on its node"),
-    NODE_IMPAIRED("its tasks cannot work on its node"),
+    USER(DecisionText.USER_REQUEST.format()),
+    DRAIN(DecisionText.OWNER_DRAINED.format()),
+    REBALANCE(DecisionText.SERVICE_REBALANCED.format()),
+    NODE_DOWN(DecisionText.OWNER_DOWN.format()),
+    DISK_FAILED(DecisionText.OWNER_DISK_FAILED.format()),
+    FILES_MISSING(DecisionText.FILES_MISSING.format()),
+    NODE_IMPAIRED(DecisionText.OWNER_IMPAIRED.format()),
     /// The volume's original node returned after a failover, before any task had written to the promoted replica.
-    OWNER_RETURNED("the owner returned before a task had written to the standby");
+    OWNER_RETURNED(DecisionText.OWNER_RETURNED.format());
 
     /// The phrase that explains a volume's move or failover in the log and the decision history.
     private final String sentence;

@@ -3,13 +3,14 @@ package io.panal.core.engine;
 import io.panal.api.model.Condition.Severity;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
+import io.panal.api.reason.ForecastText;
 import io.panal.core.whatif.Consequence;
 import io.panal.core.whatif.Forecast;
 import java.util.List;
 import java.util.Optional;
 
 /// Handles `GET /panal/nodes/{id}/what-if`, which forecasts the effects of losing a node. The parameter `drain`
-/// forecasts a drain instead, and `brief` omits the notes.
+/// forecasts a drain instead, `brief` omits the notes, and `explain` adds the kinds of the sentences.
 final class WhatIfCalls {
     /// The response body with the predicted consequences of losing or draining a node.
     ///
@@ -24,10 +25,12 @@ final class WhatIfCalls {
         Node node = Lookup.node(context.view(), name);
         boolean isDrain = context.query().isSet("drain");
         boolean isBrief = context.query().isSet("brief");
+        boolean isExplained = context.query().isSet("explain");
         return new ApiResult.Costly(now -> {
             var forecast = new Forecast(Forecast.of(node, isDrain, context.view(), now).consequences().stream()
                     .filter(consequence -> !isBrief || consequence.severity() != Severity.NOTE)
                     .flatMap(consequence -> filterForUser(consequence, context).stream())
+                    .map(consequence -> isExplained ? consequence : consequence.withoutExplanation())
                     .toList());
             return ApiResult.HttpResult.json(
                     200,
@@ -56,6 +59,8 @@ final class WhatIfCalls {
         return consequence.kind() == Consequence.Kind.REGISTRY_LOST
                 ? Optional.empty()
                 : Optional.of(
-                        consequence.cure().isEmpty() ? consequence : consequence.withRemedy("ask an administrator"));
+                        consequence.cure().isEmpty()
+                                ? consequence
+                                : consequence.withRemedy(ForecastText.ASK_ADMINISTRATOR.with()));
     }
 }

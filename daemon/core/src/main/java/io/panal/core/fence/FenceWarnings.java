@@ -5,6 +5,8 @@ import io.panal.api.model.NodeStorage;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.MemberText;
+import io.panal.api.reason.Reason;
 import io.panal.core.store.View;
 import io.panal.core.volume.PremadeVolumes;
 import io.panal.core.volume.SoleWrite;
@@ -21,7 +23,7 @@ public final class FenceWarnings {
     /// @param before the state without the change
     public static Optional<String> of(Service service, View before) {
         if (service.spec().isFenced()) {
-            return Optional.of(quorumWarning(service.spec(), before));
+            return Optional.of(quorumWarning(service.spec(), before).sentence());
         }
         Optional<String> previous = before.services().find(service.id()).flatMap(old -> describeDefault(old, before));
         Optional<String> next = describeDefault(service, before);
@@ -71,16 +73,15 @@ public final class FenceWarnings {
 
     /// Returns the warning that split-brain protection stops a service's tasks when the managers lose quorum. Adds
     /// a note if the swarm has too few managers, and a note if the update order `start-first` is overridden.
-    public static String quorumWarning(ServiceSpec spec, View view) {
-        return "service %s is fenced (%s): without a quorum of managers, its tasks stop after %d s%s%s"
-                .formatted(
-                        spec.name(),
-                        spec.settings().find(Label.FENCE).orElse(false)
-                                ? Label.FENCE.key()
-                                : "its volume's failover implies " + Label.FENCE.key(),
-                        Fences.LEASE.toSeconds(),
-                        view.managers().size() < 3 ? ". This swarm loses its quorum with any manager: use three" : "",
-                        isStartFirst(spec) ? ". It is updated stop-first, not start-first" : "");
+    public static Reason quorumWarning(ServiceSpec spec, View view) {
+        Reason origin = spec.settings().find(Label.FENCE).orElse(false)
+                ? Reason.plain(Label.FENCE.key())
+                : MemberText.FENCE_IMPLIED.with(Label.FENCE.key());
+        Reason warning = MemberText.FENCED.with(spec.name(), origin, Fences.LEASE.toSeconds());
+        if (view.managers().size() < 3) {
+            warning = MemberText.USE_THREE_MANAGERS.with(warning);
+        }
+        return isStartFirst(spec) ? MemberText.UPDATED_STOP_FIRST.with(warning) : warning;
     }
 
     private static boolean isStartFirst(ServiceSpec spec) {

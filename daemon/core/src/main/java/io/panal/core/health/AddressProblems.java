@@ -4,10 +4,15 @@ import io.panal.api.model.AddressReport;
 import io.panal.api.model.Cluster;
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
+import io.panal.api.model.Finding;
 import io.panal.api.model.MovingAddress;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.AddressText;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.StoredSentences;
 import io.panal.core.manager.addresses.AddressCandidates;
 import io.panal.core.store.View;
 import java.time.Duration;
@@ -48,7 +53,7 @@ final class AddressProblems {
     /// @param condition the condition, whose cause does not name the address yet
     /// @param witnesses the nodes that must stay unchanged for `grace` before the fault is reported
     /// @param culprit the node whose own problem explains the fault
-    private record Fault(Condition condition, List<Node> witnesses, Duration grace, Optional<Node> culprit) {}
+    private record Fault(Finding condition, List<Node> witnesses, Duration grace, Optional<Node> culprit) {}
 
     AddressProblems(MovingAddress address, View view) {
         this.address = address;
@@ -101,8 +106,9 @@ final class AddressProblems {
         boolean isStarting = liveCandidates.stream()
                 .map(this::reportedState)
                 .anyMatch(state -> !state.isReady() && state.error().isEmpty());
-        String faults =
-                faults().stream().map(fault -> fault.condition().cause()).collect(Collectors.joining("; "));
+        String faults = faults().stream()
+                .map(fault -> fault.condition().cause().sentence())
+                .collect(Collectors.joining("; "));
         String healthyStatus = isStarting ? "starting" : "ok";
         return new AddressStatus(
                 address.address(),
@@ -130,8 +136,8 @@ final class AddressProblems {
                     .map(node -> node.meta().updatedAt())
                     .reduce(cluster.meta().updatedAt(), BinaryOperator.maxBy(Comparator.naturalOrder()));
             if (fault.grace().isZero() || observation.hasLasted(since, fault.grace())) {
-                String cause = "address %s: %s"
-                        .formatted(address.address(), fault.condition().cause());
+                Reason cause = AddressText.OF_ADDRESS.with(
+                        address.address(), fault.condition().cause());
                 found.add(
                         Problem.of(object, fault.condition().withCause(cause).withSince(observation.toWallClock(since)))
                                 .withRootCause(fault.culprit()));
@@ -144,19 +150,20 @@ final class AddressProblems {
     ///
     /// Affects addresses created by Panal 0.3.0. An upgrade keeps workers eligible, because the address might
     /// otherwise lose its node.
-    private Condition describeExposedHook(Observation observation) {
+    private Finding describeExposedHook(Observation observation) {
         List<Node> workers =
                 candidates.stream().filter(node -> !node.isManager()).toList();
-        return new Condition(
+        return new Finding(
                 Kind.NETWORKS,
                 "hook",
                 workers.isEmpty() ? Condition.Severity.NOTE : Condition.Severity.WARNING,
                 observation.toWallClock(cluster.meta().updatedAt()),
-                "address %s: workers get its hook's secret%s"
-                        .formatted(
-                                address.address(),
-                                workers.isEmpty() ? " if they become candidates" : ": " + names(workers)),
-                "remove the address, and add it again: with a new token for managers only, or with --hook-on-workers");
+                AddressText.OF_ADDRESS.with(
+                        address.address(),
+                        workers.isEmpty()
+                                ? AddressText.HOOK_MAY_BE_EXPOSED.with()
+                                : AddressText.HOOK_EXPOSED.with(names(workers))),
+                AddressText.ADD_ADDRESS_AGAIN.with());
     }
 
     /// Lists everything wrong with the moving address, such as no active node, several active nodes, or blocked
@@ -165,16 +172,12 @@ final class AddressProblems {
         List<Fault> found = new ArrayList<>();
         Optional<Node> lost = candidates.stream().filter(Node::isDown).findFirst();
         if (holders.isEmpty()) {
-            Condition none = liveCandidates.isEmpty()
-                    ? Condition.critical(
+            Finding none = liveCandidates.isEmpty()
+                    ? Finding.critical(Kind.NETWORKS, AddressText.NO_CANDIDATE.with(), addCandidateRemedy(lost))
+                    : Finding.critical(
                             Kind.NETWORKS,
-                            "no holder, because no node that is up is a candidate",
-                            addCandidateRemedy(lost))
-                    : Condition.critical(
-                            Kind.NETWORKS,
-                            "no holder among " + names(liveCandidates),
-                            "on these nodes, read the file addresses/%s/log in /run/panal"
-                                    .formatted(address.address()));
+                            AddressText.NO_HOLDER_AMONG.with(names(liveCandidates)),
+                            AddressText.READ_ADDRESS_LOG.with(address.address()));
             found.add(new Fault(
                     none.withSubject("holder"),
                     candidates,
@@ -182,11 +185,10 @@ final class AddressProblems {
                     liveCandidates.isEmpty() ? lost : Optional.empty()));
         }
         if (holders.size() > 1) {
-            Condition several = Condition.critical(
+            Finding several = Finding.critical(
                     Kind.NETWORKS,
-                    "%d holders: %s".formatted(holders.size(), names(holders)),
-                    "they do not hear each other, so let IP protocol 112 (VRRP) pass between them; `panal doctor --fix` opens a node's own firewall."
-                            + " The cloud firewalls of Hetzner and DigitalOcean have no rule for it: there, join the nodes with --advertise-addr in a private network that no such firewall filters");
+                    AddressText.SEVERAL_HOLDERS.with(holders.size(), names(holders)),
+                    AddressText.ALLOW_VRRP.with());
             // A holder that has lost its power counts as ready until its heartbeats are missed.
             Duration heartbeat = cluster.spec()
                     .dispatcher()
@@ -205,10 +207,8 @@ final class AddressProblems {
             findAddressConflict(holders.getFirst()).ifPresent(found::add);
         }
         if (liveCandidates.size() == 1) {
-            Condition single = Condition.warning(
-                    Kind.NETWORKS,
-                    "a single candidate, so it is lost with " + names(liveCandidates),
-                    addCandidateRemedy(lost));
+            Finding single = Finding.warning(
+                    Kind.NETWORKS, AddressText.SINGLE_CANDIDATE.with(names(liveCandidates)), addCandidateRemedy(lost));
             found.add(new Fault(single.withSubject("candidates"), vrrpGroup, Duration.ZERO, lost));
         }
         return found;
@@ -222,11 +222,11 @@ final class AddressProblems {
                         || !liveCandidates.stream()
                                 .allMatch(other -> reportedState(other).blocks(blocked.port())))
                 .map(blocked -> {
-                    String cause = "on %s, %s".formatted(node.hostname(), blocked.describe());
-                    String remedy = "on that node, find the rule with `nft list ruleset`, and let the port pass";
-                    Condition what = holders.contains(node) && blocked.isHttps()
-                            ? Condition.critical(Kind.NETWORKS, cause, remedy)
-                            : Condition.warning(Kind.NETWORKS, cause, remedy);
+                    Reason cause = CommonText.ON_NODE.with(node.hostname(), blocked.describe());
+                    Reason remedy = AddressText.OPEN_ADDRESS_PORT.with();
+                    Finding what = holders.contains(node) && blocked.isHttps()
+                            ? Finding.critical(Kind.NETWORKS, cause, remedy)
+                            : Finding.warning(Kind.NETWORKS, cause, remedy);
                     return new Fault(
                             what.withSubject(node.id().value() + ":" + blocked.port()),
                             List.of(node),
@@ -237,40 +237,42 @@ final class AddressProblems {
 
     /// Returns a fault if the node with the moving address has detected another host using that address.
     private Optional<Fault> findAddressConflict(Node holder) {
-        String remedy =
-                "that host gets some of the clients: remove the address there, and keep your DHCP server from giving it away";
+        Reason remedy = AddressText.RESOLVE_CONFLICT.with();
         return reportedState(holder)
                 .describeConflict()
-                .map(cause -> Condition.critical(Kind.NETWORKS, cause, remedy).withSubject("conflict"))
+                .map(StoredSentences::recover)
+                .map(cause -> Finding.critical(Kind.NETWORKS, cause, remedy).withSubject("conflict"))
                 .map(what -> new Fault(what, List.of(holder), Duration.ZERO, Optional.empty()));
     }
 
     /// Converts a node's error about the moving address to a fault, which is critical if the node has the address.
     private Fault nodeErrorFault(Node node) {
-        String cause =
-                "on %s, %s".formatted(node.hostname(), reportedState(node).error());
-        String remedy = Remedy.REMOVE_PROXY_CAUSE.text();
-        Condition condition = holders.contains(node)
-                ? Condition.critical(Kind.NETWORKS, cause, remedy)
-                : Condition.warning(Kind.NETWORKS, cause, remedy);
+        Reason cause =
+                CommonText.ON_NODE.with(node.hostname(), reportedState(node).error());
+        Reason remedy = Remedy.REMOVE_PROXY_CAUSE.with();
+        Finding condition = holders.contains(node)
+                ? Finding.critical(Kind.NETWORKS, cause, remedy)
+                : Finding.warning(Kind.NETWORKS, cause, remedy);
         return new Fault(condition.withSubject(node.id().value()), List.of(node), GRACE, Optional.empty());
     }
 
     /// Returns advice on making another node available for the moving address: start, activate or add a node.
-    private String addCandidateRemedy(Optional<Node> lost) {
-        String constraints =
-                address.constraints().isEmpty() ? "" : " that meets " + String.join(" and ", address.constraints());
-        return lost.map(node -> "start node " + node.hostname())
+    private Reason addCandidateRemedy(Optional<Node> lost) {
+        Reason addition = address.constraints().stream()
+                .map(Reason::plain)
+                .reduce(AddressText.BOTH_CONSTRAINTS::with)
+                .map(AddressText.ADD_CONSTRAINED_CANDIDATE::with)
+                .orElse(AddressText.ADD_CANDIDATE.with());
+        return lost.map(node -> AddressText.START_CANDIDATE.with(node.hostname()))
                 .or(() -> vrrpGroup.stream()
                         .filter(node -> !candidates.contains(node))
                         .findFirst()
-                        .map(node -> "run `docker node update --availability active %s`".formatted(node.id())))
-                .orElse("add a node in its subnet" + constraints
-                        + (address.hook().isEmpty() ? "" : ", with the labels that the hook names"));
+                        .map(node -> CommonText.RUN.with("docker node update --availability active " + node.id())))
+                .orElse(address.hook().isEmpty() ? addition : AddressText.WITH_HOOK_LABELS.with(addition));
     }
 
     /// Formats the nodes' hostnames as an abbreviated list for a message.
-    private static String names(List<Node> nodes) {
+    private static Reason names(List<Node> nodes) {
         return Problems.summarizeNames(nodes.stream().map(Node::hostname).toList());
     }
 }

@@ -44,7 +44,8 @@ public record AlertMessage(
         Condition test = Condition.note(Kind.ALERTS, "this is a test of the swarm's alerts", "nothing to do")
                 .withSubject("test")
                 .withSince(now);
-        return new AlertMessage(List.of(Problem.of(Problem.Subject.SWARM, test)), List.of(), List.of(), List.of());
+        return new AlertMessage(
+                List.of(Problem.of(Problem.Subject.SWARM, test).withoutExplanation()), List.of(), List.of(), List.of());
     }
 
     /// Returns a message that reports this message's firing problems as resolved.
@@ -161,7 +162,9 @@ public record AlertMessage(
         return problem.cause()
                 + (affected.isEmpty()
                         ? ""
-                        : " (affects %s)".formatted(Printable.line(Problems.summarizeNames(affected), 200)));
+                        : " (affects %s)"
+                                .formatted(Printable.line(
+                                        Problems.summarizeNames(affected).sentence(), 200)));
     }
 
     /// Renders the firing alerts with their remedies, and the resolved alerts, as text for a chat.

@@ -6,6 +6,7 @@ import io.panal.api.model.Condition.Kind;
 import io.panal.api.model.Condition.Severity;
 import io.panal.api.model.Problem;
 import io.panal.api.model.SentAlerts;
+import io.panal.api.reason.SwarmText;
 import io.panal.api.text.Printable;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,11 +91,11 @@ public final class AlertPlan {
     /// Returns the most urgent message that is due, if any. The caller must report the outcome to [#onDelivered]
     /// or [#onDeliveryFailed] before the next call.
     public Optional<AlertMessage> next(Receiver receiver, List<Problem> problems, Duration now) {
-        // Sent alerts are stored, also while the swarm has managers that know no actions.
+        // Sent alerts are stored, also while the swarm has managers that know no actions or explanations.
         List<Problem> real = problems.stream()
                 .filter(problem -> problem.severity() != Severity.NOTE
                         && !problem.object().id().equals(receiver.secret().id().value()))
-                .map(Problem::withoutActions)
+                .map(problem -> problem.withoutActions().withoutExplanation())
                 .toList();
         List<Problem> causes = limitWarnings(rootCauses(real));
         updateSeenTimes(real, causes, now);
@@ -183,8 +184,8 @@ public final class AlertPlan {
         }
         int leftOut = causes.size() - kept.size();
         if (leftOut > 0) {
-            kept.add(rest.withCause(
-                    "alerts leave out %d of the warnings, because %d are open".formatted(leftOut, WARNINGS_MAX)));
+            kept.add(rest.withCause(SwarmText.ALERTS_LEFT_OUT.with(leftOut, WARNINGS_MAX))
+                    .withoutExplanation());
         }
         return kept;
     }
@@ -208,7 +209,7 @@ public final class AlertPlan {
     /// only downgraded to an informational note, as for a dead node that was drained.
     private static Problem asResolved(Problem sent, List<Problem> listed) {
         return listed.stream().anyMatch(note -> note.id().equals(sent.id()))
-                ? sent.withCause(sent.cause() + " (still so, but now only a note)")
+                ? sent.withCause(SwarmText.NOW_A_NOTE.with(sent.cause())).withoutExplanation()
                 : sent;
     }
 

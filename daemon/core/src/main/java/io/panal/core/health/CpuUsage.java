@@ -2,7 +2,8 @@ package io.panal.core.health;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.HostText;
+import io.panal.api.reason.Remedy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -91,11 +92,10 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
     private Condition diagnoseShortage() {
         boolean isStarvedByOthers = host.limited() < MOSTLY && host.cores() < capacity * 0.75;
         String supply = host.limited() >= MOSTLY
-                ? "this machine is held at its limit of %s cores".formatted(formatCores(capacity))
+                ? HostText.AT_CPU_LIMIT.format(formatCores(capacity))
                 : isStarvedByOthers
-                        ? "this machine gets %s of its %s cores, which it shares with others"
-                                .formatted(formatCores(host.cores()), formatCores(capacity))
-                        : "its %s cores are busy".formatted(formatCores(capacity));
+                        ? HostText.CPUS_SHARED.format(formatCores(host.cores()), formatCores(capacity))
+                        : HostText.CPUS_BUSY.format(formatCores(capacity));
         Map<String, List<ContainerUsage>> owners = new TreeMap<>();
         tenants.forEach(tenant -> owners.computeIfAbsent(
                         tenant.service().isEmpty() ? "container " + tenant.name() : "service " + tenant.service(),
@@ -114,7 +114,7 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
             // A power of two keeps the remedy stable while the figures vary.
             String limit = formatCores(floorToPowerOfTwo(totalCores(hogs) / hogs.size() * 0.7));
             return shortageWarning(
-                    "%s; %s uses the most, %s".formatted(supply, largest.get().getKey(), formatCores(totalCores(hogs))),
+                    HostText.USES_MOST_CPU.format(supply, largest.get().getKey(), formatCores(totalCores(hogs))),
                     hog.service().isEmpty()
                             ? Remedy.LIMIT_CONTAINER_CPU.text(limit, hog.name())
                             : Remedy.LIMIT_SERVICE_CPU.text(limit, hog.service()));
@@ -122,22 +122,21 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
         return host.limited() >= MOSTLY || host.cores() < capacity * MOSTLY
                 ? shortageWarning(supply, Remedy.ADD_PROCESSORS.text())
                 : shortageWarning(
-                        "%s; programs outside containers use %s"
-                                .formatted(supply, formatCores(host.cores() - containers.cores())),
+                        HostText.HOST_PROGRAMS_USE.format(supply, formatCores(host.cores() - containers.cores())),
                         Remedy.FIND_PROGRAMS.text());
     }
 
     /// Creates the warning that tasks are waiting for CPU time.
     private static Condition shortageWarning(String cause, String remedy) {
-        return Condition.warning(Kind.PROCESSES, "tasks wait for CPU time: " + cause, remedy)
+        return Condition.warning(Kind.PROCESSES, HostText.TASKS_AWAIT_CPU.format(cause), remedy)
                 .withSubject(Condition.STALL);
     }
 
     /// Reports a task throttled at its own CPU limit: as a warning if the task serves clients, otherwise as a
     /// note.
     private Condition throttlingCondition(ContainerUsage container) {
-        String cause = "a task waits for CPU time at its own limit of about %s cores"
-                .formatted(formatCores(container.share().cores()));
+        String cause =
+                HostText.TASK_THROTTLED.format(formatCores(container.share().cores()));
         String remedy = Remedy.RAISE_SERVICE_CPU.text(
                 formatCores(Math.min(
                         capacity,

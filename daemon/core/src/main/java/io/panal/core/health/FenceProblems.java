@@ -1,13 +1,15 @@
 package io.panal.core.health;
 
-import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
 import io.panal.api.model.Deployment;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskStatus;
+import io.panal.api.reason.MemberText;
+import io.panal.api.reason.Reason;
 import io.panal.core.fence.FenceWarnings;
 import io.panal.core.fence.Fences;
 import io.panal.core.store.View;
@@ -46,14 +48,14 @@ final class FenceProblems {
     }
 
     /// Returns the problem with the fence that a service has without a label, because it writes to a share.
-    private static Optional<Condition> findForShare(Service service, Observation observation) {
+    private static Optional<Finding> findForShare(Service service, Observation observation) {
         return service.spec().mounts().isEmpty()
                 ? Optional.empty()
                 : findHeldSuccessor(service, observation).or(() -> findRecentLeaseExpiry(service, observation));
     }
 
     /// Warns if a service's task waits for a lost node, on which its predecessor may still write to a share.
-    private static Optional<Condition> findHeldSuccessor(Service service, Observation observation) {
+    private static Optional<Finding> findHeldSuccessor(Service service, Observation observation) {
         View view = observation.view();
         if (view.fencedTasksOfService(service.spec().name()).isEmpty()) {
             return Optional.empty();
@@ -65,32 +67,34 @@ final class FenceProblems {
                 .flatMap(previous -> previous.nodeId().flatMap(view.nodes()::find).stream())
                 .filter(Node::isDown)
                 .findFirst()
-                .map(node -> Condition.warning(
+                .map(node -> Finding.warning(
                                 Kind.SERVICES,
-                                "service %s waits for %s, where its previous task may still write to its share"
-                                        .formatted(service.spec().name(), node.hostname()),
-                                "start that node; or switch it off for certain, and run `docker node rm %s`%s"
-                                        .formatted(node.id(), node.isManager() ? " after you have demoted it" : ""))
+                                MemberText.AWAITS_SHARE_WRITER.with(
+                                        service.spec().name(), node.hostname()),
+                                (node.isManager()
+                                                ? MemberText.START_OR_REMOVE_MANAGER
+                                                : MemberText.START_OR_REMOVE_NODE)
+                                        .with(node.id()))
                         .withSince(observation.toWallClock(node.meta().updatedAt())));
     }
 
     /// Returns a note that split-brain protection stops this service's tasks when quorum is lost. Shown for the
     /// first hour of a stack's service, because Docker's client hides the warning at deployment.
-    private static Optional<Condition> quorumNote(Service service, Observation observation) {
+    private static Optional<Finding> quorumNote(Service service, Observation observation) {
         if (!service.spec().labels().containsKey(Deployment.STACK)
                 || observation.hasLasted(service.meta().createdAt(), NOTE_RETENTION)) {
             return Optional.empty();
         }
-        return Optional.of(Condition.note(
+        return Optional.of(Finding.note(
                         Kind.SERVICES,
                         FenceWarnings.quorumWarning(service.spec(), observation.view()),
-                        "keep a majority of the managers running; this note goes after an hour")
+                        MemberText.KEEP_MAJORITY.with())
                 .withSince(observation.toWallClock(service.meta().createdAt())));
     }
 
     /// Warns if a task's node has not confirmed in time that the task will be killed when the node loses the
     /// leader.
-    private static Optional<Condition> findUnconfirmedFence(Service service, Observation observation) {
+    private static Optional<Finding> findUnconfirmedFence(Service service, Observation observation) {
         View view = observation.view();
         Optional<Task> task = Stream.concat(
                         view.fencedTasksOfService(service.spec().name()).stream(),
@@ -101,37 +105,32 @@ final class FenceProblems {
                 .findFirst();
         return task.flatMap(Task::nodeId)
                 .flatMap(view.nodes()::find)
-                .map(node -> Condition.warning(
+                .map(node -> Finding.warning(
                                 Kind.SERVICES,
-                                "service %s: %s has not confirmed the fence of its task"
-                                        .formatted(service.spec().name(), node.hostname()),
+                                MemberText.FENCE_UNCONFIRMED.with(service.spec().name(), node.hostname()),
                                 node.isDown()
-                                        ? "start that node; or switch it off for certain, and run `docker node rm %s`"
-                                                .formatted(node.id())
-                                        : "read that node's log")
+                                        ? MemberText.START_OR_REMOVE_NODE.with(node.id())
+                                        : MemberText.READ_NODE_LOG.with())
                         .withSince(observation.toWallClock(
                                 task.orElseThrow().meta().updatedAt())));
     }
 
     /// Returns a note if a task was killed within the last hour because its node had lost the leader.
-    private static Optional<Condition> findRecentLeaseExpiry(Service service, Observation observation) {
+    private static Optional<Finding> findRecentLeaseExpiry(Service service, Observation observation) {
         return observation.view().tasksOf(service.id()).stream()
                 .filter(task -> task.status().hasReason(TaskStatus.Reason.LEASE_ENDED)
                         && !observation.hasLasted(task.status().timestamp(), NOTE_RETENTION))
                 .max(Comparator.comparing(task -> task.status().timestamp()))
-                .map(task -> Condition.note(
+                .map(task -> Finding.note(
                                 Kind.SERVICES,
-                                "service %s: its fence has ended a task, because %s had no leader with a quorum for %d s"
-                                        .formatted(
-                                                service.spec().name(),
-                                                task.nodeId()
-                                                        .flatMap(observation
-                                                                .view()
-                                                                .nodes()::find)
-                                                        .map(Node::hostname)
-                                                        .orElse("its node"),
-                                                Fences.LEASE.toSeconds()),
-                                "if that node was not lost, check its daemon, its network and the managers; this note goes after an hour")
+                                MemberText.FENCE_ENDED_TASK.with(
+                                        service.spec().name(),
+                                        task.nodeId()
+                                                .flatMap(observation.view().nodes()::find)
+                                                .map(node -> Reason.plain(node.hostname()))
+                                                .orElse(MemberText.ITS_NODE.with()),
+                                        Fences.LEASE.toSeconds()),
+                                MemberText.CHECK_FENCED_NODE.with())
                         .withSince(observation.toWallClock(task.status().timestamp())));
     }
 }

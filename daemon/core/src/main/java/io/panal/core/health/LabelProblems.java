@@ -2,6 +2,7 @@ package io.panal.core.health;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Config;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Label;
 import io.panal.api.model.LabelErrors;
 import io.panal.api.model.Network;
@@ -12,6 +13,9 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Stored;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.ServiceText;
 import io.panal.api.setting.LabelError;
 import io.panal.core.store.Kind;
 import io.panal.core.store.Mounts;
@@ -102,8 +106,15 @@ final class LabelProblems {
             case Node node -> "node " + node.hostname();
             case Stored<?> _ -> "the swarm";
         };
-        Condition warning = Condition.warning(
-                        Condition.Kind.LABELS, name + ": " + error.message(), "correct the label, or remove it")
+        Reason cause = switch (object) {
+            case Service service -> CommonText.OF_SERVICE.with(service.spec().name(), error.message());
+            case Secret secret -> CommonText.OF_SECRET.with(secret.spec().name(), error.message());
+            case Config config -> CommonText.OF_CONFIG.with(config.spec().name(), error.message());
+            case Network network -> CommonText.OF_NETWORK.with(network.spec().name(), error.message());
+            case Node node -> CommonText.OF_NODE.with(node.hostname(), error.message());
+            case Stored<?> _ -> CommonText.OF_SWARM.with(error.message());
+        };
+        Finding warning = Finding.warning(Condition.Kind.LABELS, cause, ServiceText.CORRECT_LABEL.with())
                 .withSubject(name + "/" + error.part())
                 .withSince(observation.toWallClock(object.meta().updatedAt()));
         return Problem.of(

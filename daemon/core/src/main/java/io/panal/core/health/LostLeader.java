@@ -2,6 +2,8 @@ package io.panal.core.health;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.SwarmText;
 import io.panal.core.member.Candidacy;
 import java.util.List;
 import java.util.Map;
@@ -19,26 +21,23 @@ public final class LostLeader {
     public static Condition of(Map<String, Candidacy.ProbeResult> managers) {
         List<String> silent = namesWithResponse(managers, Candidacy.ProbeResult.SILENT);
         List<String> closed = namesWithResponse(managers, Candidacy.ProbeResult.REFUSES);
-        String cause = "this manager finds no leader, so it knows nothing of the swarm"
-                + (silent.isEmpty() ? "" : "; no response comes from " + Problems.summarizeNames(silent))
-                + (closed.isEmpty() ? "" : "; no manager listens on " + Problems.summarizeNames(closed));
+        String cause = SwarmText.NO_LEADER_FOUND
+                .with()
+                .and(silent.isEmpty() ? Reason.NONE : SwarmText.MANAGERS_SILENT.with(Problems.summarizeNames(silent)))
+                .and(closed.isEmpty() ? Reason.NONE : SwarmText.MANAGERS_CLOSED.with(Problems.summarizeNames(closed)))
+                .sentence();
         int majority = (managers.size() + 1) / 2 + 1;
         if (managers.size() + 1 - silent.size() - closed.size() >= majority) {
-            return Condition.critical(
-                    Kind.LEADER,
-                    cause,
-                    "enough managers run: `panal doctor` on them says what they lack. Compare their clocks, and check that they reach this one");
+            return Condition.critical(Kind.LEADER, cause, SwarmText.ENOUGH_MANAGERS.format());
         }
         boolean mayBeCutOff = silent.size() >= majority;
         return Condition.critical(
                 Kind.LEADER,
                 cause,
                 mayBeCutOff
-                        ? "this host may be cut off from a swarm that is well: check its network, and run `panal doctor` on another manager. If they are off, start them, or see \"Restore a lost quorum\" in the manual"
-                        : "start, unlock or repair these managers, which loses nothing."
-                                + (silent.isEmpty()
-                                        ? " `panal doctor` on them says what they lack"
-                                        : " Only if they are off for good, run `docker swarm init --force-new-cluster` here"));
+                        ? SwarmText.MAYBE_CUT_OFF.format()
+                        : (silent.isEmpty() ? SwarmText.REPAIR_RUNNING_MANAGERS : SwarmText.REPAIR_SILENT_MANAGERS)
+                                .format());
     }
 
     /// Returns the names of the managers whose port probe had this result.

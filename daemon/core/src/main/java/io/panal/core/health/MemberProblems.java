@@ -1,10 +1,14 @@
 package io.panal.core.health;
 
 import io.panal.api.model.Condition;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Label;
 import io.panal.api.model.Problem;
 import io.panal.api.model.RemedyAction;
 import io.panal.api.model.Service;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.MemberText;
+import io.panal.api.reason.Reason;
 import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.manager.orchestrator.BudgetWaits.DisruptionKind;
 import io.panal.core.manager.orchestrator.BudgetWaits.Wait;
@@ -76,16 +80,17 @@ final class MemberProblems {
         String name = service.spec().name();
         int raised = service.spec().maxUnavailable().orElseThrow() + 1;
         int members = Members.of(service, observation.view()).size();
-        String condition = 2 * raised >= members ? "needs no majority of its members" : "may lose one more";
-        String otherwise = wait.kind() == DisruptionKind.BACKUP
-                ? "a backup by %s needs no pause".formatted(Label.BACKUP_DUMP)
-                : "only if the service %s, run `docker service update -d --label-add %s=%d %s`, and set it back later"
-                        .formatted(condition, Label.MAX_UNAVAILABLE, raised, name);
-        Condition warning = Condition.warning(
+        Reason condition =
+                2 * raised >= members ? MemberText.NEEDS_NO_MAJORITY.with() : MemberText.MAY_LOSE_ONE_MORE.with();
+        Reason otherwise = wait.kind() == DisruptionKind.BACKUP
+                ? MemberText.DUMP_NEEDS_NO_PAUSE.with(Label.BACKUP_DUMP)
+                : MemberText.RAISE_BUDGET.with(condition, Label.MAX_UNAVAILABLE, raised, name);
+        Finding warning = Finding.warning(
                 Condition.Kind.SERVICES,
-                "service %s: %s".formatted(name, wait.sentence()),
-                (wait.kind() == DisruptionKind.DRAIN ? "leave the drained node running, and " : "")
-                        + "bring that task back; " + otherwise);
+                CommonText.OF_SERVICE.with(name, wait.sentence()),
+                (wait.kind() == DisruptionKind.DRAIN ? MemberText.LEAVE_DRAINED_NODE : MemberText.BRING_TASK_BACK)
+                        .with()
+                        .and(otherwise));
         return Problem.of(
                         Problem.Subject.of(service),
                         warning.withSubject("budget").withSince(observation.toWallClock(waitStart(wait, service))))
@@ -103,21 +108,20 @@ final class MemberProblems {
             return Optional.empty();
         }
         String name = service.spec().name();
-        String cause = "service %s: %d of its %d members are on %s, so the loss of that node takes the majority"
-                .formatted(
-                        name,
-                        crowded.get().getValue(),
-                        replicas,
-                        VolumeWaits.hostname(crowded.get().getKey(), view));
-        String remedy = "when another node can take one, `panal node rebalance %s` moves it there".formatted(name);
+        Reason cause = MemberText.MAJORITY_ON_ONE_NODE.with(
+                name,
+                crowded.get().getValue(),
+                replicas,
+                VolumeWaits.hostname(crowded.get().getKey(), view));
+        Reason remedy = MemberText.REBALANCE_MEMBERS.with(name);
         Instant since = Members.of(service, view).values().stream()
                 .filter(task -> task.nodeId().equals(Optional.of(crowded.get().getKey())))
                 .map(task -> task.meta().createdAt())
                 .max(Comparator.naturalOrder())
                 .orElse(service.meta().updatedAt());
-        Condition condition = view.nodes().size() == 1
-                ? Condition.note(Condition.Kind.SERVICES, cause, remedy)
-                : Condition.warning(Condition.Kind.SERVICES, cause, remedy);
+        Finding condition = view.nodes().size() == 1
+                ? Finding.note(Condition.Kind.SERVICES, cause, remedy)
+                : Finding.warning(Condition.Kind.SERVICES, cause, remedy);
         return Optional.of(Problem.of(
                         Problem.Subject.of(service),
                         condition.withSubject("majority").withSince(observation.toWallClock(since)))

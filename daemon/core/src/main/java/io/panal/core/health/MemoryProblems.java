@@ -1,8 +1,11 @@
 package io.panal.core.health;
 
 import io.panal.api.model.Condition;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Stored;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.ServiceText;
 import io.panal.api.text.Sizes;
 import io.panal.core.access.StackMemory;
 import io.panal.core.store.Kind;
@@ -18,8 +21,7 @@ final class MemoryProblems {
     /// The usage of a stack's share of the managers' heap above which a warning appears.
     private static final int NEARLY_FULL_PERCENT = 90;
     /// The advice shown when stacks fill the managers' heap.
-    private static final String REMEDY =
-            "remove unused secrets, configs and services, or give all managers a larger PANAL_DAEMON_HEAP";
+    private static final Reason REMEDY = ServiceText.FREE_MANAGER_MEMORY.with();
 
     private MemoryProblems() {}
 
@@ -32,8 +34,8 @@ final class MemoryProblems {
         for (String stack : view.stacksWithDeployers().toList()) {
             long bytes = view.footprints().ofStack(stack).objectBytes();
             if (bytes > memory.objectBytes() / 100 * NEARLY_FULL_PERCENT) {
-                String cause = "stack %s takes %s of a manager's memory, and its deployers can add nothing beyond %s"
-                        .formatted(stack, Sizes.decimal(bytes), Sizes.decimal(memory.objectBytes()));
+                Reason cause = ServiceText.STACK_MEMORY_FULL.with(
+                        stack, Sizes.decimal(bytes), Sizes.decimal(memory.objectBytes()));
                 // A stack's users see the problems of its services.
                 Problem.Subject subject = view.servicesOfStack(stack).stream()
                         .findFirst()
@@ -43,8 +45,7 @@ final class MemoryProblems {
             }
         }
         if (memory.isExhausted(view) && view.stacksWithDeployers().findAny().isPresent()) {
-            String cause = "the swarm's objects fill their %s of a manager's memory, so no deployer can add any"
-                    .formatted(Sizes.decimal(memory.stateBytes()));
+            Reason cause = ServiceText.SWARM_MEMORY_FULL.with(Sizes.decimal(memory.stateBytes()));
             problems.add(Problem.of(
                     Problem.Subject.SWARM,
                     warn(
@@ -69,8 +70,8 @@ final class MemoryProblems {
     }
 
     /// Creates a warning about the managers' heap usage, with the standard remedy.
-    private static Condition warn(String cause, String subject, Instant since) {
-        return Condition.warning(Condition.Kind.SERVICES, cause, REMEDY)
+    private static Finding warn(Reason cause, String subject, Instant since) {
+        return Finding.warning(Condition.Kind.SERVICES, cause, REMEDY)
                 .withSubject(subject)
                 .withSince(since);
     }

@@ -3,10 +3,17 @@ package io.panal.core.health;
 import io.panal.api.codec.Release;
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Label;
 import io.panal.api.model.Membership;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.NodeText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.ServiceText;
+import io.panal.api.reason.StoredSentences;
 import io.panal.core.store.View;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +45,7 @@ final class NodeProblems {
                 } else if (condition.kind() != Kind.PEERS
                         && !isOfRoute(condition)
                         && !(condition.kind() == Kind.CLOCK && leadersClock.isPresent())) {
-                    found.add(Problem.reportedBy(object, condition));
+                    found.add(Problem.reportedBy(object, Finding.of(condition)));
                 }
             }
             findStateCondition(node, observation)
@@ -54,22 +61,18 @@ final class NodeProblems {
     }
 
     /// Warns of a node that keeps going down, also while the node is up.
-    private static Optional<Condition> findFlapping(Node node, Observation observation) {
+    private static Optional<Finding> findFlapping(Node node, Observation observation) {
         if (!node.isFlapping()
                 || (node.isDown() && observation.hasLasted(node.meta().updatedAt(), Node.STEADY_AFTER))) {
             return Optional.empty();
         }
-        String cause =
-                "node %s flaps: it went down %d times within %d minutes, and has not been up for %d minutes since"
-                        .formatted(
-                                node.hostname(),
-                                Node.FLAPPING_OUTAGES,
-                                Node.FLAPPING_WINDOW.toMinutes(),
-                                Node.STEADY_AFTER.toMinutes());
-        String remedy =
-                "check its network, power and load; `panal events` lists the outages. Volumes with %s=auto leave it by themselves; to move the rest, run `docker node update --availability drain %s`"
-                        .formatted(Label.VOLUME_FAILOVER, node.id());
-        return Optional.of(Condition.warning(Kind.NODES, cause, remedy)
+        Reason cause = NodeText.NODE_FLAPS.with(
+                node.hostname(),
+                Node.FLAPPING_OUTAGES,
+                Node.FLAPPING_WINDOW.toMinutes(),
+                Node.STEADY_AFTER.toMinutes());
+        Reason remedy = NodeText.CHECK_FLAPPING_NODE.with(Label.VOLUME_FAILOVER, node.id());
+        return Optional.of(Finding.warning(Kind.NODES, cause, remedy)
                 .withSubject("flapping")
                 .withSince(observation.toWallClock(node.status().returns().getFirst())));
     }
@@ -84,8 +87,10 @@ final class NodeProblems {
                         .anyMatch(task -> task.isLive() && task.serviceId().equals(service.id())))
                 .map(service -> Problem.of(
                         Problem.Subject.of(service),
-                        condition.withCause("service %s: on %s, %s"
-                                .formatted(service.spec().name(), node.hostname(), condition.cause()))));
+                        Finding.of(condition)
+                                .withCause(CommonText.OF_SERVICE.with(
+                                        service.spec().name(),
+                                        CommonText.ON_NODE.with(node.hostname(), condition.cause())))));
     }
 
     /// Returns whether a node's health condition concerns one specific HTTPS route.
@@ -109,84 +114,81 @@ final class NodeProblems {
     }
 
     /// Returns a condition if a node is down, disconnected, too old, not voting, or stuck in a role change.
-    private static Optional<Condition> findStateCondition(Node node, Observation observation) {
+    private static Optional<Finding> findStateCondition(Node node, Observation observation) {
         if (node.status().state() == Node.State.READY) {
             return findUnsupportedRelease(node).or(() -> findRoleCondition(node, observation));
         }
         if (!node.isDown() && !observation.hasLasted(node.meta().updatedAt(), RESTART_GRACE)) {
             return Optional.empty();
         }
-        String message = node.status().message()
-                + node.diskFault()
-                        .map(fault -> "; its last report: " + fault.cause())
-                        .orElse("");
-        String cause = "node %s is %s%s"
-                .formatted(
-                        Problem.Subject.of(node).name(),
-                        node.status().state().word(),
-                        message.isEmpty() ? "" : ": " + message);
-        String remedy = remedyForAbsentNode(node, observation);
+        Reason message = StoredSentences.recover(node.status().message())
+                .and(node.diskFault()
+                        .map(fault -> NodeText.LAST_REPORT.with(fault.cause()))
+                        .orElse(Reason.NONE));
+        String name = Problem.Subject.of(node).name();
+        Reason state = node.status().state() == Node.State.DOWN
+                ? NodeText.NODE_IS_DOWN.with(name)
+                : NodeText.NODE_HAS_STATE.with(name, node.status().state().word());
+        Reason cause = state.because(message);
+        Reason remedy = remedyForAbsentNode(node, observation);
         return Optional.of(
                 node.isDown() && !isUnexpectedlyDown(node)
-                        ? Condition.note(Kind.NODES, cause, remedy)
-                        : Condition.critical(Kind.NODES, cause, remedy));
+                        ? Finding.note(Kind.NODES, cause, remedy)
+                        : Finding.critical(Kind.NODES, cause, remedy));
     }
 
     /// Reports a node whose release is too old. The node keeps its session, because it would otherwise be marked
     /// down while its tasks still run.
-    private static Optional<Condition> findUnsupportedRelease(Node node) {
+    private static Optional<Finding> findUnsupportedRelease(Node node) {
         if (!Release.isUnsupported(node.release())) {
             return Optional.empty();
         }
-        return Optional.of(Condition.critical(
+        return Optional.of(Finding.critical(
                 Kind.NODES,
-                "node %s runs Panal %s, which %s does not support: it gets no orders"
-                        .formatted(node.hostname(), node.release(), Release.CURRENT),
-                "stop Panal there, and upgrade it to " + Release.CURRENT));
+                NodeText.RELEASE_UNSUPPORTED.with(node.hostname(), node.release(), Release.CURRENT),
+                NodeText.UPGRADE_NODE.with(Release.CURRENT)));
     }
 
     /// Returns the remedy for a node that is not connected. Never suggests removing a node that owns volumes,
     /// because the node may not be permanently lost.
-    private static String remedyForAbsentNode(Node node, Observation observation) {
+    private static Reason remedyForAbsentNode(Node node, Observation observation) {
         boolean hasExpired = node.membership()
                 .report()
                 .flatMap(Membership.Report::certificateEnd)
                 .filter(observation.now()::isAfter)
                 .isPresent();
         if (hasExpired && !node.actsAsManager()) {
-            return "on that node, run the docker swarm join that `docker swarm join-token worker` prints; it keeps its id, labels and volumes";
+            return NodeText.JOIN_AGAIN.with();
         }
-        String start = "start it; if it runs, `panal doctor` there says why it does not connect";
+        Reason start = NodeText.START_NODE.with();
         if (observation.view().volumesOn(node.id()).stream().anyMatch(volume -> volume.isOwnedBy(node.id()))) {
-            return start + ". It has volumes: if it is lost for good, see \"Recover from a lost node\" in the manual";
+            return NodeText.RECOVER_VOLUMES.with(start);
         }
-        String removal = (node.isManager() ? "docker node demote %1$s && " : "") + "docker node rm %1$s";
-        return (node.status().hasReason(Node.Reason.LEFT) ? "run" : start + ". If it is lost for good, run")
-                + " `%s`".formatted(removal.formatted(node.id()));
+        String removal =
+                ((node.isManager() ? "docker node demote %1$s && " : "") + "docker node rm %1$s").formatted(node.id());
+        return node.status().hasReason(Node.Reason.LEFT)
+                ? CommonText.RUN.with(removal)
+                : NodeText.REMOVE_IF_LOST.with(start, removal);
     }
 
     /// Reports a connected manager that does not vote in Raft, or a node stuck in promotion or demotion.
-    private static Optional<Condition> findRoleCondition(Node node, Observation observation) {
+    private static Optional<Finding> findRoleCondition(Node node, Observation observation) {
         String name = node.hostname();
-        String remedy = hasFullDisk(node)
-                ? "free or repair its disk; it then goes on by itself"
-                : "run `panal doctor` on " + name;
+        Reason remedy = hasFullDisk(node) ? NodeText.REPAIR_MANAGER_DISK.with() : ServiceText.RUN_DOCTOR_ON.with(name);
         if (isUnreachableVoter(node, observation)) {
-            String reason = node.roleChangeBlocker().isEmpty()
-                    ? "it does not respond to the leader at "
-                            + node.managerAddress().orElse("")
-                    : node.roleChangeBlocker();
-            return Optional.of(Condition.critical(
-                    Kind.NODES,
-                    "manager %s %s not vote: %s"
-                            .formatted(name, reportsMembershipProblem(node) ? "runs, but does" : "does", reason),
-                    remedy));
+            Reason reason = node.roleChangeBlocker().isEmpty()
+                    ? NodeText.SILENT_TO_LEADER.with(node.managerAddress().orElse(""))
+                    : StoredSentences.recover(node.roleChangeBlocker());
+            ReasonKind kind = reportsMembershipProblem(node)
+                    ? NodeText.RUNNING_MANAGER_DOES_NOT_VOTE
+                    : NodeText.MANAGER_DOES_NOT_VOTE;
+            return Optional.of(Finding.critical(Kind.NODES, kind.with(name, reason), remedy));
         }
         if (!node.roleChangeBlocker().isEmpty()
                 && (reportsMembershipProblem(node)
                         || observation.hasLasted(node.meta().updatedAt(), ROLE_CHANGE_GRACE))) {
             return Optional.of(
-                    Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.roleChangeBlocker()), remedy));
+                    Finding.warning(Kind.NODES, CommonText.OF_NODE.with(name, node.roleChangeBlocker()), remedy));
         }
         return Optional.empty();
     }
@@ -219,13 +221,12 @@ final class NodeProblems {
                 .toList();
         int responding = voters.size() - silent.size();
         if (!silent.isEmpty()) {
-            String risk = responding > voters.size() / 2 + 1 ? "" : ": if one more fails, the swarm cannot be changed";
-            Condition few = Condition.warning(
+            Reason risk = responding > voters.size() / 2 + 1 ? Reason.NONE : NodeText.LAST_MAJORITY.with();
+            Finding few = Finding.warning(
                     Kind.QUORUM,
-                    "only %d of %d managers respond%s".formatted(responding, voters.size(), risk),
-                    "repair "
-                            + Problems.summarizeNames(
-                                    silent.stream().map(Node::hostname).toList()));
+                    NodeText.FEW_MANAGERS.with(responding, voters.size()).because(risk),
+                    NodeText.REPAIR_MANAGERS.with(Problems.summarizeNames(
+                            silent.stream().map(Node::hostname).toList())));
             return Optional.of(Problem.of(
                             Problem.Subject.SWARM,
                             few.withSince(observation.toWallClock(
@@ -235,10 +236,7 @@ final class NodeProblems {
         if (voters.size() != 2 || observation.view().managers().size() != 2) {
             return Optional.empty();
         }
-        Condition two = Condition.note(
-                Kind.QUORUM,
-                "with two managers, the swarm cannot be changed if one of them is down",
-                "add a third one with `docker node promote NODE`, or demote one");
+        Finding two = Finding.note(Kind.QUORUM, NodeText.TWO_MANAGERS.with(), NodeText.ADD_THIRD_MANAGER.with());
         return Optional.of(Problem.of(
                 Problem.Subject.SWARM,
                 two.withSince(observation.toWallClock(voters.getLast().meta().updatedAt()))));
@@ -263,6 +261,6 @@ final class NodeProblems {
                 .find(observation.leader())
                 .map(leader -> Problem.reportedBy(
                         Problem.Subject.of(leader),
-                        differing.getFirst().withCause("its clock differs from those of most other nodes")));
+                        Finding.of(differing.getFirst()).withCause(NodeText.LEADER_CLOCK_DIFFERS.with())));
     }
 }

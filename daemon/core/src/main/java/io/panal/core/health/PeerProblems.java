@@ -2,9 +2,13 @@ package io.panal.core.health;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
+import io.panal.api.reason.NodeText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.StoredSentences;
 import io.panal.core.store.View;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,7 +27,7 @@ final class PeerProblems {
 
     /// Returns the nodes that probably cause lost overlay traffic, each with a critical condition. The caller adds
     /// the node's name to the message.
-    static Map<Problem.Subject, Condition> of(View view) {
+    static Map<Problem.Subject, Finding> of(View view) {
         Map<Id<Node>, Map<Id<Node>, Condition>> broken = new TreeMap<>();
         for (Node node : view.nodes().all()) {
             for (Condition condition : node.conditions()) {
@@ -48,7 +52,7 @@ final class PeerProblems {
                                 -broken.getOrDefault(node.id(), Map.of()).size())
                         .thenComparing(Node::isManager))
                 .toList();
-        Map<Problem.Subject, Condition> found = new LinkedHashMap<>();
+        Map<Problem.Subject, Finding> found = new LinkedHashMap<>();
         Set<Id<Node>> blamed = new TreeSet<>();
         for (Node node : suspects) {
             Map<Id<Node>, Condition> links = new TreeMap<>(broken.getOrDefault(node.id(), Map.of()));
@@ -57,7 +61,7 @@ final class PeerProblems {
                 blamed.add(node.id());
                 found.put(
                         Problem.Subject.of(node),
-                        selfReportedCause(node).orElseGet(() -> packetLossCondition(links, view)));
+                        selfReportedCause(node).map(Finding::of).orElseGet(() -> packetLossCondition(links, view)));
             }
         }
         return found;
@@ -72,12 +76,13 @@ final class PeerProblems {
     }
 
     /// Builds the critical condition that a node loses overlay packets to the listed peers.
-    private static Condition packetLossCondition(Map<Id<Node>, Condition> links, View view) {
+    private static Finding packetLossCondition(Map<Id<Node>, Condition> links, View view) {
         Condition first = Collections.min(links.values(), Comparator.comparing(Condition::since));
         List<String> others = links.keySet().stream()
                 .map(id -> view.nodes().require(id).hostname())
                 .toList();
-        String cause = "packets of overlay networks are lost between it and " + Problems.summarizeNames(others);
-        return Condition.critical(Kind.PEERS, cause, first.cure()).withSince(first.since());
+        Reason cause = NodeText.PACKETS_LOST.with(Problems.summarizeNames(others));
+        return Finding.critical(Kind.PEERS, cause, StoredSentences.recover(first.cure()))
+                .withSince(first.since());
     }
 }

@@ -1,8 +1,10 @@
 package io.panal.core.health;
 
 import io.panal.api.model.Condition;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Label;
 import io.panal.api.model.Problem;
+import io.panal.api.reason.ServiceText;
 import io.panal.core.access.PrivilegedServices;
 import io.panal.core.store.View;
 import java.util.List;
@@ -21,15 +23,14 @@ final class PrivilegeProblems {
                         && PrivilegedServices.warning(service.spec(), view).isPresent())
                 .map(service -> Problem.of(
                         Problem.Subject.of(service),
-                        new Condition(
+                        new Finding(
                                 Condition.Kind.SERVICES,
                                 "privileged",
                                 Condition.Severity.NOTE,
                                 observation.toWallClock(service.meta().createdAt()),
-                                "service %s is privileged, and its stack has deployers, who may reach its node through it"
-                                        .formatted(service.spec().name()),
-                                "move it to a stack without deployers, or accept this with its label %s=true"
-                                        .formatted(Label.TRUST_DEPLOYERS))))
+                                ServiceText.PRIVILEGED_WITH_DEPLOYERS.with(
+                                        service.spec().name()),
+                                ServiceText.MOVE_OR_TRUST.with(Label.TRUST_DEPLOYERS))))
                 .toList();
     }
 }

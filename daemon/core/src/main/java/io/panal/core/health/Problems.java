@@ -1,18 +1,26 @@
 package io.panal.core.health;
 
+import io.panal.api.codec.Codec;
 import io.panal.api.model.Certificate;
 import io.panal.api.model.Cluster;
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
 import io.panal.api.model.Condition.Severity;
 import io.panal.api.model.Dashboard;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
 import io.panal.api.model.RemedyAction;
 import io.panal.api.model.Service;
 import io.panal.api.model.SwarmBackupState;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.RouteText;
+import io.panal.api.reason.SwarmText;
+import io.panal.api.request.Operation;
 import io.panal.api.route.CertificateSource;
 import io.panal.api.route.RouteStatus;
+import io.panal.core.access.Visibility;
 import io.panal.core.route.CertificatePlan;
 import io.panal.core.route.HostCertificates;
 import io.panal.core.route.RouteStatuses;
@@ -34,6 +42,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Builds the swarm's list of problems: the most severe first, and each root cause followed by its consequences.
 public final class Problems {
@@ -83,9 +92,8 @@ public final class Problems {
         try {
             return check.apply(observation);
         } catch (RuntimeException | StackOverflowError failure) {
-            String cause = "the check of %s fails: %s".formatted(kind.word(), failure);
-            Condition checkFailure =
-                    Condition.critical(Kind.DAEMON, cause, "undo the last change, and report this fault");
+            Reason cause = SwarmText.CHECK_FAILS.with(kind.word(), failure);
+            Finding checkFailure = Finding.critical(Kind.DAEMON, cause, SwarmText.REPORT_FAULT.with());
             return List.of(Problem.of(
                     Problem.Subject.SWARM, checkFailure.withSubject(kind.word()).withSince(observation.now())));
         }
@@ -108,7 +116,7 @@ public final class Problems {
                 .filter(condition -> !isCutOff
                         || condition.kind() != Kind.PEERS
                         || condition.subject().isEmpty())
-                .map(condition -> Problem.reportedBy(node, condition))
+                .map(condition -> Problem.reportedBy(node, Finding.of(condition)))
                 .toList());
     }
 
@@ -131,7 +139,9 @@ public final class Problems {
     /// Returns the reason for each node that is cut off from the overlay data path, by node ID.
     public static Map<String, String> dataPathFailures(View view) {
         Map<String, String> causes = new TreeMap<>();
-        PeerProblems.of(view).forEach((node, condition) -> causes.put(node.id(), condition.cause()));
+        PeerProblems.of(view)
+                .forEach((node, condition) ->
+                        causes.put(node.id(), condition.cause().sentence()));
         return causes;
     }
 
@@ -150,8 +160,9 @@ public final class Problems {
     /// severity.
     private static void attributeToHostStall(Problem slow, Map<String, Problem> byId) {
         Stream.of(Kind.DISK, Kind.PROCESSES)
-                .map(kind ->
-                        Problem.of(slow.object(), Condition.note(kind, "", "").withSubject(Condition.STALL)))
+                .map(kind -> Problem.of(
+                        slow.object(),
+                        Finding.note(kind, Reason.NONE, Reason.NONE).withSubject(Condition.STALL)))
                 .flatMap(possible -> Stream.ofNullable(byId.get(possible.id())))
                 .findFirst()
                 .ifPresent(stall -> {
@@ -166,8 +177,8 @@ public final class Problems {
         if (all.size() <= LISTED_MAX) {
             return all;
         }
-        String cause = "this list is full, and lacks %d more".formatted(all.size() - LISTED_MAX);
-        Condition rest = Condition.note(Kind.DAEMON, cause, "fix the first ones")
+        Reason cause = SwarmText.LIST_FULL.with(all.size() - LISTED_MAX);
+        Finding rest = Finding.note(Kind.DAEMON, cause, SwarmText.FIX_FIRST_ONES.with())
                 .withSince(all.getLast().since());
         Set<String> worst = all.stream()
                 .sorted(Comparator.comparing(Problem::severity))
@@ -178,6 +189,18 @@ public final class Problems {
                         all.stream().filter(problem -> worst.contains(problem.id())),
                         Stream.of(Problem.of(Problem.Subject.SWARM, rest)))
                 .toList();
+    }
+
+    /// Removes a problem's explanation unless a user may read all of the problem. Its values could otherwise reveal
+    /// what the gate removes from the sentences.
+    public static Problem restrictExplanation(Problem problem, Visibility visibility) {
+        if (problem.explanation().isEmpty()) {
+            return problem;
+        }
+        JsonNode whole = Codec.JSON.tree(Map.of("Problems", List.of(problem.withoutExplanation())));
+        JsonNode visible = whole.deepCopy();
+        boolean isUnchanged = visibility.filterResponse(Operation.SYSTEM_PROBLEMS, visible) && visible.equals(whole);
+        return isUnchanged ? problem : problem.withoutExplanation();
     }
 
     /// Reports HTTPS routes with a certificate or configuration error, or with a fault that a node has observed.
@@ -194,21 +217,20 @@ public final class Problems {
             String name = route.name().isEmpty() ? "no route" : route.name();
             var object = new Problem.Subject("route", service.id().value(), name);
             boolean isRenewable = !route.name().isEmpty() && !route.isUserSupplied();
-            String remedy = "\"Route errors\" in the manual has a remedy for each reason"
-                    + (isRenewable
-                            ? "; for a certificate, `panal route renew %s` then skips the wait".formatted(name)
-                            : "");
+            Reason remedy = RouteText.SEE_ROUTE_ERRORS
+                    .with()
+                    .and(isRenewable ? RouteText.RENEW_TO_SKIP_WAIT.with(name) : Reason.NONE);
             boolean hasIssuer = !(sources.get(name.split("/", 2)[0]) instanceof CertificateSource.None);
             boolean isServed = route.end().filter(observation.now()::isBefore).isPresent();
             route.findProblem(observation.now())
                     .map(reason -> Problem.of(
                             object,
-                            new Condition(
+                            new Finding(
                                     Kind.ROUTES,
                                     "certificate/" + name,
                                     isServed ? Severity.WARNING : Severity.CRITICAL,
                                     observation.toWallClock(service.meta().updatedAt()),
-                                    "%s (service %s): %s".formatted(name, route.service(), reason),
+                                    RouteText.OF_ROUTE.with(name, route.service(), reason),
                                     remedy)))
                     .map(problem ->
                             (isRenewable && hasIssuer) ? problem.withActions(RemedyAction.RENEW_CERTIFICATE) : problem)
@@ -232,11 +254,10 @@ public final class Problems {
     /// Reports the failed order of a wildcard certificate that no route's status shows.
     private static Problem describeFailedWildcard(
             Certificate wildcard, Certificate.Failure failure, Observation observation) {
-        Condition condition = Condition.warning(
+        Finding condition = Finding.warning(
                 Kind.ROUTES,
-                "%s has no certificate, so the names below it use separate ones: %s"
-                        .formatted(wildcard.host(), failure.why()),
-                "remove the cause, and run `panal route renew '%s'`".formatted(wildcard.host()));
+                RouteText.WILDCARD_FAILED.with(wildcard.host(), failure.why()),
+                RouteText.FIX_AND_RENEW.with(wildcard.host()));
         return Problem.of(
                 Problem.Subject.SWARM,
                 condition
@@ -249,32 +270,32 @@ public final class Problems {
         var changedAt = observation.view().cluster().orElseThrow().meta().updatedAt();
         return RouteStatuses.of(dashboard, observation.view())
                 .findProblem(observation.now())
-                .map(reason -> Condition.warning(
+                .map(reason -> Finding.warning(
                         Kind.ROUTES,
-                        "%s (the dashboard): %s".formatted(dashboard.name(), reason),
-                        "\"Route errors\" in the manual has a remedy for each reason"))
+                        RouteText.OF_DASHBOARD.with(dashboard.name(), reason),
+                        RouteText.SEE_ROUTE_ERRORS.with()))
                 .map(condition -> condition.withSubject("dashboard").withSince(observation.toWallClock(changedAt)))
                 .map(condition -> Problem.of(Problem.Subject.SWARM, condition));
     }
 
     /// Reports a failed or overdue backup of the swarm's state, and a stalled CA rotation.
     private static List<Problem> findSwarmProblems(Cluster cluster, Observation observation) {
-        List<Condition> found = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
         Instant changed = cluster.meta().updatedAt();
         describeStateBackupProblem(cluster, observation)
-                .ifPresent(cause -> found.add(
-                        Condition.warning(Kind.BACKUP, cause, "remove the cause, and run `panal swarm backup`")));
+                .ifPresent(cause ->
+                        found.add(Finding.warning(Kind.BACKUP, cause, SwarmText.FIX_AND_BACK_UP_SWARM.with())));
         if (observation.hasLasted(changed, Duration.ofMinutes(2))) {
             cluster.authority().rotation().ifPresent(next -> {
                 Stream<Node> late = observation.view().nodes().all().stream()
                         .filter(node -> node.description()
                                 .filter(description -> description.tlsInfo().hasSameIssuerAs(next.tlsInfo()))
                                 .isEmpty());
-                found.add(Condition.warning(
+                found.add(Finding.warning(
                         Kind.CERTIFICATES,
-                        "the change of the root certificate waits for "
-                                + summarizeNames(late.map(Node::hostname).toList()),
-                        "start these nodes, or remove them"));
+                        SwarmText.ROTATION_WAITS.with(
+                                summarizeNames(late.map(Node::hostname).toList())),
+                        SwarmText.START_OR_REMOVE_NODES.with()));
             });
         }
         return found.stream()
@@ -286,17 +307,16 @@ public final class Problems {
     }
 
     /// Describes a backup of the cluster state that failed, is overdue, or has a warning; otherwise empty.
-    private static Optional<String> describeStateBackupProblem(Cluster cluster, Observation observation) {
+    private static Optional<Reason> describeStateBackupProblem(Cluster cluster, Observation observation) {
         Optional<SwarmBackupState.Attempt> last = cluster.backups().last();
         if (last.isPresent() && !last.get().error().isEmpty()) {
-            return Optional.of(
-                    "the last backup of the swarm failed: " + last.get().error());
+            return Optional.of(SwarmText.SWARM_BACKUP_FAILED.with(last.get().error()));
         }
         return StateBackupSchedule.dueSince(observation.view(), observation.now())
                 .filter(observation::isOverdue)
-                .map(_ -> "the backup of the swarm is overdue")
+                .map(_ -> SwarmText.SWARM_BACKUP_OVERDUE.with())
                 .or(() -> last.filter(backup -> !backup.warning().isEmpty())
-                        .map(backup -> "the swarm's state is saved, but " + backup.warning()));
+                        .map(backup -> SwarmText.SWARM_SAVED_BUT.with(backup.warning())));
     }
 
     /// Returns a warning if the swarm's root CA certificate expires within 30 days. Called by the leader, which
@@ -306,14 +326,23 @@ public final class Problems {
                 ? Optional.empty()
                 : Optional.of(Condition.warning(
                                 Kind.CERTIFICATES,
-                                "the swarm's root certificate expires at " + expiry,
-                                "run `docker swarm ca --rotate`")
+                                SwarmText.ROOT_EXPIRES.format(expiry),
+                                CommonText.RUN.format("docker swarm ca --rotate"))
                         .withSubject("root"));
     }
 
     /// Formats the alphabetically first three names and counts the rest: `a, b, c and 4 more`.
-    public static String summarizeNames(Collection<String> names) {
-        String first = names.stream().sorted().limit(3).collect(Collectors.joining(", "));
-        return names.size() <= 3 ? first : "%s and %d more".formatted(first, names.size() - 3);
+    public static Reason summarizeNames(Collection<String> names) {
+        return summarize(names.stream().map(Reason::plain).toList());
+    }
+
+    /// Lists the alphabetically first three phrases and counts the rest.
+    static Reason summarize(Collection<Reason> phrases) {
+        Reason first = phrases.stream()
+                .sorted(Comparator.comparing(Reason::sentence))
+                .limit(3)
+                .reduce(CommonText.PAIR::with)
+                .orElse(Reason.NONE);
+        return phrases.size() <= 3 ? first : CommonText.MORE_NAMES.with(first, phrases.size() - 3);
     }
 }

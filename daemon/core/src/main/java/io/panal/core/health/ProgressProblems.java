@@ -1,12 +1,14 @@
 package io.panal.core.health;
 
 import io.panal.api.model.Condition;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
+import io.panal.api.reason.SwarmText;
 import io.panal.core.manager.scheduler.OrderBudget;
 import io.panal.core.manager.turn.Standstill;
 import io.panal.core.store.View;
@@ -43,13 +45,11 @@ public final class ProgressProblems {
         return OrderBudget.findOverload(node.id(), observation.view())
                 .map(service -> Problem.of(
                         Problem.Subject.of(service),
-                        Condition.critical(
+                        Finding.critical(
                                         Condition.Kind.SERVICES,
-                                        "the secrets, configs and specs of the tasks on %s are too large for one message, so that node gets no orders after it has connected; service %s has the most"
-                                                .formatted(
-                                                        node.hostname(),
-                                                        service.spec().name()),
-                                        "move that service to another node, or put its files into its image")
+                                        SwarmText.ORDERS_TOO_LARGE.with(
+                                                node.hostname(), service.spec().name()),
+                                        SwarmText.SHRINK_ORDERS.with())
                                 .withSubject("orders/" + node.id())
                                 .withSince(
                                         observation.toWallClock(service.meta().updatedAt()))));
@@ -57,11 +57,10 @@ public final class ProgressProblems {
 
     private static Stream<Problem> describeStandstill(Observation observation) {
         return findStandstill(observation).stream()
-                .map(standstill -> Condition.critical(
+                .map(standstill -> Finding.critical(
                                 Condition.Kind.LEADER,
-                                "the leader makes no progress, so tasks are neither started nor replaced: "
-                                        + standstill.cause(),
-                                "remove that cause, or undo the last change; if this lasts, run `systemctl restart panal` on the leader")
+                                SwarmText.NO_PROGRESS.with(standstill.cause()),
+                                SwarmText.UNBLOCK_LEADER.with())
                         .withSubject("progress")
                         .withSince(standstill.since()))
                 .map(condition -> Problem.of(Problem.Subject.SWARM, condition));
@@ -76,8 +75,7 @@ public final class ProgressProblems {
                 && replicated.count() > 0
                 && view.tasksOf(service.id()).isEmpty()
                 && observation.hasLasted(changedAt, Standstill.DELAY)) {
-            return Optional.of(
-                    new Standstill(observation.toWallClock(changedAt), "service %s has got no task".formatted(name)));
+            return Optional.of(new Standstill(observation.toWallClock(changedAt), SwarmText.GOT_NO_TASK.format(name)));
         }
         return view.tasksOf(service.id()).stream()
                 .filter(Task::isDesired)
@@ -86,7 +84,7 @@ public final class ProgressProblems {
                 .map(task -> task.meta().updatedAt())
                 .filter(createdAt -> observation.hasLasted(createdAt, Standstill.DELAY))
                 .findFirst()
-                .map(createdAt -> new Standstill(
-                        observation.toWallClock(createdAt), "a task of service %s is still new".formatted(name)));
+                .map(createdAt ->
+                        new Standstill(observation.toWallClock(createdAt), SwarmText.TASK_STILL_NEW.format(name)));
     }
 }

@@ -3,11 +3,13 @@ package io.panal.core.health;
 import io.panal.api.model.AlertFormat;
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Label;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Secret;
 import io.panal.api.model.SentAlerts;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.SwarmText;
 import io.panal.api.setting.LabelPlace;
 import io.panal.api.text.StackPatterns;
 import io.panal.core.access.Stacks;
@@ -101,10 +103,10 @@ public record Receiver(Secret secret) {
         if (sentAlerts().error().isEmpty()) {
             return Optional.empty();
         }
-        Condition failing = Condition.warning(
+        Finding failing = Finding.warning(
                 Kind.ALERTS,
-                "alerts do not reach %s: %s".formatted(name(), sentAlerts().error()),
-                "repair the receiver, and run `panal alert test %s`".formatted(name()));
+                SwarmText.ALERTS_FAIL.with(name(), sentAlerts().error()),
+                SwarmText.REPAIR_RECEIVER.with(name()));
         return Optional.of(Problem.of(
                 new Problem.Subject("alert", secret.id().value(), name()),
                 failing.withSince(observation.toWallClock(secret.meta().updatedAt()))));

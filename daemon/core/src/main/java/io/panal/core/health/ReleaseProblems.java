@@ -2,6 +2,7 @@ package io.panal.core.health;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Deployment;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Label;
 import io.panal.api.model.Problem;
 import io.panal.api.model.RemedyAction;
@@ -10,6 +11,10 @@ import io.panal.api.model.Service;
 import io.panal.api.model.StackRecord.Outcome;
 import io.panal.api.model.StackRecord.StackRelease;
 import io.panal.api.model.StackRecord.Verdict;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.StoredSentences;
+import io.panal.api.reason.UpdateText;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.orchestrator.ReleaseVerdicts;
 import io.panal.core.store.StackHistory;
@@ -64,18 +69,16 @@ final class ReleaseProblems {
         boolean canReturn = history.defaultRollbackTarget().isPresent();
         Problem problem = Problem.of(
                 Problem.Subject.of(service),
-                Condition.warning(
+                Finding.warning(
                                 Condition.Kind.SERVICES,
-                                "service %s: release %d of stack %s has failed: %s"
-                                        .formatted(
-                                                service.spec().name(),
-                                                release.number(),
-                                                history.stack(),
-                                                release.judgement().cause()),
-                                "deploy the stack again"
-                                        + (canReturn
-                                                ? ", or run `panal stack rollback %s`".formatted(history.stack())
-                                                : ""))
+                                UpdateText.RELEASE_FAILED.with(
+                                        service.spec().name(),
+                                        release.number(),
+                                        history.stack(),
+                                        release.judgement().cause()),
+                                canReturn
+                                        ? UpdateText.DEPLOY_AGAIN_OR_RETURN.with(history.stack())
+                                        : UpdateText.DEPLOY_AGAIN.with())
                         .withSubject("release")
                         .withSince(observation.toWallClock(release.origin().at())));
         return canReturn ? problem.withActions(RemedyAction.ROLL_BACK_STACK) : problem;
@@ -91,33 +94,34 @@ final class ReleaseProblems {
                         .map(Deployment::id)
                         .equals(Optional.of(newest.origin().deployment())))
                 .filter(newest -> newest.judgement().verdict() == Verdict.ROLLED_BACK);
-        String reason = release.map(StackRelease::judgement)
+        Optional<Reason> reason = release.map(StackRelease::judgement)
                 .filter(outcome -> outcome.service().equals(name))
                 .map(Outcome::cause)
                 .or(() -> ReleaseVerdicts.failureOfUpdate(service, observation.view()))
+                .map(StoredSentences::recover)
                 .or(() -> service.spec().settings().find(Label.UPDATE_MAX_5XX).isPresent()
-                        ? Optional.of("no task has failed, so the new ones probably responded with too many 5xx")
-                        : Optional.empty())
-                .map(": "::concat)
-                .orElse("");
-        String subject = release.map(bad -> "release %d of stack %s".formatted(bad.number(), history.stack()))
-                .orElse("its update");
+                        ? Optional.of(UpdateText.PROBABLY_5XX.with())
+                        : Optional.empty());
+        Reason rollback = release.map(bad -> UpdateText.RELEASE_WAS_ROLLED_BACK.with(bad.number(), history.stack()))
+                .orElse(UpdateText.UPDATE_WAS_ROLLED_BACK.with());
         boolean canReturnStack = release.isPresent()
                 && history.defaultRollbackTarget()
                         .filter(target -> !history.hasSpecsOf(target))
                         .isPresent();
-        String remedy = canReturnStack
-                ? "deploy a corrected version, or return the whole stack with `panal stack rollback %s`"
-                        .formatted(history.stack())
-                : "deploy a corrected version, or keep the restored one with `panal service update %s`".formatted(name);
+        Reason remedy = canReturnStack
+                ? UpdateText.CORRECT_OR_RETURN.with(history.stack())
+                : UpdateText.CORRECT_OR_KEEP.with(name);
         Instant since = service.updateStatus()
                 .flatMap(Service.UpdateStatus::startedAt)
                 .orElse(service.meta().updatedAt());
         return Problem.of(
                         Problem.Subject.of(service),
-                        Condition.warning(
+                        Finding.warning(
                                         Condition.Kind.SERVICES,
-                                        "service %s: %s was rolled back%s".formatted(name, subject, reason),
+                                        CommonText.OF_SERVICE.with(
+                                                name,
+                                                reason.map(cause -> CommonText.BECAUSE.with(rollback, cause))
+                                                        .orElse(rollback)),
                                         remedy)
                                 .withSubject("rollback")
                                 .withSince(observation.toWallClock(since)))

@@ -1,9 +1,9 @@
 package io.panal.core.health;
 
 import io.panal.api.condition.CrashLoop;
-import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
 import io.panal.api.model.Condition.Severity;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Label;
 import io.panal.api.model.Node;
 import io.panal.api.model.OneOff;
@@ -16,8 +16,12 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
-import io.panal.api.model.TaskStatus.Reason;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.ServiceText;
+import io.panal.api.reason.StoredSentences;
 import io.panal.api.request.Constraint;
 import io.panal.core.access.ServiceBindings;
 import io.panal.core.fence.Fences;
@@ -96,12 +100,10 @@ final class ServiceProblems {
         return Optional.ofNullable(observation.quarantined().get(service.id()))
                 .map(failure -> Problem.of(
                         Problem.Subject.of(service),
-                        Condition.critical(
+                        Finding.critical(
                                         Kind.SERVICES,
-                                        "service %s is set aside, so none of its tasks is started or replaced: %s"
-                                                .formatted(name, failure),
-                                        "undo its last change or make it smaller, or run `docker service rm %s`; the leader's log has the details"
-                                                .formatted(name))
+                                        ServiceText.SERVICE_SET_ASIDE.with(name, failure),
+                                        ServiceText.UNDO_OR_REMOVE_SERVICE.with(name))
                                 .withSince(
                                         observation.toWallClock(service.meta().updatedAt()))));
     }
@@ -115,7 +117,7 @@ final class ServiceProblems {
                 .findFirst()
                 .or(() -> findPausedUpdate(service))
                 .or(() -> outage.flatMap(since -> problemWithWhyHint(
-                        service, since, "its tasks are being replaced", "has the reason of each task")))
+                        service, since, ServiceText.TASKS_BEING_REPLACED.with(), ServiceText.WHY_FOR_TASKS)))
                 .or(() -> findGlobalServiceWithoutNode(service))
                 .or(() -> findOverload(service))
                 .or(() -> findHungRun(service))
@@ -135,7 +137,7 @@ final class ServiceProblems {
                 .findFirst()
                 .orElse("");
         return problem.withSeverity(Severity.CRITICAL)
-                .withCause(problem.cause() + "; no task is ready")
+                .withCause(problem.explain().reason().and(ServiceText.NO_TASK_READY.with()))
                 .withRootCause(problem.follows().isEmpty() ? cause : problem.follows());
     }
 
@@ -153,8 +155,8 @@ final class ServiceProblems {
         return serviceProblem(
                 service,
                 startedAt.orElseThrow(),
-                "its last run has not ended, so none has started since the one that was due at " + skipped.get(),
-                "`docker service update --force %s` ends it and starts another; give its command a time limit",
+                ServiceText.RUN_NOT_ENDED.with(skipped.get()),
+                ServiceText.END_RUN.with(service.spec().name()),
                 RemedyAction.RESTART_SERVICE);
     }
 
@@ -190,11 +192,10 @@ final class ServiceProblems {
                 || !last.origin().revision().equals(service.revision())) {
             return Optional.empty();
         }
-        String cause = "a task has %s, and its restart policy allows no other%s"
-                .formatted(
-                        hasFailed ? "failed" : "lost its node",
-                        hasFailed ? ": " + last.status().err() : "");
-        String remedy = "remove that cause, and run `docker service update --force %s`";
+        Reason cause = hasFailed
+                ? ServiceText.FAILED_WITHOUT_RESTART.with(last.status().err())
+                : ServiceText.LOST_WITHOUT_RESTART.with();
+        Reason remedy = ServiceText.FIX_AND_RESTART.with(service.spec().name());
         return serviceProblem(service, last.meta().updatedAt(), cause, remedy, RemedyAction.RESTART_SERVICE)
                 .map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
@@ -215,19 +216,17 @@ final class ServiceProblems {
             return Optional.empty();
         }
         Task last = rejections.getFirst();
-        boolean lacksImage = last.status().hasReason(Reason.IMAGE_UNAVAILABLE);
+        boolean lacksImage = last.status().hasReason(TaskStatus.Reason.IMAGE_UNAVAILABLE);
         if (!lacksImage && !CrashLoop.isLoop(head.pace().crashes())) {
             return Optional.empty();
         }
-        String cause = "%s%s %s: %s"
-                .formatted(
-                        isOld ? "its old task runs on, because " : "",
-                        nodeOf(last).map(Node::hostname).orElse("a node"),
-                        lacksImage ? "cannot pull its image" : "rejects its tasks",
-                        last.status().err());
-        String remedy = lacksImage
-                ? "correct the image's name; or repair the registry or your login to it, and run `docker service update --force --with-registry-auth %s`"
-                : "remove that cause, and run `docker service update --force %s`";
+        Reason node = nodeOf(last).map(Node::hostname).map(Reason::plain).orElse(ServiceText.SOME_NODE.with());
+        ReasonKind kind = lacksImage ? ServiceText.CANNOT_PULL : ServiceText.REJECTS_TASKS;
+        Reason rejection = kind.with(node, last.status().err());
+        Reason cause = isOld ? ServiceText.OLD_TASK_RUNS_ON.with(rejection) : rejection;
+        Reason remedy = lacksImage
+                ? ServiceText.CORRECT_IMAGE.with(service.spec().name())
+                : ServiceText.FIX_AND_RESTART.with(service.spec().name());
         return serviceProblem(
                         service, rejections.getLast().status().timestamp(), cause, remedy, RemedyAction.RESTART_SERVICE)
                 .map(problem -> problem.withRootCause(faultyNodeOf(last)));
@@ -244,9 +243,9 @@ final class ServiceProblems {
                 .flatMap(since -> serviceProblem(
                         service,
                         since,
-                        "its update waits until %s has pulled the image"
-                                .formatted(nodeOf(old).map(Node::hostname).orElse("")),
-                        "check that node's connection to the registry, or run `docker service rollback %s`",
+                        ServiceText.UPDATE_AWAITS_PULL.with(
+                                nodeOf(old).map(Node::hostname).orElse("")),
+                        ServiceText.CHECK_REGISTRY.with(service.spec().name()),
                         RemedyAction.ROLL_BACK_SERVICE));
     }
 
@@ -261,7 +260,7 @@ final class ServiceProblems {
             return Optional.empty();
         }
         String error = last.map(task -> task.status().err()).orElse("");
-        boolean isOutOfMemory = last.isPresent() && last.get().status().hasReason(Reason.OUT_OF_MEMORY);
+        boolean isOutOfMemory = last.isPresent() && last.get().status().hasReason(TaskStatus.Reason.OUT_OF_MEMORY);
         boolean hasJustRunOutOfMemory = isOutOfMemory && !ServiceConditions.isAtRest(slot, observation);
         boolean awaitsRestart = head.desiredState() == TaskState.READY
                 && last.filter(task -> task.status().state() == TaskState.FAILED)
@@ -271,15 +270,15 @@ final class ServiceProblems {
         if (!awaitsRestart && !hasJustRunOutOfMemory && !ServiceConditions.isCrashLooping(slot, observation)) {
             return Optional.empty();
         }
-        String cause = (CrashLoop.isLoop(head.pace().crashes()) ? "its tasks end again and again" : "a task has failed")
-                + (error.isEmpty() ? "" : ": " + error);
+        ReasonKind kind =
+                CrashLoop.isLoop(head.pace().crashes()) ? ServiceText.TASKS_END_REPEATEDLY : ServiceText.A_TASK_FAILED;
+        Reason cause = kind.with().because(error);
         Task first = slot.get(Math.min(slot.size() - 1, Math.max(1, head.pace().crashes())));
         Instant since = first.status().timestamp();
-        String remedy =
-                "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`";
+        Reason remedy = ServiceText.GIVE_MEMORY.with(service.spec().name());
         return (isOutOfMemory
                         ? serviceProblem(service, since, cause, remedy)
-                        : problemWithWhyHint(service, since, cause, "shows the last output"))
+                        : problemWithWhyHint(service, since, cause, ServiceText.WHY_FOR_OUTPUT))
                 .map(problem -> problem.withRootCause(last.flatMap(this::faultyNodeOf)));
     }
 
@@ -295,7 +294,8 @@ final class ServiceProblems {
                 || observation.hasLasted(slot.getFirst().meta().createdAt(), longest.multipliedBy(2))) {
             return Optional.empty();
         }
-        return problemWithLogHint(service, slot.get(2), "its tasks end again and again: " + describeExit(slot.get(1)));
+        return problemWithLogHint(
+                service, slot.get(2), ServiceText.TASKS_END_REPEATEDLY.with().because(describeExit(slot.get(1))));
     }
 
     /// Returns a note for a single premature exit, which may be the start of a loop. An exit by signal is ignored,
@@ -316,7 +316,7 @@ final class ServiceProblems {
                         ServiceConditions.ranFor(last).multipliedBy(2))) {
             return Optional.empty();
         }
-        return problemWithLogHint(service, last, "a task has ended: " + describeExit(last))
+        return problemWithLogHint(service, last, ServiceText.A_TASK_ENDED.with(describeExit(last)))
                 .map(problem -> problem.withSeverity(Severity.NOTE));
     }
 
@@ -339,25 +339,24 @@ final class ServiceProblems {
     }
 
     /// Formats a task's exit reason and runtime, such as `status 0 after 42 s`.
-    private static String describeExit(Task task) {
-        return "%s after %d s"
-                .formatted(
-                        task.status().err().isEmpty()
-                                ? "status 0"
-                                : task.status().err(),
-                        ServiceConditions.ranFor(task).toSeconds());
+    private static Reason describeExit(Task task) {
+        long seconds = ServiceConditions.ranFor(task).toSeconds();
+        String error = task.status().err();
+        return error.isEmpty()
+                ? ServiceText.SUCCESS_AFTER.with(seconds)
+                : ServiceText.FAILURE_AFTER.with(error, seconds);
     }
 
     /// Builds a problem about exiting tasks, with the advice to read `docker service logs`.
-    private Optional<Problem> problemWithLogHint(Service service, Task first, String cause) {
-        String ifMeant = first.status().state() == TaskState.COMPLETE
-                ? "; if the command is meant to repeat, say so by `docker service update --restart-delay 10s %1$s`"
-                : "";
+    private Optional<Problem> problemWithLogHint(Service service, Task first, Reason cause) {
+        String name = service.spec().name();
+        Reason ifMeant =
+                first.status().state() == TaskState.COMPLETE ? ServiceText.SET_RESTART_DELAY.with(name) : Reason.NONE;
         return serviceProblem(
                 service,
                 first.status().timestamp(),
                 cause,
-                "`docker service logs --tail 20 %1$s` shows the last output" + ifMeant);
+                ServiceText.SEE_LOGS.with(name).and(ifMeant));
     }
 
     /// Reports a slot whose current task has waited too long to be scheduled or to become ready.
@@ -379,7 +378,7 @@ final class ServiceProblems {
         List<Volume> volumes = VolumeClaims.of(head, view);
         boolean isRefused = !head.isAssigned()
                 && !status.err().isEmpty()
-                && !status.hasReason(Reason.DEPENDENCY)
+                && !status.hasReason(TaskStatus.Reason.DEPENDENCY)
                 && volumes.stream().allMatch(volume -> volume.transfer().isEmpty());
         Instant since = head.isAssigned() ? status.timestamp() : head.meta().createdAt();
         if (!isOutage
@@ -389,22 +388,18 @@ final class ServiceProblems {
         }
         Stream<Node> suspects = head.isAssigned() ? Stream.empty() : unexpectedlyDownNodes.stream();
         Optional<Node> lost = suspects.filter(node -> volumes.isEmpty()
-                        ? status.hasReason(Reason.NO_SUITABLE_NODE)
+                        ? status.hasReason(TaskStatus.Reason.NO_SUITABLE_NODE)
                                 && matchesPlacement(service, node)
                                 && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst()
-                .or(() -> status.hasReason(Reason.SLOT_FENCED)
+                .or(() -> status.hasReason(TaskStatus.Reason.SLOT_FENCED)
                         ? Fences.predecessor(head, view).flatMap(this::nodeOf)
                         : Optional.empty());
-        String before = slot.size() > 1 && slot.get(1).status().state() == TaskState.FAILED
-                ? "; the one before it failed: " + slot.get(1).status().err()
-                : "";
-        return problemWithWhyHint(
-                        service,
-                        since,
-                        "a task " + describeWait(head, volumes) + before,
-                        "has the reason of each task and node")
+        Reason before = slot.size() > 1 && slot.get(1).status().state() == TaskState.FAILED
+                ? ServiceText.PREDECESSOR_FAILED.with(slot.get(1).status().err())
+                : Reason.NONE;
+        return problemWithWhyHint(service, since, describeWait(head, volumes).and(before), ServiceText.WHY_FOR_BOTH)
                 .map(problem -> problem.withRootCause(faultyNodeOf(head).or(() -> lost)));
     }
 
@@ -412,38 +407,37 @@ final class ServiceProblems {
     ///
     /// Volume errors are reworded, because the scheduler's message suggests commands that discard data. The remedy
     /// appears with the volume's own problem.
-    private static String describeUnscheduled(TaskStatus status, List<Volume> volumes) {
-        List<String> places = volumes.stream()
+    private static Reason describeUnscheduled(TaskStatus status, List<Volume> volumes) {
+        List<Reason> places = volumes.stream()
                 .filter(volume -> volume.owner().isPresent())
-                .map(volume -> "volume %s is on %s"
-                        .formatted(volume.name(), volume.home().hostname()))
+                .map(volume -> ServiceText.VOLUME_IS_ON.with(
+                        volume.name(), volume.home().hostname()))
                 .toList();
-        if (status.hasReason(Reason.VOLUME_UNAVAILABLE) && !places.isEmpty()) {
-            return Problems.summarizeNames(places) + ", where the task cannot start now";
+        if (status.hasReason(TaskStatus.Reason.VOLUME_UNAVAILABLE) && !places.isEmpty()) {
+            return ServiceText.CANNOT_START_THERE.with(Problems.summarize(places));
         }
-        if (status.hasReason(Reason.VOLUME_IN_USE)) {
-            return "another service writes to its volume";
+        if (status.hasReason(TaskStatus.Reason.VOLUME_IN_USE)) {
+            return ServiceText.OTHER_WRITER.with();
         }
-        return status.err().isEmpty() ? status.message() : status.err();
+        return StoredSentences.recover(status.err().isEmpty() ? status.message() : status.err());
     }
 
     /// Explains why a task is not running yet, as part of a problem's message.
-    private String describeWait(Task task, List<Volume> volumes) {
+    private Reason describeWait(Task task, List<Volume> volumes) {
         if (!task.isAssigned()) {
-            return "is not placed: " + describeUnscheduled(task.status(), volumes);
+            return ServiceText.TASK_NOT_PLACED.with(describeUnscheduled(task.status(), volumes));
         }
         String message = task.status().message();
         if (task.status().hasProcess()
                 && !message.isEmpty()
                 && !message.equals(task.status().state().word())) {
-            return "is not ready on %s: %s"
-                    .formatted(nodeOf(task).map(Node::hostname).orElse(""), message);
+            return ServiceText.TASK_NOT_READY.with(
+                    nodeOf(task).map(Node::hostname).orElse(""), message);
         }
-        String what = task.status().state() == TaskState.STARTING
-                ? "its hooks, its health check or its port"
-                : "its image, its volumes or its container";
-        return "waits for %s on %s"
-                .formatted(what, nodeOf(task).map(Node::hostname).orElse(""));
+        ReasonKind kind = task.status().state() == TaskState.STARTING
+                ? ServiceText.TASK_AWAITS_READINESS
+                : ServiceText.TASK_AWAITS_PREPARATION;
+        return kind.with(nodeOf(task).map(Node::hostname).orElse(""));
     }
 
     /// Reports a service whose update or rollback is paused.
@@ -451,12 +445,11 @@ final class ServiceProblems {
         return service.updateStatus()
                 .filter(status -> status.state() == Service.UpdateState.PAUSED
                         || status.state() == Service.UpdateState.ROLLBACK_PAUSED)
-                .flatMap(
-                        status -> serviceProblem(
-                                service,
-                                service.meta().updatedAt(),
-                                status.message(),
-                                "`docker service ps --no-trunc %1$s` says why; update it again, or run `docker service rollback %1$s`"))
+                .flatMap(status -> serviceProblem(
+                        service,
+                        service.meta().updatedAt(),
+                        StoredSentences.recover(status.message()),
+                        ServiceText.UPDATE_OR_ROLL_BACK.with(service.spec().name())))
                 .map(problem -> service.previousSpec().isPresent()
                         ? problem.withActions(RemedyAction.ROLL_BACK_SERVICE)
                         : problem);
@@ -469,10 +462,11 @@ final class ServiceProblems {
                 .flatMap(need -> serviceProblem(
                         service,
                         need.at(),
-                        "it stays at its maximum of %d, and its load needs more (%s)"
-                                .formatted(service.spec().replicas(), need.reason()),
-                        "if the nodes have room, run `docker service update --label-add " + Label.SCALE_MAX.key() + "="
-                                + need.count() + " %s`, and change its stack's file too"));
+                        ServiceText.STAYS_AT_MAXIMUM.with(service.spec().replicas(), need.reason()),
+                        ServiceText.RAISE_MAXIMUM.with(
+                                Label.SCALE_MAX.key(),
+                                need.count(),
+                                service.spec().name())));
     }
 
     /// Reports a global service or job that has no task, because no node is eligible.
@@ -488,8 +482,8 @@ final class ServiceProblems {
         return problemWithWhyHint(
                         service,
                         service.meta().updatedAt(),
-                        "it is global, and no node suits it",
-                        "has the reason of each node")
+                        ServiceText.GLOBAL_WITHOUT_NODE.with(),
+                        ServiceText.WHY_FOR_NODES)
                 .map(problem -> problem.withRootCause(unexpectedlyDownNodes.stream()
                         .filter(node -> matchesPlacement(service, node))
                         .findFirst()));
@@ -511,17 +505,16 @@ final class ServiceProblems {
                 .findFirst()
                 .map(task -> Problem.reportedBy(
                                 Problem.Subject.of(node),
-                                Condition.warning(
+                                Finding.warning(
                                                 Kind.SERVICES,
-                                                "task %s of %s should have stopped, and still runs"
-                                                        .formatted(
-                                                                task.id(),
-                                                                view.services()
-                                                                        .find(task.serviceId())
-                                                                        .map(service -> service.spec()
-                                                                                .name())
-                                                                        .orElse("a removed service")),
-                                                "run `panal doctor` on " + node.hostname())
+                                                ServiceText.TASK_STILL_RUNS.with(
+                                                        task.id(),
+                                                        view.services()
+                                                                .find(task.serviceId())
+                                                                .map(service -> Reason.plain(service.spec()
+                                                                        .name()))
+                                                                .orElse(ServiceText.REMOVED_SERVICE.with())),
+                                                ServiceText.RUN_DOCTOR_ON.with(node.hostname()))
                                         .withSince(observation.toWallClock(
                                                 task.meta().updatedAt())))
                         .withRootCause(faultyNodeOf(task)));
@@ -556,30 +549,26 @@ final class ServiceProblems {
         return nodeOf(task).filter(node -> NodeProblems.isUnexpectedlyDown(node) || node.isImpaired());
     }
 
-    /// Builds a service's problem whose remedy is `panal service why`, followed by a description of that command's
-    /// output.
-    private Optional<Problem> problemWithWhyHint(
-            Service service, Instant stamp, String cause, String outputDescription) {
-        return serviceProblem(service, stamp, cause, "`panal service why %s` " + outputDescription)
+    /// Builds a service's problem whose remedy is a hint at `panal service why`.
+    private Optional<Problem> problemWithWhyHint(Service service, Instant stamp, Reason cause, ReasonKind hint) {
+        return serviceProblem(service, stamp, cause, hint.with(service.spec().name()))
                 .map(Problem::withTaskReferral);
     }
 
     /// Builds a service's problem: a warning if a task still runs steadily, and otherwise critical.
-    ///
-    /// @param remedyFormat a format string whose argument is the service's name
     private Optional<Problem> serviceProblem(
-            Service service, Instant stamp, String cause, String remedyFormat, RemedyAction... actions) {
+            Service service, Instant stamp, Reason cause, Reason remedy, RemedyAction... actions) {
         String name = service.spec().name();
         Severity severity = Outages.hasSteadyTask(service, observation) ? Severity.WARNING : Severity.CRITICAL;
         return Optional.of(Problem.of(
                         Problem.Subject.of(service),
-                        new Condition(
+                        new Finding(
                                 Kind.SERVICES,
                                 "",
                                 severity,
                                 observation.toWallClock(stamp),
-                                "service %s: %s".formatted(name, cause),
-                                remedyFormat.formatted(name)))
+                                CommonText.OF_SERVICE.with(name, cause),
+                                remedy))
                 .withActions(actions));
     }
 }

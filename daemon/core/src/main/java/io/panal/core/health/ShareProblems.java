@@ -1,12 +1,14 @@
 package io.panal.core.health;
 
 import io.panal.api.model.Condition;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.VolumeText;
 import io.panal.core.store.View;
 import io.panal.core.volume.PremadeVolumes;
 import io.panal.core.volume.VolumeClaims;
@@ -45,14 +47,13 @@ final class ShareProblems {
                         && PremadeVolumes.isShare(use.name(), view)
                         && !node.get().storage().volumes().containsKey(use.name()))
                 .findFirst()
-                .map(use -> Condition.warning(
+                .map(use -> Finding.warning(
                                 Condition.Kind.SERVICES,
-                                "service %s uses a local volume %s on %s, but other nodes mount a share under that name"
-                                        .formatted(
-                                                service.spec().name(),
-                                                use.name(),
-                                                node.get().hostname()),
-                                "stop the service, save that volume's files, remove it there, and create it with the share's options")
+                                VolumeText.LOCAL_VOLUME_FOR_SHARE.with(
+                                        service.spec().name(),
+                                        use.name(),
+                                        node.get().hostname()),
+                                VolumeText.RECREATE_AS_SHARE.with())
                         .withSince(observation.toWallClock(task.status().timestamp()))
                         .withSubject("share"))
                 .map(condition -> Problem.of(Problem.Subject.of(service), condition));

@@ -1,6 +1,7 @@
 package io.panal.core.health;
 
 import io.panal.api.model.Condition;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Service;
 import io.panal.api.model.Task;
@@ -37,9 +38,9 @@ final class SplitVolumeProblems {
                         .count()
                 > 1;
         String name = service.spec().name();
-        Condition condition = isSplit
-                ? Condition.warning(Condition.Kind.VOLUMES, SplitVolume.describe(name, volume), SplitVolume.REMEDY)
-                : Condition.note(Condition.Kind.VOLUMES, SplitVolume.predict(name, volume), SplitVolume.REMEDY);
+        Finding condition = isSplit
+                ? Finding.warning(Condition.Kind.VOLUMES, SplitVolume.describe(name, volume), SplitVolume.REMEDY)
+                : Finding.note(Condition.Kind.VOLUMES, SplitVolume.predict(name, volume), SplitVolume.REMEDY);
         return Problem.of(
                 Problem.Subject.of(service),
                 condition

@@ -1,14 +1,18 @@
 package io.panal.core.health;
 
-import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
 import io.panal.api.model.Condition.Severity;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Label;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Standby;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.StandbyText;
 import io.panal.api.text.Durations;
 import io.panal.api.text.Sizes;
 import io.panal.core.fence.Fences;
@@ -74,26 +78,27 @@ final class StandbyProblems {
     }
 
     /// Reports a volume's recent failover to its replica, with the possible data loss and advice on the old copy.
-    private static Condition failoverCondition(Volume volume, Standby.Failover last, Observation observation) {
+    private static Finding failoverCondition(Volume volume, Standby.Failover last, Observation observation) {
         boolean isWarning = last.isAutomatic() && !observation.hasLasted(last.at(), FAILOVER_WARNING_RETENTION);
-        String loss = last.loss().map(Standby::describeLoss).orElse("what was written there")
-                + (last.isLossless() ? "" : " after " + displayTime(last.copiedAt(), observation));
-        String remedy = last.isLossless()
-                ? "when %s works again, `panal volume copies %s` lists its copy, which you may remove"
-                : "when %s is up, `panal volume copies %s` lists its copy, from which you can rescue that";
-        return new Condition(
+        Reason writes = last.loss().map(Standby::explainLoss).orElse(StandbyText.ALL_WRITES.with());
+        Reason loss = last.isLossless()
+                ? writes
+                : StandbyText.WRITES_AFTER.with(writes, displayTime(last.copiedAt(), observation));
+        Reason remedy = last.isLossless()
+                ? StandbyText.REMOVE_OLD_COPY.with(last.from(), volume.name())
+                : StandbyText.RESCUE_FROM_OLD_COPY.with(last.from(), volume.name());
+        return new Finding(
                 Kind.VOLUMES,
                 "takeover/" + last.at().getEpochSecond(),
                 isWarning ? Severity.WARNING : Severity.NOTE,
                 observation.toWallClock(last.at()),
-                "the standby of volume %s on %s has taken over from %s, and lacks %s"
-                        .formatted(volume.name(), last.to(), last.from(), loss),
-                remedy.formatted(last.from(), volume.name()));
+                StandbyText.STANDBY_TOOK_OVER.with(volume.name(), last.to(), last.from(), loss),
+                remedy);
     }
 
     /// Returns the advice to fail an unavailable volume over to its replica, with the expected data loss.
     /// Without a complete replica, returns the advice to use a previous owner's copy, if there may be one.
-    static Optional<String> failoverRemedy(Volume volume, Observation observation) {
+    static Optional<Reason> failoverRemedy(Volume volume, Observation observation) {
         View view = observation.view();
         Optional<StandbyGroup> found =
                 StandbyGroup.of(volume, view).filter(group -> group.copy().isPresent());
@@ -102,30 +107,27 @@ final class StandbyProblems {
         }
         StandbyGroup group = found.get();
         Instant now = observation.now().plus(observation.ahead());
-        String action = VolumeWaits.findDiskFault(volume, view).isPresent()
-                ? "copies the last writes if they can be read; otherwise it starts"
-                : "starts";
-        String remedy = "`panal volume takeover %s` %s its standby of %s, which lacks %s"
-                .formatted(
-                        volume.name(),
-                        action,
-                        displayTime(group.copy().orElseThrow().at(), observation),
-                        group.lastWriteAt().isPresent()
-                                ? Standby.describeLoss(group.loss(now))
-                                : "the writes since then");
+        ReasonKind action = VolumeWaits.findDiskFault(volume, view).isPresent()
+                ? StandbyText.COPY_OR_TAKE_OVER
+                : StandbyText.TAKE_OVER;
+        Reason remedy = action.with(
+                volume.name(),
+                displayTime(group.copy().orElseThrow().at(), observation),
+                group.lastWriteAt().isPresent()
+                        ? Standby.explainLoss(group.loss(now))
+                        : StandbyText.WRITES_SINCE_THEN.with());
         Optional<String> obstacle = Failovers.obstacle(group, view);
         if (obstacle.isPresent() || !group.isAutomatic()) {
-            return Optional.of(remedy + obstacle.map(", but %s"::formatted).orElse(""));
+            return Optional.of(
+                    obstacle.map(reason -> StandbyText.BUT.with(remedy, reason)).orElse(remedy));
         }
-        return Optional.of(remedy
-                + Failovers.obstacleToAuto(group, view, now)
-                        .map(". That does not happen by itself, because %s"::formatted)
-                        .orElseGet(() ->
-                                ". If a task needs it, that happens by itself " + describeGrace(group, observation)));
+        return Optional.of(Failovers.obstacleToAuto(group, view, now)
+                .map(reason -> StandbyText.NOT_AUTOMATIC.with(remedy, reason))
+                .orElseGet(() -> StandbyText.AUTOMATIC.with(remedy, describeGrace(group, observation))));
     }
 
     /// Returns the ending of a sentence that states when the automatic failover will happen.
-    private static String describeGrace(StandbyGroup group, Observation observation) {
+    private static Reason describeGrace(StandbyGroup group, Observation observation) {
         Optional<Instant> announcedAt = observation
                 .view()
                 .nodes()
@@ -137,8 +139,8 @@ final class StandbyProblems {
                         .flatMap(Standby::outage)
                         .filter(outage -> outage.fault() != Standby.Fault.DOWN || outage.followsBlackout())
                         .map(outage -> displayTime(outage.since(), observation).plus(Failovers.graceOf(outage))))
-                .map(end -> "unless the node serves it again by " + end)
-                .orElse("once the node's lease has ended");
+                .map(end -> StandbyText.UNLESS_SERVED_BY.with(end))
+                .orElse(StandbyText.AFTER_LEASE.with());
     }
 
     /// Returns the problems of a volume's standby replica: not ready, too costly to update, or unable to fail over
@@ -148,7 +150,7 @@ final class StandbyProblems {
                 .map(Standby::node)
                 .flatMap(observation.view().nodes()::find)
                 .filter(NodeProblems::isUnexpectedlyDown);
-        Optional<Condition> readiness = group.standby().isEmpty()
+        Optional<Finding> readiness = group.standby().isEmpty()
                 ? findMissingStandby()
                 : findUnsuitableNode()
                         .or(this::findReplicationLag)
@@ -163,7 +165,7 @@ final class StandbyProblems {
     }
 
     /// Returns a warning that explains why no second node hosts the volume's requested replica.
-    private Optional<Condition> findMissingStandby() {
+    private Optional<Finding> findMissingStandby() {
         if (group.origin().condition().state() != Volume.State.PRESENT) {
             return Optional.empty();
         }
@@ -177,13 +179,11 @@ final class StandbyProblems {
                         observation.view())
                 .isPresent();
         if (isSuited && !isAllowed) {
-            return Optional.of(
-                    warning(
-                            "standby",
-                            group.origin().meta().updatedAt(),
-                            "is missing: %s allows no second node that suits its services"
-                                    .formatted(Label.VOLUME_COPY_NODES),
-                            "start or label such a node, or change that label on the volume or with `panal swarm update --copy-nodes`"));
+            return Optional.of(warning(
+                    "standby",
+                    group.origin().meta().updatedAt(),
+                    StandbyText.STANDBY_NOT_ALLOWED.with(Label.VOLUME_COPY_NODES),
+                    StandbyText.ALLOW_COPY_NODE.with()));
         }
         Optional<String> lack = isSuited
                 ? Optional.empty()
@@ -192,23 +192,20 @@ final class StandbyProblems {
             return Optional.of(warning(
                     "standby",
                     group.origin().meta().updatedAt(),
-                    "is missing: " + lack.get(),
-                    "provide that on a second node"));
+                    StandbyText.STANDBY_MISSING.with(lack.get()),
+                    StandbyText.PROVIDE_ON_SECOND_NODE.with()));
         }
         return Optional.of(warning(
                 "standby",
                 group.origin().meta().updatedAt(),
                 isSuited
-                        ? "is missing: no suitable node has room for %s, or a node's release is too old"
-                                .formatted(Sizes.decimal(group.sizeBytes()))
-                        : "is missing: no second node suits its services",
-                isSuited
-                        ? "free a disk, or upgrade all nodes"
-                        : "start or add a node, or change the services' constraints or reservations"));
+                        ? StandbyText.STANDBY_LACKS_ROOM.with(Sizes.decimal(group.sizeBytes()))
+                        : StandbyText.STANDBY_LACKS_NODE.with(),
+                isSuited ? StandbyText.FREE_DISK_OR_UPGRADE.with() : StandbyText.ADD_STANDBY_NODE.with()));
     }
 
     /// Warns if the node with the volume's replica could not run the services after a failover.
-    private Optional<Condition> findUnsuitableNode() {
+    private Optional<Finding> findUnsuitableNode() {
         Standby standby = group.standby().orElseThrow();
         return observation
                 .view()
@@ -218,13 +215,13 @@ final class StandbyProblems {
                 .map(reason -> warning(
                         "standby",
                         standby.unfitSince().orElse(standby.round().startedAt()),
-                        "could not take over: " + reason,
-                        "remove that cause; if another node suits, it gets the standby after two minutes"));
+                        StandbyText.STANDBY_UNFIT.with(reason),
+                        StandbyText.FIX_OR_AWAIT_OTHER_NODE.with()));
     }
 
     /// Reports a standby whose first copy is not whole yet. That is a warning after a failover, unless the previous
     /// owner is back with its copy. For a new standby it is only a note, because nothing has gone wrong.
-    private Optional<Condition> findFirstCopy() {
+    private Optional<Finding> findFirstCopy() {
         if (group.copy().isPresent() || group.isUnused()) {
             return Optional.empty();
         }
@@ -232,20 +229,17 @@ final class StandbyProblems {
         Standby standby = group.standby().orElseThrow();
         Optional<Node> holder =
                 group.origin().fallback().flatMap(fallback -> view.nodes().find(fallback.node()));
-        String cause = "volume %s has no standby until its first copy on %s is whole"
-                .formatted(volumeName, VolumeWaits.hostname(standby.node(), view));
-        String wait = "wait before you stop " + group.origin().home().hostname();
-        Condition condition = holder.filter(Node::isDown).isPresent()
-                ? Condition.warning(
+        Reason cause = StandbyText.FIRST_COPY_RUNS.with(volumeName, VolumeWaits.hostname(standby.node(), view));
+        Reason wait = StandbyText.WAIT_BEFORE_STOP.with(group.origin().home().hostname());
+        Finding condition = holder.filter(Node::isDown).isPresent()
+                ? Finding.warning(
                         Kind.VOLUMES,
                         cause,
-                        "%s, or start %s, whose copy could take over"
-                                .formatted(wait, holder.get().hostname()))
-                : Condition.note(
+                        StandbyText.OR_START_HOLDER.with(wait, holder.get().hostname()))
+                : Finding.note(
                         Kind.VOLUMES,
-                        cause
-                                + holder.map(node -> "; %s keeps its earlier copy".formatted(node.hostname()))
-                                        .orElse(""),
+                        cause.and(holder.map(node -> StandbyText.KEEPS_EARLIER_COPY.with(node.hostname()))
+                                .orElse(Reason.NONE)),
                         wait);
         return Optional.of(condition
                 .withSubject("standby")
@@ -253,19 +247,19 @@ final class StandbyProblems {
     }
 
     /// Warns if the node with the volume's replica cannot pull an image needed for a failover.
-    private Optional<Condition> findMissingImage() {
+    private Optional<Finding> findMissingImage() {
         return group.copy()
                 .filter(copy -> copy.imagePullFailure().isPresent())
                 .map(copy -> warning(
                         "standby",
                         copy.at(),
-                        "could not take over: " + copy.notice().replace("`", ""),
-                        "push the image to a registry that its node reaches"));
+                        StandbyText.STANDBY_UNFIT.with(copy.notice().replace("`", "")),
+                        StandbyText.PUSH_IMAGE.with()));
     }
 
     /// Warns if a volume's replica has missed a whole replication interval, the initial copy is overdue, or
     /// replication keeps failing.
-    private Optional<Condition> findReplicationLag() {
+    private Optional<Finding> findReplicationLag() {
         if (group.isDormant()) {
             return Optional.empty();
         }
@@ -284,51 +278,44 @@ final class StandbyProblems {
         if (!keepsFailing && !observation.hasLasted(since, limit)) {
             return Optional.empty();
         }
-        String state = "on %s is late, and has %s"
-                .formatted(
-                        VolumeWaits.hostname(standby.node(), observation.view()),
-                        copiedAt.map(at -> "the data of " + displayTime(at, observation))
-                                .orElse("no whole copy"));
+        Reason state = StandbyText.STANDBY_LATE.with(
+                VolumeWaits.hostname(standby.node(), observation.view()),
+                copiedAt.map(at -> StandbyText.DATA_OF.with(displayTime(at, observation)))
+                        .orElse(StandbyText.NO_WHOLE_COPY.with()));
         if (failure.isPresent()) {
             return Optional.of(warning(
                     "standby",
                     failure.get().since(),
-                    state + ": " + failure.get().reason(),
+                    CommonText.BECAUSE.with(state, failure.get().reason()),
                     standby.lacksRoom()
-                            ? "free space there or on another node, which then gets the standby"
-                            : "remove that cause; the next round follows by itself"));
+                            ? StandbyText.FREE_STANDBY_SPACE.with()
+                            : StandbyText.FIX_AND_AWAIT_ROUND.with()));
         }
         return Optional.of(
                 group.isRunning()
                         ? warning(
                                 "standby",
                                 since.plus(limit),
-                                state + ": its round still runs",
-                                "check both nodes' disks and the network between them, or raise "
-                                        + Label.VOLUME_STANDBY)
+                                state.because(StandbyText.ROUND_RUNS.with()),
+                                StandbyText.CHECK_REPLICATION.with(Label.VOLUME_STANDBY))
                         : warning(
                                 "standby",
                                 since.plus(limit),
-                                state + ": a move or a disruption budget holds its round back",
-                                "wait for the move, or bring the service's missing members back"));
+                                state.because(StandbyText.ROUND_HELD_BACK.with()),
+                                StandbyText.AWAIT_MOVE_OR_MEMBERS.with()));
     }
 
     /// Warns if replicating a volume pauses the services for over a tenth of the replication interval, or takes
     /// longer than the interval.
-    private Optional<Condition> findCostlyRound(Standby.Copy copy) {
+    private Optional<Finding> findCostlyRound(Standby.Copy copy) {
         long interval = group.interval().toSeconds();
-        String remedy = "raise %s, put the volumes on btrfs, or let the database replicate itself"
-                .formatted(Label.VOLUME_STANDBY);
+        Reason remedy = StandbyText.MAKE_ROUNDS_CHEAPER.with(Label.VOLUME_STANDBY);
         if (copy.pause().multipliedBy(10).compareTo(group.interval()) > 0) {
-            String cause = "pauses its services for %s, more than a tenth of its interval of %d s"
-                    .formatted(
-                            Durations.format(
-                                    copy.pause().truncatedTo(ChronoUnit.MILLIS).toNanos()),
-                            interval);
+            Reason cause = StandbyText.ROUND_PAUSES_LONG.with(
+                    Durations.format(copy.pause().truncatedTo(ChronoUnit.MILLIS).toNanos()), interval);
             return Optional.of(warning("pause", copy.at(), cause, remedy));
         }
-        String cause = "takes %d s for a round, more than its interval of %d s"
-                .formatted(copy.took().toSeconds() + 1, interval);
+        Reason cause = StandbyText.ROUND_TAKES_LONG.with(copy.took().toSeconds() + 1, interval);
         return copy.took().compareTo(group.interval()) > 0
                 ? Optional.of(warning("pause", copy.at(), cause, remedy))
                 : Optional.empty();
@@ -336,16 +323,15 @@ final class StandbyProblems {
 
     /// Warns if a volume's automatic failover cannot work. Either another volume that must fail over with this
     /// volume has no automatic failover, or a service writes to the volume without split-brain protection.
-    private Optional<Condition> findAutoFailoverObstacle() {
+    private Optional<Finding> findAutoFailoverObstacle() {
         if (!group.isAutomatic()
                 && group.volumes().stream()
                         .anyMatch(volume -> VolumeSettings.of(volume).hasAutomaticFailover())) {
             return Optional.of(warning(
                     "fence",
                     group.origin().meta().updatedAt(),
-                    "would not take over by itself: a service ties it to another stack's volume, which lacks %s=auto"
-                            .formatted(Label.VOLUME_FAILOVER),
-                    "an administrator can give that volume the label, or mount the two in separate services"));
+                    StandbyText.TIED_TO_MANUAL_VOLUME.with(Label.VOLUME_FAILOVER),
+                    StandbyText.LABEL_OR_SEPARATE.with()));
         }
         if (!group.isAutomatic()
                 || group.group().services().stream()
@@ -356,15 +342,15 @@ final class StandbyProblems {
                 .map(reason -> warning(
                         "fence",
                         group.origin().meta().updatedAt(),
-                        "would not take over by itself: " + reason,
-                        "give that service the label %s=true".formatted(Label.FENCE)));
+                        StandbyText.NO_AUTOMATIC_FAILOVER.with(reason),
+                        StandbyText.LABEL_FENCE.with(Label.FENCE)));
     }
 
     /// Creates a warning about the volume's standby replica.
     ///
     /// @param stamp the time at which the problem began
-    private Condition warning(String subject, Instant stamp, String description, String remedy) {
-        return Condition.warning(Kind.VOLUMES, "the standby of volume %s %s".formatted(volumeName, description), remedy)
+    private Finding warning(String subject, Instant stamp, Reason description, Reason remedy) {
+        return Finding.warning(Kind.VOLUMES, StandbyText.OF_STANDBY.with(volumeName, description), remedy)
                 .withSubject(subject)
                 .withSince(observation.toWallClock(stamp));
     }

@@ -2,11 +2,14 @@ package io.panal.core.health;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Deployment;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Problem;
 import io.panal.api.model.RemedyAction;
 import io.panal.api.model.RequestCounts;
 import io.panal.api.model.Service;
 import io.panal.api.model.StackRecord.StackRelease;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.RouteText;
 import io.panal.core.access.Stacks;
 import io.panal.core.store.StackHistory;
 import io.panal.core.store.View;
@@ -105,18 +108,15 @@ public record TrafficStatus(
             String route, Service service, RouteHistory.Failure failure, Observation observation) {
         String name = service.spec().name();
         // A forced update replaces the spec to which a rollback would return.
-        String rollback = "if its last update is the cause, run `docker service rollback %1$s`; otherwise ";
         boolean mayRollbackHelp = mayRollbackHelp(service, observation.view());
-        String remedy = "read `docker service logs --tail 20 %1$s`, and check what the service depends on; "
-                + (mayRollbackHelp ? rollback : "")
-                + "`docker service update --force %1$s` restarts it";
-        var condition = new Condition(
+        ReasonKind action = mayRollbackHelp ? RouteText.ROLL_BACK_OR_RESTART : RouteText.RESTART_SERVICE;
+        var condition = new Finding(
                 Condition.Kind.ROUTES,
                 "requests/" + route,
                 failure.isCritical() ? Condition.Severity.CRITICAL : Condition.Severity.WARNING,
                 observation.toWallClock(failure.since()),
-                "%s (service %s): %s".formatted(route, name, failure.describe()),
-                remedy.formatted(name));
+                RouteText.OF_ROUTE.with(route, name, failure.describe()),
+                RouteText.READ_LOGS.with(name).and(action.with(name)));
         Problem problem = Problem.of(new Problem.Subject("route", service.id().value(), route), condition)
                 .withRootCause(
                         Outages.hasReadyTask(service, observation.view())

@@ -1,8 +1,8 @@
 package io.panal.core.health;
 
-import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
 import io.panal.api.model.Condition.Severity;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
 import io.panal.api.model.RemedyAction;
@@ -10,6 +10,9 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.VolumeText;
 import io.panal.api.schedule.Cron;
 import io.panal.core.manager.volumes.Failovers;
 import io.panal.core.volume.AwaitedNodes;
@@ -78,44 +81,48 @@ final class VolumeProblems {
         }
         if (owner.isEmpty()) {
             return unusableProblem(
-                    "is on %s, which was removed from the swarm", dataLossRemedy(), findDataLossAction());
+                    VolumeText.VOLUME_NODE_REMOVED.with(
+                            volume.name(), volume.home().hostname()),
+                    dataLossRemedy(),
+                    findDataLossAction());
         }
         if (owner.get().isDown()) {
             return unusableProblem(
                     VolumeClaims.tasksMounting(volume, observation.view()).stream()
                                     .anyMatch(task -> task.isDesired() && task.hasExtendedLease())
-                            ? "is on %s, whose daemon is stopped: its tasks run on for three minutes, and no standby gets their writes"
-                            : "is on %s, which is down",
+                            ? VolumeText.VOLUME_DAEMON_STOPPED.with(
+                                    volume.name(), volume.home().hostname())
+                            : VolumeText.VOLUME_NODE_DOWN.with(
+                                    volume.name(), volume.home().hostname()),
                     StandbyProblems.failoverRemedy(volume, observation)
-                            .map("start the node or its daemon; or %s"::formatted)
+                            .map(VolumeText.START_NODE_OR::with)
                             .or(() -> BackupDependency.obstacleToRestore(volume, observation.view())
-                                    .map("start the node: %s"::formatted))
-                            .orElse(
-                                    "start the node; if it is lost for good, see \"Recover from a lost node\" in the manual"),
+                                    .map(VolumeText.START_NODE_BECAUSE::with))
+                            .orElse(VolumeText.START_NODE_OR_RECOVER.with()),
                     findFailoverAction());
         }
         Optional<String> doubt = AwaitedNodes.explain(volume, observation.view());
         if (doubt.isPresent()) {
             return unusableProblem(
-                    "on %s starts no task and no backup, because " + doubt.get().replace("%", "%%"),
+                    VolumeText.VOLUME_IN_DOUBT.with(volume.name(), volume.home().hostname(), doubt.get()),
                     AwaitedNodes.remedy(volume),
                     Optional.empty());
         }
         if (VolumeWaits.findDiskFault(volume, observation.view()).isPresent()
                 && (volume.standby().isPresent() || owner.get().diskFault().isPresent())) {
             return unusableProblem(
-                    "is on %s, whose disk takes no writes",
-                    "repair the disk; or "
-                            + StandbyProblems.failoverRemedy(volume, observation)
-                                    .orElse("`panal volume move %s NODE` moves it, if it can be read"
-                                            .formatted(volume.name())),
+                    VolumeText.VOLUME_DISK_FAILED.with(
+                            volume.name(), volume.home().hostname()),
+                    VolumeText.REPAIR_DISK_OR.with(StandbyProblems.failoverRemedy(volume, observation)
+                            .orElse(VolumeText.MOVE_IF_READABLE.with(volume.name()))),
                     findFailoverAction()
                             .or(() -> hasStandbyCopy() ? Optional.empty() : Optional.of(RemedyAction.MOVE_VOLUME)));
         }
         if (volume.condition().state() == Volume.State.MISSING) {
             return unusableProblem(
-                    "is missing on %s, or has become empty",
-                    "mount its disk or bring its directory back; otherwise " + dataLossRemedy(), findDataLossAction());
+                    VolumeText.VOLUME_MISSING.with(volume.name(), volume.home().hostname()),
+                    VolumeText.MOUNT_DISK_OR.with(dataLossRemedy()),
+                    findDataLossAction());
         }
         boolean isStuck = owner.get().spec().availability() == Node.Availability.DRAIN
                 && !VolumeClaims.users(volume.name(), observation.view()).isEmpty();
@@ -127,19 +134,21 @@ final class VolumeProblems {
                         .anyMatch(Task::isDesired)) {
             return Optional.empty();
         }
-        String remedy = isMember
-                ? "make the node active again; if it goes for good, run `panal volume move %s NODE`"
-                : "run `panal volume move %s NODE`";
+        Reason remedy = isMember
+                ? VolumeText.ACTIVATE_OR_MOVE.with(volume.name())
+                : CommonText.RUN.with("panal volume move %s NODE".formatted(volume.name()));
         return isStuck
                 ? unusableProblem(
-                        "is on %s, which is drained",
-                        remedy.formatted(volume.name()), Optional.of(RemedyAction.MOVE_VOLUME))
+                        VolumeText.VOLUME_NODE_DRAINED.with(
+                                volume.name(), volume.home().hostname()),
+                        remedy,
+                        Optional.of(RemedyAction.MOVE_VOLUME))
                 : Optional.empty();
     }
 
     /// Returns advice for a volume whose data is lost: fail over to a replica if possible, else restore or give up
     /// the data.
-    private String dataLossRemedy() {
+    private Reason dataLossRemedy() {
         return StandbyProblems.failoverRemedy(volume, observation).orElseGet(this::remedyWithoutStandby);
     }
 
@@ -169,30 +178,25 @@ final class VolumeProblems {
     }
 
     /// Returns advice for a lost volume without a replica: restore the last backup, or give up the data.
-    private String remedyWithoutStandby() {
+    private Reason remedyWithoutStandby() {
         Optional<String> obstacle = BackupDependency.obstacleToRestore(volume, observation.view());
         if (obstacle.isPresent()) {
-            return "%s; `panal volume forget %s` gives the data up".formatted(obstacle.get(), volume.name());
+            return CommonText.AND.with(obstacle.get(), VolumeText.FORGET_VOLUME.with(volume.name()));
         }
         return volume.backups()
                 .lastGood()
-                .map(good -> "`panal volume restore %s` returns to its backup of %s"
-                        .formatted(volume.name(), displayTime(good.at())))
-                .orElse("`panal volume forget %s` gives the data up, of which no backup is known"
-                        .formatted(volume.name()));
+                .map(good -> VolumeText.RESTORE_BACKUP.with(volume.name(), displayTime(good.at())))
+                .orElse(VolumeText.FORGET_WITHOUT_BACKUP.with(volume.name()));
     }
 
     /// Builds the problem for a volume that tasks cannot use.
-    ///
-    /// @param causeFormat a format string whose argument is the hostname of the volume's node
-    private Optional<Problem> unusableProblem(String causeFormat, String remedy, Optional<RemedyAction> action) {
+    private Optional<Problem> unusableProblem(Reason cause, Reason remedy, Optional<RemedyAction> action) {
         Instant stamp = owner.isPresent() && volume.condition().state() != Volume.State.MISSING
                 ? owner.get().meta().updatedAt()
                 : volume.meta().updatedAt();
-        String cause = "volume %s %s"
-                .formatted(volume.name(), causeFormat.formatted(volume.home().hostname()));
+
         Problem problem =
-                toProblem(new Condition(Kind.VOLUMES, "", severity(), observation.toWallClock(stamp), cause, remedy));
+                toProblem(new Finding(Kind.VOLUMES, "", severity(), observation.toWallClock(stamp), cause, remedy));
         return Optional.of(action.map(problem::withActions).orElse(problem));
     }
 
@@ -218,11 +222,10 @@ final class VolumeProblems {
                     .map(transfer -> warning(
                                     "transfer",
                                     volume.meta().updatedAt(),
-                                    "%s, and has made no progress in %s"
-                                            .formatted(
-                                                    VolumeWaits.describeTransfer(volume, observation.view()),
-                                                    transfer.phase().name().toLowerCase(Locale.ROOT)),
-                                    "wait, or end it with `panal volume cancel %s`".formatted(name))
+                                    VolumeText.TRANSFER_STALLED.with(
+                                            VolumeWaits.describeTransfer(volume, observation.view()),
+                                            transfer.phase().name().toLowerCase(Locale.ROOT)),
+                                    VolumeText.WAIT_OR_CANCEL.with(name))
                             .withActions(RemedyAction.CANCEL_TRANSFER));
         }
         return volume.transfers()
@@ -231,8 +234,8 @@ final class VolumeProblems {
                 .map(last -> warning(
                         "transfer",
                         last.at(),
-                        "the last move or restore of volume %s failed: %s".formatted(name, last.error()),
-                        "remove that cause, and repeat it"));
+                        VolumeText.TRANSFER_FAILED.with(name, last.error()),
+                        VolumeText.FIX_AND_REPEAT.with()));
     }
 
     /// Warns if the volume's last backup has failed, or the next backup is overdue.
@@ -245,18 +248,17 @@ final class VolumeProblems {
             return Optional.empty();
         }
         String name = volume.name();
-        String good = volume.backups()
+        Reason good = volume.backups()
                 .lastGood()
-                .map(last -> "the last good one is from " + displayTime(last.at()))
-                .orElse("there is no good one");
-        String again = "run `panal volume backup %s`".formatted(name);
+                .map(last -> VolumeText.LAST_GOOD_BACKUP.with(displayTime(last.at())))
+                .orElse(VolumeText.NO_GOOD_BACKUP.with());
+        Reason again = CommonText.RUN.with("panal volume backup " + name);
         return failed.map(last -> warning(
                         "backup",
                         last.at(),
-                        "the last backup of volume %s failed, and %s: %s".formatted(name, good, last.error()),
-                        "remove that cause, and " + again))
-                .or(() -> overdue.map(due ->
-                        warning("backup", due, "the backup of volume %s is overdue: %s".formatted(name, good), again)))
+                        VolumeText.BACKUP_FAILED.with(name, good, last.error()),
+                        VolumeText.FIX_AND.with(again)))
+                .or(() -> overdue.map(due -> warning("backup", due, VolumeText.BACKUP_OVERDUE.with(name, good), again)))
                 .map(problem -> problem.withActions(RemedyAction.BACK_UP_VOLUME));
     }
 
@@ -275,23 +277,21 @@ final class VolumeProblems {
     /// Returns a warning if the last successful backup is suspiciously small or has a warning, which prevents the
     /// deletion of older snapshots.
     private Optional<Problem> findRetentionProblem(Volume.Outcome good) {
-        String backup = "the last backup of volume " + volume.name();
+
         Optional<Volume.Size> small = good.size().filter(Volume.Size::isSuspiciouslySmall);
         if (small.isEmpty()) {
-            String cause = backup + " is saved, but " + good.warning();
+            Reason cause = VolumeText.BACKUP_SAVED_BUT.with(volume.name(), good.warning());
             return good.warning().isEmpty()
                     ? Optional.empty()
-                    : Optional.of(warning("retention", good.at(), cause, "remove that cause, and make a new backup")
+                    : Optional.of(warning("retention", good.at(), cause, VolumeText.FIX_AND_BACK_UP.with())
                             .withActions(RemedyAction.BACK_UP_VOLUME));
         }
-        String cause = "%s has %d bytes".formatted(backup, small.get().bytes());
-        String remedy = "check that its service keeps its data where the volume is mounted";
+        Reason cause = VolumeText.BACKUP_SMALL.with(volume.name(), small.get().bytes());
+        Reason remedy = VolumeText.CHECK_DATA_PATH.with();
         if (small.get().formerBytes() > 0) {
-            cause += " instead of %d, so all older ones stay"
-                    .formatted(small.get().formerBytes());
-            remedy +=
-                    "; `panal volume snapshots %1$s` lists them. If the size is right and they may go, run `panal volume backup --accept-size %1$s`"
-                            .formatted(volume.name());
+            cause = VolumeText.BACKUP_SHRUNK.with(
+                    volume.name(), small.get().bytes(), small.get().formerBytes());
+            remedy = remedy.and(VolumeText.ACCEPT_SIZE.with(volume.name()));
         }
         return Optional.of(warning("size", good.at(), cause, remedy));
     }
@@ -306,8 +306,8 @@ final class VolumeProblems {
                 .map(due -> warning(
                                 "check",
                                 due,
-                                "the check of the backup of volume %s is overdue".formatted(volume.name()),
-                                "run `panal volume verify %s`".formatted(volume.name()))
+                                VolumeText.VERIFICATION_OVERDUE.with(volume.name()),
+                                CommonText.RUN.with("panal volume verify " + volume.name()))
                         .withActions(RemedyAction.VERIFY_VOLUME));
     }
 
@@ -320,23 +320,21 @@ final class VolumeProblems {
                 .map(last -> warning(
                                 "check",
                                 last.at(),
-                                "the backup of volume %s has failed its check: %s"
-                                        .formatted(volume.name(), last.error()),
-                                "remove that cause, or make a new backup if the data is at fault, and run `panal volume verify %s`"
-                                        .formatted(volume.name()))
+                                VolumeText.VERIFICATION_FAILED.with(volume.name(), last.error()),
+                                VolumeText.FIX_AND_VERIFY.with(volume.name()))
                         .withActions(RemedyAction.BACK_UP_VOLUME, RemedyAction.VERIFY_VOLUME));
     }
 
     /// Creates a warning about the volume.
     ///
     /// @param stamp the time at which the problem began
-    private Problem warning(String subject, Instant stamp, String cause, String remedy) {
-        return toProblem(Condition.warning(Kind.VOLUMES, cause, remedy)
+    private Problem warning(String subject, Instant stamp, Reason cause, Reason remedy) {
+        return toProblem(Finding.warning(Kind.VOLUMES, cause, remedy)
                 .withSubject(subject)
                 .withSince(observation.toWallClock(stamp)));
     }
 
-    private Problem toProblem(Condition condition) {
+    private Problem toProblem(Finding condition) {
         return Problem.of(new Problem.Subject("volume", volume.id().value(), volume.name()), condition);
     }
 

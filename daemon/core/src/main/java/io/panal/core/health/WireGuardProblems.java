@@ -2,12 +2,14 @@ package io.panal.core.health;
 
 import io.panal.api.codec.Feature;
 import io.panal.api.model.Cluster;
-import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
+import io.panal.api.model.Finding;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
 import io.panal.api.model.WireGuardReport;
 import io.panal.api.model.WireGuardStage;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.SwarmText;
 import io.panal.core.manager.endpoints.WireGuardRollout;
 import io.panal.core.store.View;
 import java.util.List;
@@ -15,7 +17,6 @@ import java.util.Optional;
 
 /// Reports a swarm whose nodes exchange packets in clear although nobody has declared the network trusted.
 final class WireGuardProblems {
-    private static final String CAUSE = "traffic between the nodes is not encrypted yet: ";
 
     private WireGuardProblems() {}
 
@@ -29,7 +30,7 @@ final class WireGuardProblems {
         if (waiting.isEmpty() || !hasWireGuard || view.nodes().size() < 2) {
             return List.of();
         }
-        Condition condition =
+        Finding condition =
                 explain(WireGuardRollout.awaitedNodes(waiting.get(), view).toList(), view);
         return List.of(Problem.of(
                 Problem.Subject.SWARM,
@@ -39,18 +40,18 @@ final class WireGuardProblems {
     }
 
     /// Names the nodes for which the swarm waits, with the remedy for the first reason.
-    private static Condition explain(List<Node> awaited, View view) {
+    private static Finding explain(List<Node> awaited, View view) {
         List<Node> old = awaited.stream()
                 .filter(node -> !node.supports(Feature.WIREGUARD))
                 .toList();
         if (!old.isEmpty()) {
-            return waitFor("the upgrade of " + names(old), "upgrade these nodes, or remove them");
+            return waitFor(SwarmText.AWAITED_UPGRADE.with(names(old)), SwarmText.UPGRADE_OR_REMOVE_NODES.with());
         }
         List<Node> down = view.nodes().all().stream()
                 .filter(node -> node.isDown() && !node.status().hasReason(Node.Reason.LEFT))
                 .toList();
         if (!down.isEmpty()) {
-            return waitFor("the return of " + names(down), "start these nodes, or remove them");
+            return waitFor(SwarmText.AWAITED_RETURN.with(names(down)), SwarmText.START_OR_REMOVE_NODES.with());
         }
         for (Node node : awaited) {
             List<String> unreached =
@@ -60,21 +61,20 @@ final class WireGuardProblems {
                     .toList();
             if (!peers.isEmpty()) {
                 return waitFor(
-                        "a handshake of %s with %s".formatted(node.hostname(), names(peers)),
-                        "open %d/udp between the nodes in both directions; `panal network doctor` checks their kernels"
-                                .formatted(peers.getFirst().transferPort()));
+                        SwarmText.AWAITED_HANDSHAKE.with(node.hostname(), names(peers)),
+                        SwarmText.OPEN_WIREGUARD_PORT.with(peers.getFirst().transferPort()));
             }
         }
         return waitFor(
-                awaited.isEmpty() ? "the leader" : names(awaited),
-                "if this lasts a minute, run `panal network doctor`");
+                awaited.isEmpty() ? SwarmText.AWAITED_LEADER.with() : names(awaited),
+                SwarmText.CHECK_IF_LASTING.with());
     }
 
-    private static Condition waitFor(String what, String remedy) {
-        return Condition.warning(Kind.NETWORKS, CAUSE + "WireGuard waits for " + what, remedy);
+    private static Finding waitFor(Reason what, Reason remedy) {
+        return Finding.warning(Kind.NETWORKS, SwarmText.NOT_ENCRYPTED_YET.with(what), remedy);
     }
 
-    private static String names(List<Node> nodes) {
+    private static Reason names(List<Node> nodes) {
         return Problems.summarizeNames(nodes.stream().map(Node::hostname).toList());
     }
 }

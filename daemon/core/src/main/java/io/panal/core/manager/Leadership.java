@@ -4,6 +4,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Service;
 import io.panal.api.model.Stored;
+import io.panal.api.reason.SwarmText;
 import io.panal.api.text.Printable;
 import io.panal.core.SteadyTime;
 import io.panal.core.decision.DecisionEntry;
@@ -315,7 +316,7 @@ final class Leadership {
     /// Recovers from a proposed Raft batch that may or may not have been committed.
     void onAbandoned(long batch, String reason, Instant now, List<ManagerEffect> effects) {
         takeInFlight(batch).ifPresent(lost -> {
-            progress.onFailure("the log does not commit its changes: " + reason, toTermTime(now));
+            progress.onFailure(SwarmText.LOG_DOES_NOT_COMMIT.format(reason), toTermTime(now));
             abandon(lost, Responses.NO_LEADER, toTermTime(now), effects);
         });
     }
@@ -519,7 +520,7 @@ final class Leadership {
         } else if (turn.suspect().isEmpty() && !dispatcher.endSessionsOfFailedTurn(failure)) {
             return false;
         }
-        progress.onFailure("its turns fail with " + Printable.line(failure.toString(), 300), turn.now());
+        progress.onFailure(SwarmText.TURNS_FAIL.format(Printable.line(failure.toString(), 300)), turn.now());
         repeatTurn(responses, turn.now());
         turn.suspect().ifPresent(suspect -> {
             switch (suspect) {

@@ -8,10 +8,10 @@ import io.panal.api.model.Route;
 import io.panal.api.model.RouteClaim;
 import io.panal.api.model.Service;
 import io.panal.api.model.TaskState;
+import io.panal.api.reason.RouteText;
 import io.panal.api.route.CertificateSource;
 import io.panal.api.route.RouteResolver;
 import io.panal.api.route.RouteStatus;
-import io.panal.api.text.ReasonKind;
 import io.panal.core.store.View;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ public final class RouteStatuses {
                 job.source() instanceof CertificateSource.None(String reason)
                         ? reason
                         : job.lastFailure()
-                                .map(last -> ReasonKind.NEXT_ATTEMPT.format(
+                                .map(last -> RouteText.NEXT_ATTEMPT.format(
                                         subject + last.why(), last.retryAt().truncatedTo(ChronoUnit.SECONDS)))
                                 .orElse(""),
                 service.filter(Service::isAsleep).isPresent(),

@@ -15,6 +15,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.StackSetting;
 import io.panal.api.model.TraefikFiles;
+import io.panal.api.reason.ConflictText;
 import io.panal.api.route.CertificateSource;
 import io.panal.api.route.RouteResolver;
 import io.panal.api.route.TraefikEntryPoints;
@@ -133,8 +134,7 @@ public final class Routes {
                 .filter(other -> visited.add(other.name()))
                 .flatMap(other -> of(other, view).stream()
                         .filter(route -> route.keys().stream().anyMatch(keys::contains))
-                        .map(route ->
-                                "route %s is already in use by service '%s'".formatted(route.name(), other.name())))
+                        .map(route -> ConflictText.ROUTE_IN_USE.format(route.name(), other.name())))
                 .findFirst();
     }
 

@@ -7,7 +7,7 @@ import io.panal.api.model.RequestCounts;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec.UpdateConfig;
 import io.panal.api.model.Task;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.UpdateText;
 import io.panal.core.agent.TrafficReport;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
@@ -182,7 +182,7 @@ public final class ErrorGate {
                 && all.errors() >= SAMPLE_SIZE_MIN
                 && exceedsErrorLimit(all, service)
                 && !isContradicted(trial, service, view)) {
-            trial.failure = Optional.of(ReasonKind.MORE_ERRORS.format(
+            trial.failure = Optional.of(UpdateText.MORE_ERRORS.format(
                     all.errors(), all.requests(), Math.round(100 * baselineErrorRate(service))));
         }
     }

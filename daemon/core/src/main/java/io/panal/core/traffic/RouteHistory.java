@@ -3,7 +3,7 @@ package io.panal.core.traffic;
 import io.panal.api.model.RequestCounts;
 import io.panal.api.model.Service;
 import io.panal.api.model.TaskState;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.RouteText;
 import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,8 +73,8 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         /// States how many recent requests got a 5xx status or timed out, whichever is more frequent.
         public String describe() {
             return counts.errors() >= counts.timeouts()
-                    ? ReasonKind.RESPONSES_FAILED.format(counts.errors(), counts.requests())
-                    : ReasonKind.RESPONSES_MISSING.format(counts.timeouts(), counts.requests());
+                    ? RouteText.RESPONSES_FAILED.format(counts.errors(), counts.requests())
+                    : RouteText.RESPONSES_MISSING.format(counts.timeouts(), counts.requests());
         }
     }
 

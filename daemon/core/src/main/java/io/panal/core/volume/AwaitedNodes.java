@@ -4,6 +4,10 @@ import io.panal.api.model.Cluster;
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.VolumeWaitText;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
@@ -43,17 +47,15 @@ public final class AwaitedNodes {
         }
         String names =
                 nodes.stream().map(Node::hostname).sorted().limit(NAMED_MAX).collect(Collectors.joining(", "));
-        return Optional.of("%s%s may have newer files, and %s not connected since the swarm's state was recovered"
-                .formatted(
-                        names,
-                        nodes.size() > NAMED_MAX ? " and %d more".formatted(nodes.size() - NAMED_MAX) : "",
-                        nodes.size() == 1 ? "has" : "have"));
+        String listed =
+                nodes.size() > NAMED_MAX ? CommonText.MORE_NAMES.format(names, nodes.size() - NAMED_MAX) : names;
+        ReasonKind kind = nodes.size() == 1 ? VolumeWaitText.NODE_MAY_BE_NEWER : VolumeWaitText.NODES_MAY_BE_NEWER;
+        return Optional.of(kind.format(listed));
     }
 
     /// Returns what a user can do about a volume for which [#explain] has a reason.
-    public static String remedy(Volume volume) {
-        return "start each such node, or remove it with `docker node rm --force NODE`; or accept the files on %2$s with `panal volume adopt %1$s %2$s %1$s`"
-                .formatted(volume.name(), volume.home().hostname());
+    public static Reason remedy(Volume volume) {
+        return VolumeWaitText.START_OR_ADOPT.with(volume.name(), volume.home().hostname());
     }
 
     /// Returns the cluster with another list of awaited nodes.

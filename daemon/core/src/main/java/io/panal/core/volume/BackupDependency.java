@@ -8,6 +8,7 @@ import io.panal.api.model.Standby;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.VolumeText;
 import io.panal.api.volume.Repositories;
 import io.panal.api.volume.SystemPaths;
 import io.panal.core.store.View;
@@ -25,13 +26,13 @@ import java.util.stream.Stream;
 /// Users with the viewer role see these messages, so the messages quote nothing from the repository's secret.
 public enum BackupDependency {
     /// The backup repository is a directory on the volume's own node.
-    DIRECTORY("lies in a directory of the same node, and is lost with it unless other nodes share that"),
+    DIRECTORY(VolumeText.BACKUP_IN_DIRECTORY.format()),
     /// The backup repository is in a swarm service whose data is only on the volume's own node.
-    SERVICE("lies in a service whose data is on the same node, and is lost with it"),
+    SERVICE(VolumeText.BACKUP_IN_SERVICE.format()),
     /// The backup repository is in a server outside the swarm's services, at the address of the volume's own node.
-    SERVER("lies on a server at the address of the same node, and is lost with it"),
+    SERVER(VolumeText.BACKUP_ON_SERVER.format()),
     /// The repository survives in a service on another node, but the secret has the lost node's address.
-    ADDRESS("is reached through the address of the same node, so a restore needs a secret with another address");
+    ADDRESS(VolumeText.BACKUP_BEHIND_ADDRESS.format());
 
     /// Captures the host and port of a restic repository URL for S3, SFTP or REST.
     private static final Pattern REMOTE = Pattern.compile(
@@ -76,7 +77,7 @@ public enum BackupDependency {
                 .isPresent();
         return isOwnerUp
                 ? Optional.empty()
-                : of(volume, view).map(dependency -> "its backup " + dependency.description);
+                : of(volume, view).map(dependency -> VolumeText.ITS_BACKUP.format(dependency.description));
     }
 
     /// Returns the default port of a backup repository's URL: 22 for SFTP, 80 for HTTP, and otherwise 443.

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.api.model.Condition.Severity;
 import io.panal.api.model.Problem.Subject;
+import io.panal.api.reason.Explanation;
+import io.panal.api.reason.Reason;
 import io.panal.api.text.Printable;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.Optional;
 /// @param tasks the number of the service's tasks that are affected
 /// @param to the host names of the nodes that take over
 /// @param dataAgeSeconds the age of a volume's newest copy; empty if no copy exists
+/// @param explanation the effect and the remedy as kinds with values; empty unless the client has requested them
 public record Consequence(
         Kind kind,
         Severity severity,
@@ -28,7 +31,8 @@ public record Consequence(
         String cure,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tasks,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> to,
-        Optional<Long> dataAgeSeconds) {
+        Optional<Long> dataAgeSeconds,
+        Optional<Explanation> explanation) {
     /// Classifies the predicted effects of a node's failure or drain. docs/reference/monitoring.md explains each
     /// kind.
     public enum Kind {
@@ -76,35 +80,43 @@ public record Consequence(
     }
 
     public Consequence {
-        // A worker chooses its own host name, so backticks are replaced: the name must not be displayed as a
-        // command.
-        effect = Printable.line(effect).replace('`', '"');
         to = List.copyOf(to);
     }
 
-    Consequence(Kind kind, Severity severity, Subject object, String effect) {
-        this(kind, severity, object, effect, "", 0, List.of(), Optional.empty());
+    Consequence(Kind kind, Severity severity, Subject object, Reason effect) {
+        // A worker chooses its own host name, so backticks are replaced: the name must not be displayed as a
+        // command.
+        Reason printable = effect.rewrite(text -> Printable.line(text).replace('`', '"'));
+        var explanation = Optional.of(new Explanation(printable, Reason.NONE));
+        this(kind, severity, object, printable.sentence(), "", 0, List.of(), Optional.empty(), explanation);
+    }
+
+    /// Returns a copy that has only the English sentences.
+    public Consequence withoutExplanation() {
+        return new Consequence(kind, severity, object, effect, cure, tasks, to, dataAgeSeconds, Optional.empty());
     }
 
     /// Returns a copy with a suggested remedy.
     ///
     /// @param remedy the advice for the user, with commands between backticks
-    public Consequence withRemedy(String remedy) {
-        return new Consequence(kind, severity, object, effect, remedy, tasks, to, dataAgeSeconds);
+    public Consequence withRemedy(Reason remedy) {
+        Optional<Explanation> next = explanation.map(known -> new Explanation(known.reason(), remedy));
+        return new Consequence(kind, severity, object, effect, remedy.sentence(), tasks, to, dataAgeSeconds, next);
     }
 
     /// Returns a copy with the number of affected tasks.
     Consequence withTasks(int count) {
-        return new Consequence(kind, severity, object, effect, cure, count, to, dataAgeSeconds);
+        return new Consequence(kind, severity, object, effect, cure, count, to, dataAgeSeconds, explanation);
     }
 
     /// Returns a copy that names the nodes that take over the affected object.
     Consequence withDestinations(List<String> hostnames) {
-        return new Consequence(kind, severity, object, effect, cure, tasks, hostnames, dataAgeSeconds);
+        return new Consequence(kind, severity, object, effect, cure, tasks, hostnames, dataAgeSeconds, explanation);
     }
 
     /// Returns a copy with the age of the volume's newest replica or backup.
     Consequence withDataAge(Duration age) {
-        return new Consequence(kind, severity, object, effect, cure, tasks, to, Optional.of(age.toSeconds()));
+        return new Consequence(
+                kind, severity, object, effect, cure, tasks, to, Optional.of(age.toSeconds()), explanation);
     }
 }

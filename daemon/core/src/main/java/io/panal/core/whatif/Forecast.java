@@ -3,6 +3,7 @@ package io.panal.core.whatif;
 import io.panal.api.model.Condition.Severity;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem.Subject;
+import io.panal.api.reason.ForecastText;
 import io.panal.core.manager.Projection;
 import io.panal.core.store.View;
 import io.panal.core.whatif.Consequence.Kind;
@@ -32,11 +33,8 @@ public record Forecast(List<Consequence> consequences) {
     public static Forecast of(Node node, boolean isDrain, View view, Instant now) {
         if (node.isDown()) {
             return new Forecast(List.of(new Consequence(
-                            Kind.ALREADY_DOWN,
-                            Severity.NOTE,
-                            Subject.of(node),
-                            "it is down already, so nothing more happens")
-                    .withRemedy("`panal doctor` says what is missing now")));
+                            Kind.ALREADY_DOWN, Severity.NOTE, Subject.of(node), ForecastText.ALREADY_DOWN.with())
+                    .withRemedy(ForecastText.SEE_WHAT_IS_MISSING.with())));
         }
         boolean hasQuorum = isDrain || SwarmConsequences.hasQuorumWithout(node, view);
         View after = view;

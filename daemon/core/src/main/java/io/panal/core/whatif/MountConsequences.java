@@ -9,6 +9,8 @@ import io.panal.api.model.Problem.Subject;
 import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.ForecastText;
+import io.panal.api.reason.Reason;
 import io.panal.api.volume.SystemPaths;
 import io.panal.core.manager.Projection;
 import io.panal.core.whatif.Consequence.Kind;
@@ -36,9 +38,8 @@ final class MountConsequences {
                 .flatMap(volume -> warning(
                         Kind.DATA_LEFT,
                         service,
-                        volume.path()
-                                + " is an anonymous volume: its files stay behind, and the new task starts without them",
-                        "keep the data in a named volume")
+                        ForecastText.ANONYMOUS_VOLUME_STAYS.with(volume.path()),
+                        ForecastText.USE_NAMED_VOLUME.with())
                         .stream());
         return Stream.concat(ofMounts, ofAnonymous).toList();
     }
@@ -56,9 +57,8 @@ final class MountConsequences {
                     : warning(
                             Kind.DATA_LEFT,
                             service,
-                            mount.target()
-                                    + " binds a path of the node: unless the nodes share that, the new task finds it empty or missing",
-                            "keep the data in a named volume");
+                            ForecastText.BIND_STAYS.with(mount.target()),
+                            ForecastText.USE_NAMED_VOLUME.with());
         }
         if (!mount.type().equals("volume") || options.getOrDefault("type", "").equals("tmpfs")) {
             return Optional.empty();
@@ -74,11 +74,10 @@ final class MountConsequences {
         return warning(
                 Kind.DATA_LEFT,
                 service,
-                "volume %s is not pinned: the new task gets that of its own node, which is empty or has other data"
-                        .formatted(mount.source()),
+                ForecastText.UNPINNED_VOLUME_STAYS.with(mount.source()),
                 VolumeUse.allowsPinning(mount.volumeLabels())
-                        ? "if the data matters, give each task a pinned volume, with `{{.Task.Slot}}` in its name"
-                        : "if the data matters, remove the volume's label " + Label.VOLUME_PIN);
+                        ? ForecastText.PIN_FOR_EACH_TASK.with()
+                        : ForecastText.REMOVE_PIN_LABEL.with(Label.VOLUME_PIN));
     }
 
     /// Returns whether a volume mount refers to storage that other nodes can reach, according to the driver
@@ -92,7 +91,7 @@ final class MountConsequences {
     }
 
     /// Creates a predicted effect on a service, with warning severity and a suggested fix.
-    private static Optional<Consequence> warning(Kind kind, Service service, String effect, String remedy) {
+    private static Optional<Consequence> warning(Kind kind, Service service, Reason effect, Reason remedy) {
         return Optional.of(new Consequence(kind, Severity.WARNING, Subject.of(service), effect).withRemedy(remedy));
     }
 }

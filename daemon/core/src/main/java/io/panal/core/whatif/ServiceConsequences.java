@@ -9,6 +9,10 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.ForecastText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.ReasonKind;
 import io.panal.api.text.ImageNames;
 import io.panal.core.fence.Fences;
 import io.panal.core.health.Problems;
@@ -62,8 +66,8 @@ final class ServiceConsequences {
                                             Kind.TASKS_FENCED,
                                             Severity.CRITICAL,
                                             Subject.of(service),
-                                            formatTaskCount(tasks, "stop")
-                                                    + " on other nodes, because a fence needs a quorum")
+                                            ForecastText.FENCED_ELSEWHERE.with(
+                                                    count(tasks, ForecastText.ONE_TASK_STOPS, ForecastText.TASKS_STOP)))
                                     .withTasks(tasks.size()))));
         }
         return all;
@@ -75,8 +79,8 @@ final class ServiceConsequences {
     }
 
     /// Formats the number of tasks with a matching verb form, such as "1 task moves" or "3 tasks move".
-    private static String formatTaskCount(List<Task> tasks, String verb) {
-        return tasks.size() == 1 ? "1 task " + verb + "s" : tasks.size() + " tasks " + verb;
+    private static Reason count(List<Task> tasks, ReasonKind singular, ReasonKind plural) {
+        return tasks.size() == 1 ? singular.with() : plural.with(tasks.size());
     }
 
     /// Groups the service's tasks on the lost node by the outcome of the simulation, and returns the consequences
@@ -126,7 +130,7 @@ final class ServiceConsequences {
     }
 
     /// Creates a predicted effect with this service as the affected object.
-    private Consequence consequence(Kind kind, Severity severity, String effect) {
+    private Consequence consequence(Kind kind, Severity severity, Reason effect) {
         return new Consequence(kind, severity, Subject.of(service), effect);
     }
 
@@ -134,9 +138,9 @@ final class ServiceConsequences {
     /// if the service would lose all tasks.
     ///
     /// @param otherwise the severity if the service keeps a task
-    private Consequence shortage(Kind kind, Severity otherwise, String effect) {
+    private Consequence shortage(Kind kind, Severity otherwise, Reason effect) {
         return scenario.losesAllTasks(service)
-                ? consequence(kind, Severity.CRITICAL, "the service stops; " + effect)
+                ? consequence(kind, Severity.CRITICAL, ForecastText.SERVICE_STOPS.with(effect))
                 : consequence(kind, otherwise, effect);
     }
 
@@ -148,18 +152,20 @@ final class ServiceConsequences {
                 .distinct()
                 .sorted()
                 .toList();
-        String effect = formatTaskCount(successors, "move") + " to " + Problems.summarizeNames(hosts);
+        Reason effect = ForecastText.MOVE_TO.with(
+                count(successors, ForecastText.ONE_TASK_MOVES, ForecastText.TASKS_MOVE),
+                Problems.summarizeNames(hosts));
         if (!scenario.isDrain() && successors.getFirst().isLeased()) {
-            effect += " after the fence's %d s"
-                    .formatted(Fences.LEASE.plus(Fences.MARGIN).toSeconds());
+            effect = ForecastText.AFTER_FENCE.with(
+                    effect, Fences.LEASE.plus(Fences.MARGIN).toSeconds());
         }
         if (service.jobStatus().isPresent()) {
-            effect += "; the work begins anew";
+            effect = effect.and(ForecastText.WORK_BEGINS_ANEW.with());
         } else if (scenario.before().loads().shares(service.id()).size() == 1
                 && (successors.size() == 1
                         || !scenario.isDrain()
                         || service.spec().maxUnavailable().isEmpty())) {
-            effect += "; the service is away until then";
+            effect = effect.and(ForecastText.AWAY_UNTIL_THEN.with());
         }
         return consequence(Kind.TASKS_MOVE, Severity.NOTE, effect).withDestinations(hosts);
     }
@@ -173,32 +179,29 @@ final class ServiceConsequences {
                 .map(Volume::name)
                 .distinct()
                 .toList();
-        String effect = formatTaskCount(successors, "wait");
+        Reason effect = count(successors, ForecastText.ONE_TASK_WAITS, ForecastText.TASKS_WAIT);
         Task first = successors.getFirst();
         if (scenario.keepsMembers(service)) {
-            return consequence(Kind.TASKS_WAIT, Severity.NOTE, effect + " for the node to return");
+            return consequence(Kind.TASKS_WAIT, Severity.NOTE, ForecastText.WAIT_FOR_NODE.with(effect));
         }
         if (!volumes.isEmpty()) {
             return shortage(
-                    Kind.TASKS_WAIT, Severity.WARNING, effect + " for volume " + Problems.summarizeNames(volumes));
+                    Kind.TASKS_WAIT,
+                    Severity.WARNING,
+                    ForecastText.WAIT_FOR_VOLUME.with(effect, Problems.summarizeNames(volumes)));
         }
         if (LocalData.of(first, after).isPresent()) {
-            return shortage(
-                            Kind.TASKS_WAIT,
-                            Severity.WARNING,
-                            effect + " for a volume whose driver_opts name the node's own disk")
-                    .withRemedy(
-                            "keep the data in a volume without driver_opts, which can move and have the label `%s=5s`"
-                                    .formatted(Label.VOLUME_STANDBY));
+            return shortage(Kind.TASKS_WAIT, Severity.WARNING, ForecastText.WAIT_FOR_LOCAL_DISK.with(effect))
+                    .withRemedy(ForecastText.DROP_DRIVER_OPTIONS.with(Label.VOLUME_STANDBY));
         }
         return shortage(
                         Kind.TASKS_WAIT,
                         Severity.WARNING,
-                        effect + ": " + first.status().err())
+                        CommonText.BECAUSE.with(effect, first.status().err()))
                 .withRemedy(
                         first.status().hasReason(TaskStatus.Reason.NO_SUITABLE_NODE)
                                 ? NodeSuitability.suggestRemedy(first, after)
-                                : "");
+                                : Reason.NONE);
     }
 
     /// Describes replacement tasks that the newly assigned node is expected to reject.
@@ -208,8 +211,9 @@ final class ServiceConsequences {
         return shortage(
                         Kind.TASKS_WAIT,
                         Severity.WARNING,
-                        formatTaskCount(successors, "find") + " no suitable node: " + reason)
-                .withRemedy("provide that on another node");
+                        ForecastText.FIND_NO_NODE.with(
+                                count(successors, ForecastText.ONE_TASK_FINDS, ForecastText.TASKS_FIND), reason))
+                .withRemedy(ForecastText.PROVIDE_ON_OTHER_NODE.with());
     }
 
     /// Describes tasks that the disruption budget keeps on the drained node.
@@ -220,30 +224,29 @@ final class ServiceConsequences {
                 .map(absence -> consequence(
                                 Kind.TASKS_STAY,
                                 Severity.WARNING,
-                                formatTaskCount(tasks, "stay") + ", because the disruption budget waits for "
-                                        + absence.phrase())
-                        .withRemedy("leave the node running, and bring that task back"))
+                                ForecastText.STAY_FOR_BUDGET.with(
+                                        count(tasks, ForecastText.ONE_TASK_STAYS, ForecastText.TASKS_STAY),
+                                        absence.phrase()))
+                        .withRemedy(ForecastText.LEAVE_NODE_RUNNING.with()))
                 .orElseGet(() -> consequence(
                         Kind.TASKS_STAY,
                         Severity.NOTE,
-                        formatTaskCount(tasks, "stay") + " until the other members are ready"));
+                        ForecastText.STAY_FOR_MEMBERS.with(
+                                count(tasks, ForecastText.ONE_TASK_STAYS, ForecastText.TASKS_STAY))));
     }
 
     /// Describes tasks that would end without a replacement.
     private Consequence describeEndedTasks(List<Task> tasks) {
-        String effect = formatTaskCount(tasks, "end");
+        Reason effect = count(tasks, ForecastText.ONE_TASK_ENDS, ForecastText.TASKS_END);
         if (tasks.getFirst().isGlobal()) {
-            return shortage(Kind.TASKS_END, Severity.NOTE, effect + ", because global tasks do not move")
-                    .withRemedy(
-                            scenario.losesAllTasks(service)
-                                    ? "let it run on a second node: add one, or change its constraints"
-                                    : "");
+            return shortage(Kind.TASKS_END, Severity.NOTE, ForecastText.END_AS_GLOBAL.with(effect))
+                    .withRemedy(scenario.losesAllTasks(service) ? ForecastText.RUN_ON_SECOND_NODE.with() : Reason.NONE);
         }
         return scenario.hasQuorum()
-                ? shortage(Kind.TASKS_END, Severity.WARNING, effect + ", and the restart policy starts no other")
-                        .withRemedy("if it may run again: `docker service update --restart-condition on-failure %s`"
-                                .formatted(service.spec().name()))
-                : shortage(Kind.TASKS_END, Severity.WARNING, effect + ", and no leader starts another");
+                ? shortage(Kind.TASKS_END, Severity.WARNING, ForecastText.END_BY_POLICY.with(effect))
+                        .withRemedy(
+                                ForecastText.ALLOW_RESTART.with(service.spec().name()))
+                : shortage(Kind.TASKS_END, Severity.WARNING, ForecastText.END_WITHOUT_LEADER.with(effect));
     }
 
     /// Adds a consequence if the node's failure leaves more members of the service unavailable than the disruption
@@ -268,17 +271,20 @@ final class ServiceConsequences {
                         .filter(scenario::willRun)
                         .count();
         boolean isFatal = lasting > budget && 2 * lasting >= members.size();
-        String effect = "%d of its %d members are missing at once, and it can spare %d%s"
-                .formatted(missing, members.size(), budget, isFatal ? "; no majority returns" : "");
+        Reason effect = ForecastText.MEMBERS_MISSING
+                .with(missing, members.size(), budget)
+                .and(isFatal ? ForecastText.NO_MAJORITY_RETURNS.with() : Reason.NONE);
         boolean isCrowded = scenario.before()
                         .loads()
                         .taskCount(service.id(), scenario.node().id())
                 > budget;
         consequences.add(consequence(Kind.MEMBERS_LOST, isFatal ? Severity.CRITICAL : Severity.WARNING, effect)
-                .withRemedy((isCrowded
-                                ? "give each member a node of its own: `panal node rebalance %s`"
-                                : "bring the other members back: `panal service why %s`")
-                        .formatted(service.spec().name())));
+                .withRemedy(
+                        isCrowded
+                                ? ForecastText.SPREAD_MEMBERS.with(
+                                        service.spec().name())
+                                : ForecastText.BRING_MEMBERS_BACK.with(
+                                        service.spec().name())));
     }
 
     /// Adds a consequence if a replacement task's image would be lost with the swarm's registry on the failed
@@ -301,8 +307,8 @@ final class ServiceConsequences {
             consequences.add(consequence(
                             Kind.IMAGE_LOST,
                             service.jobStatus().isPresent() ? Severity.WARNING : Severity.CRITICAL,
-                            "its image is in the registry on this node, and no other node is known to have it")
-                    .withRemedy("run a second replica, or push the image to a registry outside the swarm"));
+                            ForecastText.IMAGE_LOST.with())
+                    .withRemedy(ForecastText.KEEP_IMAGE_ELSEWHERE.with()));
         }
     }
 }

@@ -8,6 +8,9 @@ import io.panal.api.model.MovingAddress;
 import io.panal.api.model.Node;
 import io.panal.api.model.Problem.Subject;
 import io.panal.api.model.Voters;
+import io.panal.api.reason.ForecastText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.ReasonKind;
 import io.panal.core.health.Problems;
 import io.panal.core.manager.addresses.AddressCandidates;
 import io.panal.core.store.View;
@@ -31,11 +34,8 @@ final class SwarmConsequences {
                 .forEach(address -> predictAddressFailover(address, scenario).ifPresent(all::add));
         if (losesRegistry(scenario)) {
             all.add(new Consequence(
-                            Kind.REGISTRY_LOST,
-                            Severity.WARNING,
-                            Subject.SWARM,
-                            "the swarm's registry is lost; nodes still get from each other the images that they have")
-                    .withRemedy("afterwards, run `panal registry` on another manager, and push again"));
+                            Kind.REGISTRY_LOST, Severity.WARNING, Subject.SWARM, ForecastText.REGISTRY_LOST.with())
+                    .withRemedy(ForecastText.RESTART_REGISTRY.with()));
         }
         return all;
     }
@@ -83,38 +83,33 @@ final class SwarmConsequences {
         View view = scenario.before();
         Node node = scenario.node();
         long voters = voters(view).count();
-        String left =
-                "%d of %d managers".formatted(reachableVotersWithout(node, view).size(), voters);
+        int left = reachableVotersWithout(node, view).size();
         if (hasQuorumWithout(node, view)) {
             return scenario.isDrain() || !node.membership().hasVote()
                     ? Optional.empty()
-                    : Optional.of(
-                            new Consequence(Kind.QUORUM_KEPT, Severity.NOTE, Subject.SWARM, left + " keep the quorum"));
+                    : Optional.of(new Consequence(
+                            Kind.QUORUM_KEPT,
+                            Severity.NOTE,
+                            Subject.SWARM,
+                            ForecastText.QUORUM_KEPT.with(left, voters)));
         }
         List<String> away = voters(view)
                 .filter(voter -> !isReachable(voter))
                 .map(Node::hostname)
                 .toList();
-        String reason = voters == 1
-                ? "it is the only manager"
-                : left + " are no majority"
-                        + (away.isEmpty() ? "" : " (away already: %s)".formatted(Problems.summarizeNames(away)));
+        Reason minority = ForecastText.NO_MAJORITY.with(left, voters);
+        Reason reason = voters == 1
+                ? ForecastText.ONLY_MANAGER.with()
+                : away.isEmpty() ? minority : ForecastText.ALREADY_AWAY.with(minority, Problems.summarizeNames(away));
         var lost = scenario.isDrain()
                 ? new Consequence(
-                        Kind.QUORUM_KEPT,
-                        Severity.WARNING,
-                        Subject.SWARM,
-                        "the quorum stays, but is lost if you switch the node off: " + reason)
+                        Kind.QUORUM_KEPT, Severity.WARNING, Subject.SWARM, ForecastText.QUORUM_AT_RISK.with(reason))
                 : new Consequence(
-                        Kind.QUORUM_LOST,
-                        Severity.CRITICAL,
-                        Subject.SWARM,
-                        "the quorum is lost, so nothing moves and nothing can be changed: " + reason);
-        String join = view.nodes().size() < 3 ? "add nodes, and " : "";
-        return Optional.of(lost.withRemedy(
-                away.isEmpty()
-                        ? join + "have three managers: `docker node promote NODE`"
-                        : "first bring back the managers that are away"));
+                        Kind.QUORUM_LOST, Severity.CRITICAL, Subject.SWARM, ForecastText.QUORUM_LOST.with(reason));
+        ReasonKind promotion =
+                view.nodes().size() < 3 ? ForecastText.ADD_NODES_AND_MANAGERS : ForecastText.HAVE_THREE_MANAGERS;
+        return Optional.of(
+                lost.withRemedy(away.isEmpty() ? promotion.with() : ForecastText.BRING_MANAGERS_BACK.with()));
     }
 
     /// Predicts whether a moving address fails over to another node or is lost; empty if the failed or drained
@@ -140,15 +135,17 @@ final class SwarmConsequences {
                 .toList();
         return Optional.of(
                 candidates.isEmpty()
-                        ? new Consequence(Kind.ADDRESS_LOST, Severity.CRITICAL, object, "no other node can hold it")
-                                .withRemedy(
-                                        "it needs a second active node in its subnet that meets its constraints: see `panal address ls`")
+                        ? new Consequence(
+                                        Kind.ADDRESS_LOST, Severity.CRITICAL, object, ForecastText.ADDRESS_LOST.with())
+                                .withRemedy(ForecastText.ADD_ADDRESS_CANDIDATE.with())
                         : new Consequence(
                                         Kind.ADDRESS_MOVES,
                                         Severity.NOTE,
                                         object,
-                                        "it moves to " + (candidates.size() == 1 ? "" : "one of ")
-                                                + Problems.summarizeNames(candidates))
+                                        (candidates.size() == 1
+                                                        ? ForecastText.ADDRESS_MOVES
+                                                        : ForecastText.ADDRESS_MOVES_TO_ONE_OF)
+                                                .with(Problems.summarizeNames(candidates)))
                                 .withDestinations(candidates));
     }
 }

@@ -7,6 +7,11 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Standby;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.StandbyText;
+import io.panal.api.reason.StoredSentences;
+import io.panal.api.reason.VolumeForecastText;
 import io.panal.api.text.Durations;
 import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.VolumeDestinations;
@@ -50,10 +55,8 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 && volume.standby().isEmpty()
                 && !users.isEmpty()
                 && users.stream().allMatch(scenario::keepsMembers)) {
-            return Optional.of(consequence(
-                    Kind.VOLUME_WAITS,
-                    Severity.NOTE,
-                    "it stays on the node; the other members of its service have their own"));
+            return Optional.of(
+                    consequence(Kind.VOLUME_WAITS, Severity.NOTE, VolumeForecastText.MEMBER_VOLUME_STAYS.with()));
         }
         if (scenario.isDrain()) {
             return Optional.of(predictDrain(next, newOwner));
@@ -71,21 +74,17 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .filter(group -> group.isLost(scenario.before()) && group.copy().isPresent())
                 .isPresent();
         if (!isLast) {
-            return consequence(
-                    Kind.STANDBY_LOST,
-                    Severity.NOTE,
-                    "its standby is on this node, so it has none to take over until a new one is whole");
+            return consequence(Kind.STANDBY_LOST, Severity.NOTE, VolumeForecastText.STANDBY_LOST.with());
         }
         return consequence(
                         Kind.STANDBY_LOST,
                         Severity.CRITICAL,
-                        "%s cannot serve it, and its only standby is on this node"
-                                .formatted(volume.home().hostname()))
-                .withRemedy("first bring that node back, or run `panal volume takeover %s`".formatted(volume.name()));
+                        VolumeForecastText.LAST_STANDBY_LOST.with(volume.home().hostname()))
+                .withRemedy(VolumeForecastText.BRING_OWNER_BACK.with(volume.name()));
     }
 
     /// Creates a predicted effect with this volume as the affected object.
-    private Consequence consequence(Kind kind, Severity severity, String effect) {
+    private Consequence consequence(Kind kind, Severity severity, Reason effect) {
         return new Consequence(kind, severity, new Subject("volume", volume.id().value(), volume.name()), effect);
     }
 
@@ -93,13 +92,13 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     ///
     /// The severity is critical if a service that uses the volume stops, a note if no service uses the volume, and
     /// otherwise a warning.
-    private Consequence describeUnavailableVolume(String effect) {
+    private Consequence describeUnavailableVolume(Reason effect) {
         List<Service> users = VolumeClaims.users(volume.name(), scenario.before());
         Severity ifUsed = users.stream().anyMatch(scenario::losesAllTasks) ? Severity.CRITICAL : Severity.WARNING;
         return consequence(
                 Kind.VOLUME_WAITS,
                 users.isEmpty() ? Severity.NOTE : ifUsed,
-                effect + (users.isEmpty() ? "; no service needs it" : ""));
+                effect.and(users.isEmpty() ? VolumeForecastText.VOLUME_UNUSED.with() : Reason.NONE));
     }
 
     /// Describes whether a drain moves the volume or leaves the volume on the node.
@@ -113,16 +112,18 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
             return consequence(
                             Kind.VOLUME_MOVES,
                             Severity.NOTE,
-                            "it moves to %s with all its data%s"
-                                    .formatted(target.get(), newOwner.isEmpty() ? ", when its task may stop" : ""))
+                            (newOwner.isEmpty()
+                                            ? VolumeForecastText.VOLUME_MOVES_LATER
+                                            : VolumeForecastText.VOLUME_MOVES)
+                                    .with(target.get()))
                     .withDestinations(List.of(target.get()));
         }
-        String move = "`panal volume move %s NODE`".formatted(volume.name());
+
         return Transfers.movesAtDrain(volume, scenario.before())
-                ? describeUnavailableVolume("it stays on the node with its data, because the drain cannot move it")
-                        .withRemedy(move + " moves it, or says why not")
-                : describeUnavailableVolume("it stays on the node with its data")
-                        .withRemedy("run %s, or give it the label `%s=drain`".formatted(move, Label.VOLUME_MOVE));
+                ? describeUnavailableVolume(VolumeForecastText.DRAIN_CANNOT_MOVE.with())
+                        .withRemedy(VolumeForecastText.MOVE_OR_LEARN_WHY.with(volume.name()))
+                : describeUnavailableVolume(VolumeForecastText.VOLUME_STAYS.with())
+                        .withRemedy(VolumeForecastText.MOVE_OR_LABEL.with(volume.name(), Label.VOLUME_MOVE));
     }
 
     /// Describes whether a volume would fail over to the complete replica on another node, and how much data would
@@ -133,87 +134,87 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         Duration age = group.lastWriteAt().isPresent()
                 ? group.loss(scenario.now())
                 : age(group.copy().orElseThrow().at());
-        String standby = "its standby on "
-                + scenario.hostname(group.standby().orElseThrow().node());
+        String standby = scenario.hostname(group.standby().orElseThrow().node());
         if (newOwner.isPresent()) {
             return consequence(
                             Kind.VOLUME_MOVES,
                             Severity.NOTE,
-                            "%s takes over by itself, and the changes of the last %s are lost"
-                                    .formatted(standby, formatAge(age)))
+                            VolumeForecastText.STANDBY_TAKES_OVER.with(standby, formatAge(age)))
                     .withDestinations(List.of(newOwner.get()))
                     .withDataAge(age);
         }
-        Optional<String> obstacle =
-                scenario.hasQuorum() ? Failovers.obstacle(group, scenario.after()) : Optional.of("the quorum is lost");
-        String command = "run `panal volume takeover %s`".formatted(volume.name());
-        String effect = group.lastWriteAt().isPresent()
-                ? "%s lacks %s, ".formatted(standby, Standby.describeLoss(age))
-                : "%s is %s old, ".formatted(standby, formatAge(age));
+        Optional<String> obstacle = scenario.hasQuorum()
+                ? Failovers.obstacle(group, scenario.after())
+                : Optional.of(VolumeForecastText.NO_QUORUM.format());
+        Reason command = CommonText.RUN.with("panal volume takeover " + volume.name());
+        Reason effect = group.lastWriteAt().isPresent()
+                ? VolumeForecastText.STANDBY_LACKS.with(standby, Standby.explainLoss(age))
+                : VolumeForecastText.STANDBY_AGE.with(standby, formatAge(age));
         if (obstacle.isPresent()) {
-            return describeUnavailableVolume(effect + "but cannot take over: " + obstacle.get())
+            return describeUnavailableVolume(VolumeForecastText.CANNOT_TAKE_OVER.with(effect, obstacle.get()))
                     .withDataAge(age)
-                    .withRemedy("remove that cause; afterwards, " + command);
+                    .withRemedy(VolumeForecastText.FIX_AND_AFTERWARDS.with(command));
         }
         if (!group.isAutomatic()) {
-            return describeUnavailableVolume(effect + "and waits for a command")
+            return describeUnavailableVolume(VolumeForecastText.AWAITS_COMMAND.with(effect))
                     .withDataAge(age)
-                    .withRemedy("afterwards, %s; with the label `%s=auto` the leader does that"
-                            .formatted(command, Label.VOLUME_FAILOVER));
+                    .withRemedy(VolumeForecastText.AFTERWARDS_OR_AUTOMATIC.with(command, Label.VOLUME_FAILOVER));
         }
         Optional<String> reason =
                 Failovers.obstacleToAuto(group, scenario.after(), scenario.now().plus(Fences.LEASE));
         if (reason.isEmpty()) {
-            return describeUnavailableVolume(effect + "and takes over by itself once a task needs it")
+            return describeUnavailableVolume(VolumeForecastText.TAKES_OVER_WHEN_NEEDED.with(effect))
                     .withDataAge(age);
         }
-        return describeUnavailableVolume(effect + "and does not take over by itself: " + reason.get())
+        return describeUnavailableVolume(VolumeForecastText.DOES_NOT_TAKE_OVER.with(effect, reason.get()))
                 .withDataAge(age)
-                .withRemedy("afterwards, " + command);
+                .withRemedy(VolumeForecastText.AFTERWARDS.with(command));
     }
 
     /// Describes the loss of a volume that has no complete replica on another node, so that at best a backup
     /// remains.
     private Consequence predictLossWithoutStandby() {
         VolumeSettings settings = VolumeSettings.of(volume);
-        String standby = settings.standbyInterval().isPresent()
+        Reason standby = settings.standbyInterval().isPresent()
                 ? explainMissingCopy()
-                : "give it a standby with the label `%s=5s`".formatted(Label.VOLUME_STANDBY);
+                : VolumeForecastText.GIVE_STANDBY.with(Label.VOLUME_STANDBY);
         Optional<Duration> age = volume.backups().lastGood().map(backup -> age(backup.at()));
         if (age.isEmpty()) {
-            return describeUnavailableVolume("it has no copy, so its data is lost unless the node returns")
-                    .withRemedy(standby + "; " + adviseBackup());
+            return describeUnavailableVolume(VolumeForecastText.DATA_LOST.with())
+                    .withRemedy(standby.and(adviseBackup()));
         }
-        String effect = "its last backup is %s old".formatted(formatAge(age.get()));
+        Reason effect = VolumeForecastText.BACKUP_AGE.with(formatAge(age.get()));
         Optional<BackupDependency> dependency = BackupDependency.of(volume, scenario.before());
         if (dependency.isPresent()) {
             return describeUnavailableVolume(
-                            effect + ", but " + dependency.get().description())
-                    .withRemedy(adviseBackup() + "; " + standby);
+                            StandbyText.BUT.with(effect, dependency.get().description()))
+                    .withRemedy(adviseBackup().and(standby));
         }
         return describeUnavailableVolume(effect)
                 .withDataAge(age.get())
-                .withRemedy("afterwards, run `panal volume restore %s`; %s".formatted(volume.name(), standby));
+                .withRemedy(VolumeForecastText.AFTERWARDS
+                        .with(CommonText.RUN.with("panal volume restore " + volume.name()))
+                        .and(standby));
     }
 
     /// Returns advice on how to get a backup of the volume that survives the node's loss.
-    private String adviseBackup() {
+    private Reason adviseBackup() {
         if (BackupDependency.of(volume, scenario.before()).isPresent()) {
-            return "name a repository that does not depend on this node in the label `%s`".formatted(Label.BACKUP_TO);
+            return VolumeForecastText.NAME_OTHER_REPOSITORY.with(Label.BACKUP_TO);
         }
         return VolumeSettings.of(volume).repository().isEmpty()
-                ? "back it up with the label `%s`".formatted(Label.BACKUP_TO)
-                : "run `panal volume backup %s`".formatted(volume.name());
+                ? VolumeForecastText.BACK_IT_UP.with(Label.BACKUP_TO)
+                : CommonText.RUN.with("panal volume backup " + volume.name());
     }
 
     /// Explains why the volume has no complete replica on another node, although replication is configured.
-    private String explainMissingCopy() {
+    private Reason explainMissingCopy() {
         View view = scenario.before();
         Optional<String> lack = volume.standby().isEmpty()
                 ? VolumeDestinations.hostObstacleElsewhere(VolumeClaims.group(volume.name(), view), view)
                 : Optional.empty();
-        return lack.map("it has no standby, because %s: provide that"::formatted)
-                .orElse("its standby has no whole copy yet: see `panal volume ls`");
+        return lack.map(VolumeForecastText.PROVIDE_FOR_STANDBY::with)
+                .orElse(VolumeForecastText.STANDBY_NOT_WHOLE.with());
     }
 
     /// Returns the time since `stamp`, or zero for a timestamp in the future, because the leader's clock may be
@@ -223,9 +224,9 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     }
 
     /// Formats an age in seconds below two minutes, and otherwise in words such as "3 hours".
-    private static String formatAge(Duration age) {
+    private static Reason formatAge(Duration age) {
         return age.toMinutes() < 2
-                ? age.toSeconds() + " s"
-                : Durations.human(age.toSeconds()).toLowerCase(Locale.ROOT);
+                ? CommonText.SHORT_SECONDS.with(age.toSeconds())
+                : StoredSentences.recover(Durations.human(age.toSeconds()).toLowerCase(Locale.ROOT));
     }
 }

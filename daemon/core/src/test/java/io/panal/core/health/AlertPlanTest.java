@@ -75,7 +75,7 @@ class AlertPlanTest {
     void aStoredAlertHasNoActionsWhichAnOlderManagerWouldLack() {
         alertsDuring(40, SERVICE_PENDING.withActions(RemedyAction.RESTART_SERVICE));
 
-        assertThat(plan.state().problems()).containsExactly(SERVICE_PENDING);
+        assertThat(plan.state().problems()).containsExactly(SERVICE_PENDING.withoutExplanation());
     }
 
     @Test

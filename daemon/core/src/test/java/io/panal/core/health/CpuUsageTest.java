@@ -3,7 +3,7 @@ package io.panal.core.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.api.model.Condition;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.Remedy;
 import io.panal.core.health.CpuUsage.Share;
 import java.util.List;
 import java.util.stream.Collectors;

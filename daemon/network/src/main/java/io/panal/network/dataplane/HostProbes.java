@@ -2,7 +2,8 @@ package io.panal.network.dataplane;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RuntimeText;
 import io.panal.network.names.UpstreamWatch;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -29,8 +30,7 @@ public record HostProbes(UpstreamWatch names) {
         if (most == 0 || count < most * 0.9) {
             return Optional.empty();
         }
-        String cause =
-                "the kernel tracks %d of at most %d connections, and drops new ones beyond that".formatted(count, most);
+        String cause = RuntimeText.CONNTRACK_FULL.format(count, most);
         return Optional.of(Condition.warning(Kind.NETWORKS, cause, Remedy.TRACK_MORE.text(2 * most))
                 .withSubject("connections"));
     }

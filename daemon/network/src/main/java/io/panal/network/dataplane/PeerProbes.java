@@ -2,7 +2,9 @@ package io.panal.network.dataplane;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.NodeText;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RuntimeText;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.member.Candidacy;
 import io.panal.kernel.system.SocketFailure;
@@ -45,9 +47,6 @@ public final class PeerProbes {
     /// direction, one check in 7,500 misses the loss. With one probe for each of four peers, one in six would.
     private static final int ROUTINE_PROBES = 20;
 
-    /// The start of the warning about lost overlay packets; the peer's name follows.
-    private static final String PACKET_LOSS_MESSAGE = "packets of overlay networks are lost between it and ";
-
     /// The size of the IPv4 and UDP headers, subtracted from the MTU to build a full-size probe.
     private static final int IP_AND_UDP_BYTES = 28;
 
@@ -78,7 +77,7 @@ public final class PeerProbes {
                 String remedy = count < BURST_PROBES
                         ? Remedy.CHECK_NETWORK.text()
                         : remedy(around, peer, reached.contains(peer));
-                found.add(Condition.warning(Kind.PEERS, PACKET_LOSS_MESSAGE + peer.hostname(), remedy)
+                found.add(Condition.warning(Kind.PEERS, NodeText.PACKETS_LOST.format(peer.hostname()), remedy)
                         .withSubject(peer.id().value()));
             }
         }
@@ -124,7 +123,7 @@ public final class PeerProbes {
                         .allMatch(bytes -> reachesByUdp(around.self(), peer, bytes) == (bytes == 1))) {
             return List.of(Condition.warning(
                             Kind.PEERS,
-                            PACKET_LOSS_MESSAGE + peer.hostname(),
+                            NodeText.PACKETS_LOST.format(peer.hostname()),
                             Remedy.SET_MTU.text(around.self().address(), peer.address()))
                     .withSubject(peer.id().value()));
         }
@@ -172,8 +171,7 @@ public final class PeerProbes {
         if (isAllLost && !around.source().isEmpty()) {
             return Optional.of(Condition.critical(
                     Kind.PEERS,
-                    "it is behind NAT, and cut off from the overlay networks: its packets come from %s, but it has joined with the address %s"
-                            .formatted(around.source(), around.self().address()),
+                    RuntimeText.BEHIND_NAT.format(around.source(), around.self().address()),
                     Remedy.FORWARD_PORTS.text(
                             around.dataPathPort(), around.self().port(), around.source())));
         }
@@ -183,7 +181,7 @@ public final class PeerProbes {
                 .collect(Collectors.joining(", "));
         var isolated = Condition.critical(
                 Kind.PEERS,
-                PACKET_LOSS_MESSAGE + "all nodes that it tries: " + peers,
+                RuntimeText.ALL_PACKETS_LOST.format(peers),
                 links.getFirst().cure());
         return links.size() > 1 ? Optional.of(isolated) : Optional.empty();
     }

@@ -2,7 +2,8 @@ package io.panal.network.names;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RuntimeText;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.nio.ByteBuffer;
@@ -100,7 +101,7 @@ public final class UpstreamWatch {
                 ? Optional.empty()
                 : Optional.of(Condition.warning(
                                 Kind.NETWORKS,
-                                "tasks cannot resolve outside names: " + probeError.get(),
+                                RuntimeText.NAMES_UNRESOLVED.format(probeError.get()),
                                 Remedy.REPAIR_NAMES.text())
                         .withSubject("names"));
     }
@@ -125,12 +126,10 @@ public final class UpstreamWatch {
             return Optional.empty();
         }
         if (upstream.settings().listedServers().isEmpty()) {
-            return Optional.of("the host has no DNS server");
+            return Optional.of(RuntimeText.NO_DNS_SERVER.format());
         }
-        return Optional.of("%s from the DNS server %s"
-                .formatted(
-                        response.isEmpty() ? "no response comes" : "only failures come",
-                        servers.stream().map(UpstreamServers.Server::address).collect(Collectors.joining(" or "))));
+        return Optional.of((response.isEmpty() ? RuntimeText.DNS_SILENT : RuntimeText.DNS_FAILS)
+                .format(servers.stream().map(UpstreamServers.Server::address).collect(Collectors.joining(" or "))));
     }
 
     /// Returns whether a response arrived and is neither SERVFAIL nor REFUSED.

@@ -1,7 +1,7 @@
 package io.panal.node.engine;
 
 import io.panal.api.model.Condition;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.Remedy;
 import io.panal.api.request.ApiRefusal;
 import io.panal.api.request.Operation;
 import io.panal.builder.buildkit.Buildkit;

@@ -6,7 +6,8 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
 import io.panal.api.model.Condition.Severity;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.SwarmText;
 import io.panal.core.health.ConditionHistory;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.SpareCarriers;
@@ -130,9 +131,8 @@ final class HostChecks implements AutoCloseable {
                     ? List.of()
                     : List.of(Condition.warning(
                             kind,
-                            "the check of %s fails: %s"
-                                    .formatted(
-                                            kind.word(), failed instanceof IOException ? failed.getMessage() : failed),
+                            SwarmText.CHECK_FAILS.format(
+                                    kind.word(), failed instanceof IOException ? failed.getMessage() : failed),
                             Remedy.REMOVE_CAUSE.text()));
         }
     }

@@ -7,8 +7,10 @@ import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
 import io.panal.api.model.Id;
 import io.panal.api.model.Problem;
-import io.panal.api.model.Remedy;
 import io.panal.api.model.Service;
+import io.panal.api.reason.CommonText;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RuntimeText;
 import io.panal.consensus.log.Member;
 import io.panal.containers.watch.CpuWatch;
 import io.panal.containers.watch.DiskWatch;
@@ -150,20 +152,14 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         Condition found = switch (late.worker()) {
             case ManagerRuntime.ACTOR_WORKER ->
                 Condition.critical(
-                        Kind.LEADER,
-                        "a turn of the leader takes more than %d s, and no task is started or replaced until it ends or another manager leads"
-                                .formatted(seconds),
-                        "undo the last large change, or give the managers more CPUs and memory; that manager's log says where it works. `systemctl restart panal` there ends the turn");
+                        Kind.LEADER, RuntimeText.TURN_SLOW.format(seconds), RuntimeText.SPEED_UP_LEADER.format());
             case ManagerRuntime.COMMIT_WORKER ->
                 Condition.critical(
-                        Kind.LEADER,
-                        "a change takes more than %d s to reach the disks of most managers".formatted(seconds),
-                        "check the managers' disks and the network between them");
+                        Kind.LEADER, RuntimeText.COMMIT_SLOW.format(seconds), RuntimeText.CHECK_MANAGER_DISKS.format());
             default ->
                 Condition.critical(
                         Kind.DAEMON,
-                        "in its daemon, %s takes more than %d s (%s)"
-                                .formatted(late.operation(), seconds, late.worker()),
+                        RuntimeText.DAEMON_SLOW.format(late.operation(), seconds, late.worker()),
                         Remedy.CHECK_LOAD.text());
         };
         return found.withSubject(late.worker()).withSince(late.since());
@@ -256,9 +252,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                     .flatMap(role.view().nodes()::find)
                     .map(leader -> Condition.critical(
                             Kind.LEADER,
-                            "the leader %s does not respond, so nothing is known of the swarm"
-                                    .formatted(leader.hostname()),
-                            "run `panal doctor` there"))
+                            RuntimeText.LEADER_SILENT.format(leader.hostname()),
+                            RuntimeText.RUN_DOCTOR_THERE.format()))
                     .orElseGet(() -> diagnoseLostLeader(role)));
         }
         Swarm.Membership membership = node.membership();
@@ -266,17 +261,17 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         if (halt.filter(stop -> stop.cause() == Halt.Cause.FULL_DISK).isPresent()) {
             return List.of(Condition.critical(
                     Kind.MEMBERSHIP,
-                    "this manager has no vote: " + halt.get().reason(),
-                    "free or repair that disk; the manager then goes on by itself"));
+                    RuntimeText.NO_VOTE.format(halt.get().reason()),
+                    RuntimeText.REPAIR_THAT_DISK.format()));
         }
         Optional<String> reason = switch (membership.state()) {
             case "error", "locked" -> Optional.of(membership.error());
-            case "pending" -> Optional.of("it is joining a swarm, and no manager has admitted it yet");
+            case "pending" -> Optional.of(RuntimeText.NOT_ADMITTED.format());
             default -> node.problem();
         };
         String remedy = membership.state().equals("locked")
-                ? "run `docker swarm unlock`"
-                : "see \"Membership\" in the manual, or for a damaged file \"Repair a damaged node\" in the manual";
+                ? CommonText.RUN.format("docker swarm unlock")
+                : RuntimeText.SEE_MEMBERSHIP.format();
         return reason.map(cause -> List.of(Condition.critical(Kind.MEMBERSHIP, cause, remedy)))
                 .orElse(List.of());
     }

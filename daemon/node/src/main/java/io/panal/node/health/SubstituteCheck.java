@@ -1,7 +1,8 @@
 package io.panal.node.health;
 
 import io.panal.api.model.Condition;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RuntimeText;
 import io.panal.api.text.ImageNames;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
@@ -48,8 +49,7 @@ final class SubstituteCheck implements HostChecks.Check {
         String shortId = image.configuration().id().replace("sha256:", "").substring(0, 12);
         return Condition.warning(
                         Condition.Kind.RUNTIME,
-                        "its image %s is not the official one: an earlier Panal made it from Debian's packages when Docker Hub failed"
-                                .formatted(name),
+                        RuntimeText.SUBSTITUTE_IMAGE.format(name),
                         Remedy.REPLACE_SUBSTITUTE.text(name, shortId))
                 .withSubject("substitute " + shortId);
     }

@@ -2,7 +2,8 @@ package io.panal.node.health;
 
 import io.panal.api.model.Condition;
 import io.panal.api.model.Condition.Kind;
-import io.panal.api.model.Remedy;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RuntimeText;
 import io.panal.api.text.Durations;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.ContainerState;
@@ -110,7 +111,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                         .computeIfAbsent(name, _ -> Deadline.after(PAUSE_WARNING_DELAY))
                         .isOver())
                 .map(name -> Condition.warning(
-                                Kind.RUNTIME, "task %s is paused".formatted(name), Remedy.UNPAUSE.text(name))
+                                Kind.RUNTIME, RuntimeText.TASK_PAUSED.format(name), Remedy.UNPAUSE.text(name))
                         .withSubject("paused " + name));
     }
 
@@ -135,10 +136,8 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 ? List.of()
                 : List.of(Condition.warning(
                         Kind.CLOCK,
-                        "its clock is %s %s the leader's"
-                                .formatted(
-                                        Durations.human(ahead.abs().toSeconds()).toLowerCase(Locale.ROOT),
-                                        ahead.isPositive() ? "ahead of" : "behind"),
+                        (ahead.isPositive() ? RuntimeText.CLOCK_AHEAD : RuntimeText.CLOCK_BEHIND)
+                                .format(Durations.human(ahead.abs().toSeconds()).toLowerCase(Locale.ROOT)),
                         Remedy.SET_CLOCK.text()));
     }
 
@@ -154,7 +153,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                     && measures.certificateEnd().isAfter(now)) {
                 found.add(Condition.warning(
                         Kind.CERTIFICATES,
-                        "its certificate expires at %s, and was not renewed".formatted(measures.certificateEnd()),
+                        RuntimeText.NODE_CERTIFICATE_EXPIRES.format(measures.certificateEnd()),
                         Remedy.SEE_INFO.text()));
             }
             node.manager()

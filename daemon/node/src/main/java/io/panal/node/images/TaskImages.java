@@ -3,7 +3,7 @@ package io.panal.node.images;
 import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.api.Hashes;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.TaskText;
 import io.panal.containers.images.ImageSource;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.store.ImageStore;
@@ -115,13 +115,13 @@ public final class TaskImages implements ImageSource {
                     .filter(image -> image.configuration().id().equals(text))
                     .filter(image -> !requested.isConfined() || !isPulledForAnother(image.digest()))
                     .findFirst()
-                    .orElseThrow(() -> new IOException(ReasonKind.NO_IMAGE.format(text)))
+                    .orElseThrow(() -> new IOException(TaskText.NO_IMAGE.format(text)))
                     .stableName();
         }
         Reference name = reference(text);
         Optional<IOException> refusal = pullIfNeeded(name, requested);
         if (refusal.isPresent() && (!store.has(name.storeName()) || isWithheld(name, requested, refusal.get()))) {
-            throw new IOException(ReasonKind.NO_IMAGE_BECAUSE.format(
+            throw new IOException(TaskText.NO_IMAGE_BECAUSE.format(
                     name.familiar(), String.valueOf(refusal.get().getMessage())));
         }
         return name.storeName();

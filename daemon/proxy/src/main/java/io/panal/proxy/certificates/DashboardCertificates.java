@@ -4,6 +4,7 @@ import io.panal.api.model.Certificate;
 import io.panal.api.model.Condition;
 import io.panal.api.model.Dashboard;
 import io.panal.api.model.Secret;
+import io.panal.api.reason.RuntimeText;
 import io.panal.core.manager.control.Response;
 import io.panal.core.route.HostCertificates;
 import io.panal.core.store.View;
@@ -47,10 +48,8 @@ public final class DashboardCertificates {
                 .findFirst()
                 .map(host -> Condition.warning(
                                 Condition.Kind.CERTIFICATES,
-                                "workers hold the key of the route %s, whose certificate is also valid for %s, so a worker could pose as the dashboard"
-                                        .formatted(host, dashboard.name()),
-                                "serve the dashboard at a name that this certificate does not cover, such as admin."
-                                        + dashboard.name())
+                                RuntimeText.DASHBOARD_KEY_EXPOSED.format(host, dashboard.name()),
+                                RuntimeText.RENAME_DASHBOARD.format(dashboard.name()))
                         .withSubject("dashboard"));
     }
 

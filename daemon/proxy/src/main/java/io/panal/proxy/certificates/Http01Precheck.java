@@ -3,7 +3,7 @@ package io.panal.proxy.certificates;
 import io.panal.api.model.AddressReport;
 import io.panal.api.model.Certificate;
 import io.panal.api.model.Node;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.RouteText;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
 import io.panal.network.plan.Cidr;
@@ -40,7 +40,7 @@ record Http01Precheck(String host, View view, TokenFetcher.Resolver resolver) {
         try {
             addresses = List.of(resolver.resolve(host));
         } catch (UnknownHostException unknown) {
-            throw new IOException(ReasonKind.NAME_UNRESOLVED.format(host), unknown);
+            throw new IOException(RouteText.NAME_UNRESOLVED.format(host), unknown);
         }
         boolean isServed = false;
         Deadline end = Deadline.after(NODE_TIMEOUT);
@@ -68,8 +68,8 @@ record Http01Precheck(String host, View view, TokenFetcher.Resolver resolver) {
     private IOException describeFailure(InetAddress address, String detail) {
         String addressText = Cidr.formatAddress(address);
         return new IOException(findNodeAt(address)
-                .map(node -> ReasonKind.NAME_AT_SILENT_NODE.format(host, node.hostname(), addressText))
-                .orElse(ReasonKind.NAME_ELSEWHERE.format(host, addressText, detail)));
+                .map(node -> RouteText.NAME_AT_SILENT_NODE.format(host, node.hostname(), addressText))
+                .orElse(RouteText.NAME_ELSEWHERE.format(host, addressText, detail)));
     }
 
     /// Returns the swarm node that has this IP address, including floating addresses.

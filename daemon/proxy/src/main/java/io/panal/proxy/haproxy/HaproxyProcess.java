@@ -1,7 +1,7 @@
 package io.panal.proxy.haproxy;
 
+import io.panal.api.reason.RouteText;
 import io.panal.api.text.Printable;
-import io.panal.api.text.ReasonKind;
 import io.panal.kernel.system.CommandLines;
 import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.system.Priority;
@@ -261,7 +261,7 @@ final class HaproxyProcess {
                                 ? "a container's published port (`docker ps --filter publish=%d`)".formatted(port)
                                 : found.description())
                         .orElse("another program");
-                throw new IOException(ReasonKind.ROUTE_PORT_TAKEN.format(port + "/tcp", owner), taken);
+                throw new IOException(RouteText.ROUTE_PORT_TAKEN.format(port + "/tcp", owner), taken);
             }
         }
     }

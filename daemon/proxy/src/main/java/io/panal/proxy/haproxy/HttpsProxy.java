@@ -6,7 +6,7 @@ import io.panal.api.model.Dashboard;
 import io.panal.api.model.Id;
 import io.panal.api.model.Route;
 import io.panal.api.model.Service;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.RouteText;
 import io.panal.core.agent.AddressOrder;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.agent.NetworkOrders;
@@ -365,7 +365,7 @@ public final class HttpsProxy implements AutoCloseable {
                                         .formatted(String.join(", ", haproxy.hostsWithRejectedCertificates()))));
             } catch (IOException | IllegalArgumentException failed) {
                 retry = Optional.of(Deadline.after(RETRY_DELAY));
-                setProblem(Optional.of(ReasonKind.ROUTES_NOT_SERVED.format(String.valueOf(failed.getMessage()))));
+                setProblem(Optional.of(RouteText.ROUTES_NOT_SERVED.format(String.valueOf(failed.getMessage()))));
             }
             return gone;
         }

@@ -3,10 +3,11 @@ package io.panal.proxy.haproxy;
 import io.panal.api.model.Condition;
 import io.panal.api.model.Id;
 import io.panal.api.model.PortConfig;
-import io.panal.api.model.Remedy;
 import io.panal.api.model.Route;
 import io.panal.api.model.RouteRule;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.Remedy;
+import io.panal.api.reason.RouteText;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.TrafficReport;
 import io.panal.kernel.netlink.TcpSockets;
@@ -91,7 +92,7 @@ final class TaskPortChecker {
                                 new TaskPort(id(task), port),
                                 taskPort -> listening.contains(taskPort)
                                         ? Optional.empty()
-                                        : describeIfClosed(task, port, ReasonKind.OTHER_PORT))
+                                        : describeIfClosed(task, port, RouteText.OTHER_PORT))
                         .map(TrafficReport.ClosedPort::message);
                 for (Route route : service.routes()) {
                     reason.apply(task.port(route)).ifPresent(text -> closed.putIfAbsent(route.name(), text));
@@ -161,10 +162,9 @@ final class TaskPortChecker {
         return ports.size() <= PORTS_SHOWN_MAX
                         && ports.stream()
                                 .skip(1)
-                                .allMatch(
-                                        port -> describeIfClosed(task, port.targetPort(), ReasonKind.OTHER_TARGET_PORT)
-                                                .isPresent())
-                ? describeIfClosed(task, ports.getFirst().targetPort(), ReasonKind.OTHER_TARGET_PORT)
+                                .allMatch(port -> describeIfClosed(task, port.targetPort(), RouteText.OTHER_TARGET_PORT)
+                                        .isPresent())
+                ? describeIfClosed(task, ports.getFirst().targetPort(), RouteText.OTHER_TARGET_PORT)
                         .map(TrafficReport.ClosedPort::message)
                 : Optional.empty();
     }
@@ -208,7 +208,7 @@ final class TaskPortChecker {
                     port,
                     !portList.isEmpty(),
                     portList.isEmpty()
-                            ? ReasonKind.NOT_LISTENING.format(name, port)
+                            ? RouteText.NOT_LISTENING.format(name, port)
                             : otherPort.format(name, portList, port)));
         } catch (IOException _) {
             // The task has just ended.

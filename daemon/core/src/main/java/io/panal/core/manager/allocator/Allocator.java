@@ -10,7 +10,7 @@ import io.panal.api.model.SlotAddress;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus.Reason;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.PlacementText;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.Kind;
@@ -149,7 +149,7 @@ public final class Allocator {
         if (missing.isPresent()) {
             // A failed update may have returned to a spec whose network was removed. Without this check, the task
             // could reach networks that it should not reach.
-            return task.withWaitReason(Reason.OTHER, ReasonKind.NETWORK_MISSING.format(missing.get()), turn.now());
+            return task.withWaitReason(Reason.OTHER, PlacementText.NETWORK_MISSING.format(missing.get()), turn.now());
         }
         boolean disablesIpv6 = view.containerOf(task)
                 .filter(spec -> ContainerSpec.disablesIpv6(spec.sysctls()))
@@ -190,8 +190,8 @@ public final class Allocator {
     public String networkFullMessage(Network network) {
         String name = network.spec().name();
         return network.allocation().isEmpty()
-                ? ReasonKind.NO_SUBNET.format(name)
-                : ReasonKind.NO_ADDRESS.format(name, addresses.describeUsage(network.id()));
+                ? PlacementText.NO_SUBNET.format(name)
+                : PlacementText.NO_ADDRESS.format(name, addresses.describeUsage(network.id()));
     }
 
     /// Allocates addresses to a standalone container, which belongs to no service.

@@ -8,6 +8,7 @@ import io.panal.api.model.Network;
 import io.panal.api.model.Network.NetworkSpec;
 import io.panal.api.model.Node;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.ConflictText;
 import io.panal.core.manager.allocator.PublishedPorts;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.View;
@@ -141,11 +142,8 @@ public final class ClusterControl {
             return Optional.of(Responses.notFound("node", keeper.get()));
         }
         return PublishedPorts.findServiceOnRegistryPort(view)
-                .map(service -> Responses.invalid("port '%d' is already in use by service '%s' (%s)"
-                        .formatted(
-                                Cluster.ClusterSpec.REGISTRY_PORT,
-                                service.spec().name(),
-                                service.id())));
+                .map(service -> Responses.invalid(ConflictText.REGISTRY_PORT_IN_USE.format(
+                        Cluster.ClusterSpec.REGISTRY_PORT, service.spec().name(), service.id())));
     }
 
     /// Returns the unlock key after the update: the new or the current key with autolock, and empty without

@@ -6,6 +6,7 @@ import io.panal.api.model.Dashboard;
 import io.panal.api.model.Id;
 import io.panal.api.model.Secret;
 import io.panal.api.model.ServiceSpec;
+import io.panal.api.reason.ConflictText;
 import io.panal.api.text.Printable;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.turn.Turn;
@@ -79,9 +80,7 @@ final class DashboardControl {
         return view.services().all().stream()
                 .flatMap(RouteControl::currentAndFallbackSpecs)
                 .flatMap(spec -> RouteControl.findPublishedProxyPort(spec)
-                        .map(port ->
-                                "the dashboard needs the ports 80 and 443, and service '%s' publishes %d: remove that port first"
-                                        .formatted(spec.name(), port))
+                        .map(port -> ConflictText.DASHBOARD_PORT_IN_USE.format(spec.name(), port))
                         .stream())
                 .findFirst();
     }

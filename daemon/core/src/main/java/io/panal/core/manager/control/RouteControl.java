@@ -15,6 +15,7 @@ import io.panal.api.model.Secret;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.ConflictText;
 import io.panal.api.setting.Setting;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.allocator.Attachments;
@@ -162,9 +163,7 @@ final class RouteControl {
                         .flatMap(RouteControl::currentAndFallbackSpecs)
                         .filter(other -> !Routes.of(other, view).isEmpty())
                         .findFirst()
-                        .map(other ->
-                                "port '%d' is already in use by routes, such as that of service '%s': publish another port, or give this service a route with the label %s"
-                                        .formatted(port, other.name(), Label.HTTPS)));
+                        .map(other -> ConflictText.PORT_USED_BY_ROUTES.format(port, other.name(), Label.HTTPS)));
     }
 
     /// Returns an error message if this or another service publishes port 80 or 443, which routes need.
@@ -173,11 +172,10 @@ final class RouteControl {
                 .flatMap(port -> others(view.servicesPublishing(PortConfig.Protocol.TCP, port), self))
                 .map(Service::spec);
         return Stream.concat(Stream.of(spec), others)
-                .flatMap(holder -> findPublishedProxyPort(holder)
-                        .map(port ->
-                                "routes need the ports 80 and 443, and service '%s' publishes %d: remove that port first"
-                                        .formatted(holder.name(), port))
-                        .stream())
+                .flatMap(holder ->
+                        findPublishedProxyPort(holder)
+                                .map(port -> ConflictText.ROUTE_PORT_IN_USE.format(holder.name(), port))
+                                .stream())
                 .findFirst();
     }
 
@@ -213,8 +211,7 @@ final class RouteControl {
                     && !Routes.certificateSecretName(spec, view).equals(Routes.certificateSecretName(other, view));
             for (Route route : Routes.of(other, view)) {
                 if (route.keys().stream().anyMatch(keys::contains)) {
-                    return Optional.of(
-                            "route %s is already in use by service '%s'".formatted(route.name(), other.name()));
+                    return Optional.of(ConflictText.ROUTE_IN_USE.format(route.name(), other.name()));
                 }
                 if (hasOtherSecret && hosts.contains(route.host())) {
                     return Optional.of(

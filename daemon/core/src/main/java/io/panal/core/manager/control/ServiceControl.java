@@ -11,7 +11,8 @@ import io.panal.api.model.Service.UpdateState;
 import io.panal.api.model.Service.UpdateStatus;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.ConflictText;
+import io.panal.api.reason.UpdateText;
 import io.panal.core.access.ForeignImages;
 import io.panal.core.access.NameClaims;
 import io.panal.core.access.PrivilegedServices;
@@ -128,12 +129,13 @@ final class ServiceControl {
             }
             Optional<Response> refusal = conflicts
                     .find(port)
-                    .map(holder -> Responses.invalid("port '%d' is already in use by service '%s' (%s) as %s"
-                            .formatted(
+                    .map(holder -> Responses.invalid((holder.mode() == PublishMode.HOST
+                                    ? ConflictText.HOST_PORT_IN_USE
+                                    : ConflictText.INGRESS_PORT_IN_USE)
+                            .format(
                                     port.publishedPort(),
                                     holder.service().spec().name(),
-                                    holder.service().id(),
-                                    holder.mode() == PublishMode.HOST ? "a host-published port" : "an ingress port")));
+                                    holder.service().id())));
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -255,7 +257,7 @@ final class ServiceControl {
                 UpdateState.ROLLBACK_STARTED,
                 Optional.of(turn.now()),
                 Optional.empty(),
-                ReasonKind.ROLLBACK_REQUESTED.format());
+                UpdateText.ROLLBACK_REQUESTED.format());
         Service restored = SizeChecks.dropOversizedPreviousSpec(
                 service.withManualRollback(previous.get(), revision.id(), status), revision.fresh(), turn.view());
         var history = new StackHistory(Stacks.of(service, turn.view()), turn.view());

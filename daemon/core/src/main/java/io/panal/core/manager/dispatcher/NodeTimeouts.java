@@ -6,7 +6,9 @@ import io.panal.api.model.Node;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.NodeText;
+import io.panal.api.reason.PlacementText;
+import io.panal.api.reason.TaskText;
 import io.panal.core.ClockJumps;
 import io.panal.core.fence.Fences;
 import io.panal.core.manager.control.GuestControl;
@@ -31,9 +33,9 @@ final class NodeTimeouts {
     private final BiConsumer<Id<Node>, String> endSession;
 
     /// The status message of a node that is marked as down for missing heartbeats.
-    private static final String HEARTBEAT_FAILURE_MESSAGE = ReasonKind.NO_HEARTBEAT.format();
+    private static final String HEARTBEAT_FAILURE_MESSAGE = PlacementText.NO_HEARTBEAT.format();
     /// The status message of a node that is marked as down after announcing a planned stop.
-    private static final String DAEMON_STOPPED_MESSAGE = "its daemon was stopped";
+    private static final String DAEMON_STOPPED_MESSAGE = NodeText.DAEMON_STOPPED.format();
 
     /// Scales the time that nodes get to reconnect to a new leader with the swarm's size. Each node adds this time
     /// for a TLS handshake and reports, because all nodes connect at once. With more than 500 nodes, the total
@@ -239,7 +241,8 @@ final class NodeTimeouts {
                 .filter(end -> end.isBefore(turn.wallTime()) && !node.actsAsManager());
         Node.Reason expired = Node.Reason.CERTIFICATE_EXPIRED;
         if (expiry.isPresent() != node.status().hasReason(expired)) {
-            turn.put(expiry.map(end -> node.withState(Node.State.DOWN, expired, "its certificate expired at " + end))
+            turn.put(expiry.map(end ->
+                            node.withState(Node.State.DOWN, expired, NodeText.NODE_CERTIFICATE_EXPIRED.format(end)))
                     .orElseGet(() -> node.withState(Node.State.DOWN, HEARTBEAT_FAILURE_MESSAGE)));
         }
     }
@@ -306,7 +309,7 @@ final class NodeTimeouts {
         for (Task task : List.copyOf(turn.view().tasksOn(node.id()))) {
             if (mayBeOrphaned(task) && turn.draft().size() < draftSizeMax) {
                 turn.put(task.withReportedStatus(
-                        TaskStatus.of(turn.now(), TaskState.ORPHANED, ReasonKind.ORPHANED.format())));
+                        TaskStatus.of(turn.now(), TaskState.ORPHANED, TaskText.ORPHANED.format())));
             }
         }
         GuestControl.detachAll(node.id(), turn);

@@ -7,6 +7,8 @@ import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.Reason;
+import io.panal.api.reason.VolumeText;
 import io.panal.api.request.Constraint;
 import io.panal.core.store.View;
 import io.panal.core.volume.PremadeVolumes;
@@ -20,9 +22,7 @@ import java.util.function.Predicate;
 /// @param isInUse whether the service runs like that already
 public record SplitVolume(String service, String volume, boolean isInUse, List<Node> nodes) implements MountRisk {
     /// The ways to say what is meant by one volume name for several tasks.
-    public static final String REMEDY =
-            "give the volume the label %s=many if the tasks can share its files, which keeps them on one node; or %s=false if each node has its own. For a volume of each replica, put {{.Task.Slot}} into its name"
-                    .formatted(Label.VOLUME_WRITERS, Label.VOLUME_PIN);
+    public static final Reason REMEDY = VolumeText.LABEL_SPLIT_VOLUME.with(Label.VOLUME_WRITERS, Label.VOLUME_PIN);
 
     /// Returns the volumes that a stored service's tasks split over nodes, or may.
     public static List<String> findNames(Service service, View view) {
@@ -52,15 +52,13 @@ public record SplitVolume(String service, String volume, boolean isInUse, List<N
     }
 
     /// Says what the split of a volume means.
-    public static String describe(String service, String volume) {
-        return "the tasks of service %s write to volume %s, but each node has its own, so they see different files"
-                .formatted(service, volume);
+    public static Reason describe(String service, String volume) {
+        return VolumeText.VOLUME_SPLIT.with(service, volume);
     }
 
     /// Says what the split of a volume would mean.
-    public static String predict(String service, String volume) {
-        return "with several tasks of service %s, each node would get its own volume %s, and they would see different files"
-                .formatted(service, volume);
+    public static Reason predict(String service, String volume) {
+        return VolumeText.VOLUME_WOULD_SPLIT.with(service, volume);
     }
 
     @Override
@@ -75,7 +73,7 @@ public record SplitVolume(String service, String volume, boolean isInUse, List<N
         if (contents.containsValue(Volume.Content.SHARED) || (isInUse && contents.isEmpty())) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Objection(isInUse ? describe(service, volume) : predict(service, volume), REMEDY, List.of()));
+        Reason cause = isInUse ? describe(service, volume) : predict(service, volume);
+        return Optional.of(new Objection(cause.sentence(), REMEDY.sentence(), List.of()));
     }
 }

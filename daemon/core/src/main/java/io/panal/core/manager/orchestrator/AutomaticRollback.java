@@ -5,7 +5,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Service.UpdateState;
 import io.panal.api.model.Service.UpdateStatus;
 import io.panal.api.model.ServiceSpec;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.UpdateText;
 import io.panal.core.access.Stacks;
 import io.panal.core.decision.Decision;
 import io.panal.core.manager.turn.Plan;
@@ -63,7 +63,7 @@ record AutomaticRollback(Service service, Service target, Turn turn) {
                 UpdateState.ROLLBACK_STARTED,
                 Optional.of(turn.now()),
                 Optional.empty(),
-                ReasonKind.UPDATE_ROLLED_BACK.format(reason) + describeWarnings());
+                UpdateText.UPDATE_ROLLED_BACK.format(reason) + describeWarnings());
         plan.put(target.withAutomaticRollback(previous, choice.id(), status));
         turn.decide(new Decision.Rollback(service, reason, error, Decision.Initiator.LEADER));
         plan.recheckAt(turn.now());

@@ -5,6 +5,8 @@ import io.panal.api.model.Node;
 import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.MemberText;
+import io.panal.api.reason.ReasonKind;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.DisruptionBudget.UnavailableMember;
 import io.panal.core.store.View;
@@ -48,7 +50,7 @@ public final class BudgetWaits {
     public record Wait(DisruptionKind kind, Task task, String subject, Instant since, UnavailableMember awaited) {
         /// Returns the message for users, such as "the drain of server-2 waits for …".
         public String sentence() {
-            return subject + " waits for " + awaited.phrase();
+            return MemberText.WAITS_FOR.format(subject, awaited.phrase());
         }
     }
 
@@ -147,13 +149,13 @@ public final class BudgetWaits {
         for (Volume volume : VolumeClaims.of(task, view)) {
             if (isReadyForCutover(volume)) {
                 waits.add(new Wait(
-                        DisruptionKind.MOVE, task, "the move of volume " + volume.name(), Instant.EPOCH, awaited));
+                        DisruptionKind.MOVE, task, MemberText.THE_MOVE.format(volume.name()), Instant.EPOCH, awaited));
             }
             waitingBackup(volume)
                     .ifPresent(run -> waits.add(new Wait(
                             DisruptionKind.BACKUP,
                             task,
-                            "the backup of volume " + volume.name(),
+                            MemberText.THE_BACKUP.format(volume.name()),
                             run.startedAt(),
                             awaited)));
         }
@@ -167,9 +169,10 @@ public final class BudgetWaits {
             return Optional.empty();
         }
         Node node = view.nodes().require(task.nodeId().orElseThrow());
-        String subject =
-                node.spec().availability() == Node.Availability.DRAIN ? "the drain of " : "the move away from ";
-        return Optional.of(new Wait(DisruptionKind.DRAIN, task, subject + node.hostname(), Instant.EPOCH, awaited));
+        ReasonKind subject =
+                node.spec().availability() == Node.Availability.DRAIN ? MemberText.THE_DRAIN : MemberText.THE_MOVE_AWAY;
+        return Optional.of(
+                new Wait(DisruptionKind.DRAIN, task, subject.format(node.hostname()), Instant.EPOCH, awaited));
     }
 
     /// Returns a report that rebalancing cannot move this task until the unavailable replica `awaited` recovers;
@@ -179,13 +182,19 @@ public final class BudgetWaits {
                 .filter(rebalance -> VolumeClaims.of(task, view).isEmpty()
                         && rebalance.moves().stream()
                                 .anyMatch(move -> move.task().equals(task.id())))
-                .map(rebalance ->
-                        new Wait(DisruptionKind.REBALANCE, task, "the rebalance", rebalance.startedAt(), awaited));
+                .map(rebalance -> new Wait(
+                        DisruptionKind.REBALANCE,
+                        task,
+                        MemberText.THE_REBALANCE.format(),
+                        rebalance.startedAt(),
+                        awaited));
     }
 
     /// Describes a rolling update or rollback as blocked until the `awaited` replica recovers.
     private static Wait updateWait(Task task, UnavailableMember awaited, Service.UpdateStatus status) {
-        String subject = status.state() == Service.UpdateState.UPDATING ? "the update" : "the rollback";
+        String subject = status.state() == Service.UpdateState.UPDATING
+                ? MemberText.THE_UPDATE.format()
+                : MemberText.THE_ROLLBACK.format();
         return new Wait(DisruptionKind.UPDATE, task, subject, status.startedAt().orElse(Instant.EPOCH), awaited);
     }
 }

@@ -9,7 +9,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus.Reason;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.PlacementText;
 import io.panal.core.access.ServiceBindings;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.View;
@@ -163,7 +163,7 @@ public final class Dependencies {
         Optional<Service> service = ServiceBindings.find(dependent, name, view);
         if (service.isEmpty()) {
             return required.isRequired()
-                    ? Optional.of(new UnmetDependency(name, ReasonKind.AWAITS_CREATION.format(name), false))
+                    ? Optional.of(new UnmetDependency(name, PlacementText.AWAITS_CREATION.format(name), false))
                     : Optional.empty();
         }
         boolean isUndone = service.get().isRolledBack()
@@ -173,7 +173,7 @@ public final class Dependencies {
                                 .filter(mine::isSameAs)
                                 .isPresent());
         if (isUndone && required.isRequired()) {
-            return Optional.of(new UnmetDependency(name, ReasonKind.AWAITS_DEPLOYMENT.format(name), true));
+            return Optional.of(new UnmetDependency(name, PlacementText.AWAITS_DEPLOYMENT.format(name), true));
         }
         DependencyProgress progress = DependencyProgress.of(service.get(), view);
         // A dependency that is not required is awaited only as long as it may still succeed.

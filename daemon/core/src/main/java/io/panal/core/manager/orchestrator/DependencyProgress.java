@@ -7,7 +7,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskSpec.RestartPolicy;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.PlacementText;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
@@ -96,14 +96,14 @@ record DependencyProgress(
     Optional<String> describeUnmet(String name, Condition condition) {
         return switch (condition) {
             case SERVICE_STARTED ->
-                describeShortfall(started, required).map(count -> ReasonKind.AWAITS_START.format(name, count));
+                describeShortfall(started, required).map(count -> PlacementText.AWAITS_START.format(name, count));
             case SERVICE_HEALTHY ->
-                describeShortfall(running, required).map(count -> ReasonKind.AWAITS_HEALTH.format(name, count));
+                describeShortfall(running, required).map(count -> PlacementText.AWAITS_HEALTH.format(name, count));
             case SERVICE_COMPLETED_SUCCESSFULLY ->
                 isEndless
-                        ? Optional.of(ReasonKind.AWAITS_ENDLESS.format(name))
+                        ? Optional.of(PlacementText.AWAITS_ENDLESS.format(name))
                         : describeShortfall(completed, desired)
-                                .map(count -> ReasonKind.AWAITS_COMPLETION.format(name, count));
+                                .map(count -> PlacementText.AWAITS_COMPLETION.format(name, count));
         };
     }
 
@@ -112,8 +112,8 @@ record DependencyProgress(
         if (done >= all) {
             return Optional.empty();
         }
-        String ended = failure.map(reason -> "; " + ReasonKind.ONE_HAS_FAILED.format(reason))
+        String ended = failure.map(reason -> "; " + PlacementText.ONE_HAS_FAILED.format(reason))
                 .orElse("");
-        return Optional.of(ReasonKind.TASK_COUNT.format(done, all) + ended);
+        return Optional.of(PlacementText.TASK_COUNT.format(done, all) + ended);
     }
 }

@@ -8,6 +8,7 @@ import io.panal.api.model.StackRecord.Outcome;
 import io.panal.api.model.StackRecord.StackRelease;
 import io.panal.api.model.StackRecord.Verdict;
 import io.panal.api.model.Task;
+import io.panal.api.reason.UpdateText;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.View;
@@ -129,7 +130,7 @@ final class FailedReleases {
             return false;
         }
         Plan.Builder plan = turn.newPlan();
-        possible.get().begin("a failed release: " + failure.cause(), "", plan);
+        possible.get().begin(UpdateText.A_FAILED_RELEASE.format(failure.cause()), "", plan);
         turn.apply(plan.build());
         rollback = rollback.or(
                 () -> Optional.of(new Outcome(Verdict.ROLLED_BACK, failure.service(), failure.cause(), false)));

@@ -7,7 +7,7 @@ import io.panal.api.model.ServiceExtensions.Hook;
 import io.panal.api.model.ServiceExtensions.Hooks;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskExtensions;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.PlacementText;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.store.View;
 import java.time.Instant;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 /// runs the commands, and the other tasks wait until the first task is running.
 public final class PreStartHooks {
     /// The status message of a task that waits for another task to run the `pre_start` commands.
-    private static final String WAIT_MESSAGE = ReasonKind.AWAITS_PRE_START.format();
+    private static final String WAIT_MESSAGE = PlacementText.AWAITS_PRE_START.format();
 
     /// The cluster state from which the progress of the `pre_start` commands is determined and cached.
     private final View view;

@@ -12,6 +12,7 @@ import io.panal.api.model.StackRecord.StackRelease;
 import io.panal.api.model.StackRecord.Verdict;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
+import io.panal.api.reason.UpdateText;
 import io.panal.core.agent.TrafficReport;
 import io.panal.core.route.Routes;
 import io.panal.core.store.StackHistory;
@@ -187,7 +188,7 @@ final class ReleaseMonitor {
                 .map(failed -> new Outcome(
                         Verdict.FAILED,
                         service.spec().name(),
-                        "its tasks end" + ReleaseVerdicts.errorSuffix(failed),
+                        UpdateText.ITS_TASKS_END.format() + ReleaseVerdicts.errorSuffix(failed),
                         true,
                         Optional.of(StackRecord.Symptom.CRASH_LOOP)));
     }

@@ -11,6 +11,7 @@ import io.panal.api.model.StackRecord.StackRelease;
 import io.panal.api.model.StackRecord.Verdict;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
+import io.panal.api.reason.UpdateText;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.turn.DeferredWork;
 import io.panal.core.manager.turn.Turn;
@@ -202,7 +203,7 @@ public final class ReleaseVerdicts {
         Optional<Turn.Suspect> suspect = turn.suspect();
         var history = new StackHistory(release.origin().stack(), view);
         List<Outcome> all = new ArrayList<>();
-        release.refused().forEach(name -> all.add(failure(name, "the swarm has refused its change")));
+        release.refused().forEach(name -> all.add(failure(name, UpdateText.CHANGE_REFUSED.format())));
         release.services()
                 .forEach((name, id) -> all.add(view.serviceNamed(name)
                         .filter(service -> Stacks.of(service, view).equals(history.stack()))
@@ -218,7 +219,7 @@ public final class ReleaseVerdicts {
     private static Outcome supersededVerdict(StackRelease release, String service) {
         return release.judgement().verdict() == Verdict.FAILED
                 ? release.judgement().asFinal()
-                : new Outcome(Verdict.SUPERSEDED, service, "somebody has changed it meanwhile", false);
+                : new Outcome(Verdict.SUPERSEDED, service, UpdateText.CHANGED_MEANWHILE.format(), false);
     }
 
     /// Determines whether a stack deployment has succeeded or failed for one service.
@@ -228,7 +229,7 @@ public final class ReleaseVerdicts {
             Service service, Optional<Member> member, StackRelease release, View view, Turn turn) {
         String name = service.spec().name();
         if (!turn.tryWorkOn(service.id())) {
-            return Optional.of(failure(name, "it is set aside"));
+            return Optional.of(failure(name, UpdateText.IS_SET_ASIDE.format()));
         }
         boolean isUndone = service.isRolledBack()
                 && service.updateStatus()
@@ -275,7 +276,7 @@ public final class ReleaseVerdicts {
         return slots.stream()
                 .filter(slot -> slot.verdict() == Verdict.FAILED)
                 .findFirst()
-                .orElse(isStuck ? failure(service.spec().name(), "it has no task") : Outcome.PENDING);
+                .orElse(isStuck ? failure(service.spec().name(), UpdateText.HAS_NO_TASK.format()) : Outcome.PENDING);
     }
 
     /// Returns the deployment outcome for one replica: success if stable or completed, failure if crashing or not
@@ -310,12 +311,13 @@ public final class ReleaseVerdicts {
         if (CrashLoop.isPersistent(task.pace().crashes()) || state == TaskState.FAILED || state == TaskState.REJECTED) {
             return failure(
                     name,
-                    "its tasks end" + ended.map(ReleaseVerdicts::errorSuffix).orElse(""));
+                    UpdateText.ITS_TASKS_END.format()
+                            + ended.map(ReleaseVerdicts::errorSuffix).orElse(""));
         }
         return task.isDesired()
                         && state != TaskState.RUNNING
                         && hasElapsed(task.meta().createdAt(), START_TIMEOUT, turn)
-                ? failure(name, "a task has not started in ten minutes" + errorSuffix(task))
+                ? failure(name, UpdateText.NOT_STARTED_IN_TIME.format() + errorSuffix(task))
                 : Outcome.PENDING;
     }
 
@@ -336,7 +338,7 @@ public final class ReleaseVerdicts {
                         || task.status().state() == TaskState.REJECTED)
                 .filter(task -> !task.meta().updatedAt().isBefore(since))
                 .max(Comparator.comparing(task -> task.meta().createdAt()))
-                .map(task -> "a new task has failed" + errorSuffix(task));
+                .map(task -> UpdateText.NEW_TASK_FAILED.format() + errorSuffix(task));
     }
 
     /// Returns ": " plus the task's error, for appending to a message; empty without an error.

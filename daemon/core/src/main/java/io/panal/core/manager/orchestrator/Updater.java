@@ -11,7 +11,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.model.VolumeUse;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.UpdateText;
 import io.panal.core.decision.Decision;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.PredecessorPlacement;
@@ -170,7 +170,7 @@ final class Updater {
     /// Sets the service's update state to `UPDATING`, and plans the first task replacements.
     private void beginUpdate(Collection<Slot> slots) {
         UpdateStatus status = new UpdateStatus(
-                UpdateState.UPDATING, Optional.of(turn.now()), Optional.empty(), ReasonKind.UPDATING.format());
+                UpdateState.UPDATING, Optional.of(turn.now()), Optional.empty(), UpdateText.UPDATING.format());
         plan.put(service.withUpdateStatus(status));
         advance(slots, status);
     }
@@ -573,7 +573,7 @@ final class Updater {
     /// old tasks keep running, and the reason is written to the update's status message.
     private boolean holdForDependencies(UpdateStatus status) {
         Optional<String> awaited = Dependencies.findUnmet(service, view).map(Dependencies.UnmetDependency::sentence);
-        String message = awaited.orElse(status.isHeld() ? ReasonKind.UPDATING.format() : status.message());
+        String message = awaited.orElse(status.isHeld() ? UpdateText.UPDATING.format() : status.message());
         if (!message.equals(status.message()) || status.isHeld() != awaited.isPresent()) {
             plan.put(service.withUpdateStatus(new UpdateStatus(
                     status.state(), status.startedAt(), status.completedAt(), message, awaited.isPresent())));
@@ -678,7 +678,7 @@ final class Updater {
                 isRollback ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
                 status.startedAt(),
                 Optional.of(turn.now()),
-                isRollback ? ReasonKind.ROLLED_BACK.format() : ReasonKind.UPDATED.format())));
+                isRollback ? UpdateText.ROLLED_BACK.format() : UpdateText.UPDATED.format())));
     }
 
     /// Returns whether a rolling update should keep waiting for a new task that has no node yet, because other
@@ -713,7 +713,7 @@ final class Updater {
                 isRollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
                 status.startedAt(),
                 Optional.empty(),
-                (isRollback ? ReasonKind.ROLLBACK_PAUSED : ReasonKind.UPDATE_PAUSED).format(reason)
+                (isRollback ? UpdateText.ROLLBACK_PAUSED : UpdateText.UPDATE_PAUSED).format(reason)
                         + refusal.map("; it is not rolled back, because "::concat)
                                 .orElse(""))));
         turn.decide(new Decision.UpdatePause(service, isRollback, reason, error));
@@ -728,8 +728,8 @@ final class Updater {
     /// Says which task has failed, with the error if it could not pull its image.
     private static String describeFailedTask(Task failed) {
         return failed.status().isFailedPull()
-                ? ReasonKind.TASK_ENDED_BECAUSE.format(
+                ? UpdateText.TASK_ENDED_BECAUSE.format(
                         failed.id(), failed.status().err())
-                : ReasonKind.TASK_ENDED.format(failed.id());
+                : UpdateText.TASK_ENDED.format(failed.id());
     }
 }

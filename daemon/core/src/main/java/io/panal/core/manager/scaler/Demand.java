@@ -2,8 +2,9 @@ package io.panal.core.manager.scaler;
 
 import io.panal.api.model.ScalePolicy;
 import io.panal.api.model.Scaling;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.UpdateText;
 import io.panal.api.text.Durations;
-import io.panal.api.text.ReasonKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,7 +30,7 @@ record Demand(double load, Optional<Double> peak, Duration idleTime, boolean may
         if (up > count) {
             String reason = describe(policy, load, up);
             return Optional.of(new Scaling.Step(
-                    now, up, up < policy.tasksForLoad(load) ? ReasonKind.AT_MAXIMUM.format(reason) : reason));
+                    now, up, up < policy.tasksForLoad(load) ? UpdateText.AT_MAXIMUM.format(reason) : reason));
         }
         if (!mayShrink) {
             return Optional.empty();
@@ -38,7 +39,7 @@ record Demand(double load, Optional<Double> peak, Duration idleTime, boolean may
             return Optional.of(new Scaling.Step(
                     now,
                     0,
-                    ReasonKind.IDLE.format(Durations.format(policy.idle().toNanos()))));
+                    UpdateText.IDLE.format(Durations.format(policy.idle().toNanos()))));
         }
         long least = Math.max(1, policy.min());
         return peak.filter(most -> count > least && most <= SCALE_DOWN_UTILIZATION_MAX * (count - 1) * policy.target())
@@ -47,7 +48,7 @@ record Demand(double load, Optional<Double> peak, Duration idleTime, boolean may
                     return new Scaling.Step(
                             now,
                             down,
-                            ReasonKind.AT_MOST.format(
+                            UpdateText.AT_MOST.format(
                                     Durations.format(policy.cooldown().toNanos()), describe(policy, most, down)));
                 });
     }
@@ -57,7 +58,7 @@ record Demand(double load, Optional<Double> peak, Duration idleTime, boolean may
         if (!Double.isFinite(policy.target())) {
             return policy.describe(load) + ": " + count;
         }
-        ReasonKind kind = policy.measure() == ScalePolicy.Measure.CPU ? ReasonKind.CPU_LOAD : ReasonKind.REQUEST_LOAD;
+        ReasonKind kind = policy.measure() == ScalePolicy.Measure.CPU ? UpdateText.CPU_LOAD : UpdateText.REQUEST_LOAD;
         return kind.format(ScalePolicy.formatLoad(load), ScalePolicy.formatLoad(policy.target()), count);
     }
 }

@@ -7,7 +7,7 @@ import io.panal.api.model.Scaling;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TaskState;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.UpdateText;
 import io.panal.core.agent.LoadReport;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.View;
@@ -101,7 +101,7 @@ public final class Scaler {
                     .find(id)
                     .filter(Service::isAsleep)
                     .ifPresent(service -> applyStep(
-                            new Scaling.Step(turn.now(), 1, ReasonKind.REQUEST_WAITS.format()), service, turn));
+                            new Scaling.Step(turn.now(), 1, UpdateText.REQUEST_WAITS.format()), service, turn));
         }
         servicesToWake.clear();
         if (tickAt.isAfter(turn.now())) {
@@ -236,10 +236,10 @@ public final class Scaler {
     private static Optional<String> findScaleDownBlocker(Service service, View view) {
         return switch (service.updateStatus().map(Service.UpdateStatus::state).orElse(Service.UpdateState.COMPLETED)) {
             case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED ->
-                Optional.of(ReasonKind.UPDATE_NOT_ENDED.format());
+                Optional.of(UpdateText.UPDATE_NOT_ENDED.format());
             case COMPLETED, ROLLBACK_COMPLETED ->
                 nodesRunning(service, view).findAny().isEmpty()
-                        ? Optional.of(ReasonKind.NO_TASK_RUNS.format())
+                        ? Optional.of(UpdateText.NO_TASK_RUNS.format())
                         : Optional.empty();
         };
     }
@@ -268,7 +268,7 @@ public final class Scaler {
                                 .filter(latest -> latest.isFresh(view, now))
                                 .isEmpty())
                 .findFirst()
-                .map(node -> ReasonKind.LOAD_NOT_REPORTED.format(node.hostname()));
+                .map(node -> UpdateText.LOAD_NOT_REPORTED.format(node.hostname()));
     }
 
     /// Scales the service to the replica count that the load calls for. If the count stays the same, updates the

@@ -9,6 +9,7 @@ import io.panal.api.model.Standby;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.MemberText;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -140,7 +141,9 @@ public final class DisruptionBudget {
         }
         if (protects(task)) {
             unavailableMembers()
-                    .put(task.slotName(), unavailableMember(task, "which would have to stop with it", false));
+                    .put(
+                            task.slotName(),
+                            unavailableMember(task, MemberText.MEMBER_STOPS_TOO.format(memberName(task)), false));
         }
         return true;
     }
@@ -163,7 +166,8 @@ public final class DisruptionBudget {
             for (int i = 0; i < uncreated; i++) {
                 unavailable.put(
                         "+" + i,
-                        new UnavailableMember("a new task", service.meta().updatedAt(), true, Optional.empty()));
+                        new UnavailableMember(
+                                MemberText.A_NEW_TASK.format(), service.meta().updatedAt(), true, Optional.empty()));
             }
         }
         return unavailable;
@@ -175,7 +179,7 @@ public final class DisruptionBudget {
             return Optional.of(explainUnready(task));
         }
         if (!isNodeResponsive.test(task.nodeId().orElseThrow())) {
-            return Optional.of(unavailableMember(task, "whose node does not respond", true));
+            return Optional.of(unavailableMember(task, MemberText.MEMBER_SILENT.format(memberName(task)), true));
         }
         for (VolumeUse use : VolumeClaims.uses(task, view)) {
             Optional<UnavailableMember> busy =
@@ -189,8 +193,8 @@ public final class DisruptionBudget {
                 .filter(isInMonitorPeriod)
                 .map(_ -> unavailableMember(
                         task,
-                        "which must first be ready for %d s"
-                                .formatted(monitorPeriod(service).toSeconds()),
+                        MemberText.MEMBER_MONITORED.format(
+                                memberName(task), monitorPeriod(service).toSeconds()),
                         true));
     }
 
@@ -199,14 +203,18 @@ public final class DisruptionBudget {
     private Optional<UnavailableMember> findVolumeDisruption(Task task, Volume volume) {
         boolean isHere = volume.owner().equals(task.nodeId());
         if ((volume.isHeld() || !isHere) && VolumeClaims.of(task, view).contains(volume)) {
-            return Optional.of(unavailableMember(task, "which stops for its volume", true));
+            return Optional.of(
+                    unavailableMember(task, MemberText.MEMBER_STOPS_FOR_VOLUME.format(memberName(task)), true));
         }
         if (!isHere || !volume.mayPause()) {
             return Optional.empty();
         }
         Optional<Instant> round = volume.runningRound().map(Standby.Round::startedAt);
-        UnavailableMember paused =
-                unavailableMember(task, "which a %s may pause".formatted(round.isEmpty() ? "backup" : "standby"), true);
+        UnavailableMember paused = unavailableMember(
+                task,
+                (round.isEmpty() ? MemberText.MEMBER_PAUSED_BY_BACKUP : MemberText.MEMBER_PAUSED_BY_STANDBY)
+                        .format(memberName(task)),
+                true);
         return round.or(() -> volume.backups().current().map(Volume.Run::startedAt))
                 .map(since -> new UnavailableMember(paused.phrase(), since, true, paused.node()));
     }
@@ -218,10 +226,14 @@ public final class DisruptionBudget {
         if (away.isPresent()) {
             String state = NodeSuitability.unavailabilityClause(away.get());
             return unavailableMember(
-                    task, "whose node %s %s".formatted(away.get().hostname(), state), false);
+                    task,
+                    MemberText.MEMBER_NODE_AWAY.format(
+                            memberName(task), away.get().hostname(), state),
+                    false);
         }
         if (CrashLoop.isLoop(task.pace().crashes()) || !task.isDesired()) {
-            return new UnavailableMember(memberName(task) + ", which has failed", Instant.EPOCH, false, nodeOf(task));
+            return new UnavailableMember(
+                    MemberText.MEMBER_FAILED.format(memberName(task)), Instant.EPOCH, false, nodeOf(task));
         }
         boolean isFollowing =
                 view.tasksIn(service.id(), task.origin().slot(), task.isGlobal() ? task.slotName() : "").stream()
@@ -231,15 +243,13 @@ public final class DisruptionBudget {
         return task.isAssigned()
                         || isFollowing
                         || VolumeClaims.of(task, view).stream().anyMatch(Volume::isHeld)
-                ? unavailableMember(task, "which is not ready yet", true)
-                : unavailableMember(task, "which has no node", false);
+                ? unavailableMember(task, MemberText.MEMBER_NOT_READY.format(memberName(task)), true)
+                : unavailableMember(task, MemberText.MEMBER_WITHOUT_NODE.format(memberName(task)), false);
     }
 
-    /// Describes a replica as unavailable since the task's last change, with `clause` as the reason after the
-    /// replica's name.
-    private UnavailableMember unavailableMember(Task task, String clause, boolean isTransient) {
-        return new UnavailableMember(
-                memberName(task) + ", " + clause, task.meta().updatedAt(), isTransient, nodeOf(task));
+    /// Describes a replica as unavailable since the task's last change.
+    private UnavailableMember unavailableMember(Task task, String phrase, boolean isTransient) {
+        return new UnavailableMember(phrase, task.meta().updatedAt(), isTransient, nodeOf(task));
     }
 
     /// Returns the display name of a task's replica, such as `etcd.3`, or `etcd.server-2` for a global service.

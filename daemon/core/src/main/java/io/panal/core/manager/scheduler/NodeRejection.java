@@ -1,6 +1,6 @@
 package io.panal.core.manager.scheduler;
 
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.PlacementText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,17 +28,19 @@ enum NodeRejection {
 
     /// Returns swarmkit's phrase for so many nodes that fail this filter.
     private String formatMessage(int count) {
-        String nodes = count == 1 ? ReasonKind.ONE_NODE.format() : ReasonKind.NODES.format(count);
+        String nodes = count == 1 ? PlacementText.ONE_NODE.format() : PlacementText.NODES.format(count);
         return switch (this) {
             case NOT_AVAILABLE ->
-                count == 1 ? ReasonKind.ONE_NODE_UNAVAILABLE.format() : ReasonKind.NODES_UNAVAILABLE.format(count);
-            case RESOURCES -> ReasonKind.NODES_LACK_RESOURCES.format(nodes);
-            case PLUGIN -> ReasonKind.NODES_LACK_PLUGIN.format(nodes);
-            case CONSTRAINTS -> ReasonKind.NODES_MISS_CONSTRAINTS.format(nodes);
-            case PLATFORM -> ReasonKind.NODES_HAVE_OTHER_PLATFORM.format(nodes);
-            case HOST_PORT -> ReasonKind.NODES_HAVE_PORT_TAKEN.format(nodes);
-            case MAX_REPLICAS -> ReasonKind.NODES_AT_REPLICA_LIMIT.format();
-            case DAEMON_MEMORY -> ReasonKind.NODES_LACK_DAEMON_MEMORY.format(nodes);
+                count == 1
+                        ? PlacementText.ONE_NODE_UNAVAILABLE.format()
+                        : PlacementText.NODES_UNAVAILABLE.format(count);
+            case RESOURCES -> PlacementText.NODES_LACK_RESOURCES.format(nodes);
+            case PLUGIN -> PlacementText.NODES_LACK_PLUGIN.format(nodes);
+            case CONSTRAINTS -> PlacementText.NODES_MISS_CONSTRAINTS.format(nodes);
+            case PLATFORM -> PlacementText.NODES_HAVE_OTHER_PLATFORM.format(nodes);
+            case HOST_PORT -> PlacementText.NODES_HAVE_PORT_TAKEN.format(nodes);
+            case MAX_REPLICAS -> PlacementText.NODES_AT_REPLICA_LIMIT.format();
+            case DAEMON_MEMORY -> PlacementText.NODES_LACK_DAEMON_MEMORY.format(nodes);
         };
     }
 
@@ -50,8 +52,8 @@ enum NodeRejection {
                         .thenComparing(Map.Entry::getKey))
                 .toList();
         return sorted.isEmpty()
-                ? ReasonKind.NO_NODE.format()
-                : ReasonKind.NO_NODE_BECAUSE.format(sorted.stream()
+                ? PlacementText.NO_NODE.format()
+                : PlacementText.NO_NODE_BECAUSE.format(sorted.stream()
                         .map(entry -> entry.getKey().formatMessage(entry.getValue()))
                         .collect(Collectors.joining("; ")));
     }

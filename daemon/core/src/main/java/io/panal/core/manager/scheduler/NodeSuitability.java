@@ -10,8 +10,10 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.ForecastText;
+import io.panal.api.reason.PlacementText;
+import io.panal.api.reason.Reason;
 import io.panal.api.request.Constraint;
-import io.panal.api.text.ReasonKind;
 import io.panal.core.store.View;
 import io.panal.core.volume.PremadeVolumes;
 import java.math.BigDecimal;
@@ -89,13 +91,13 @@ public final class NodeSuitability {
                         .owner()
                         .filter(owner -> !owner.equals(node.id()))
                         .flatMap(view.nodes()::find)
-                        .map(owner -> ReasonKind.VOLUME_ELSEWHERE.format(volume.name(), owner.hostname()))
+                        .map(owner -> PlacementText.VOLUME_ELSEWHERE.format(volume.name(), owner.hostname()))
                         .stream())
                 .findFirst();
     }
 
     /// Returns advice for the user on how to make an unschedulable task fit on a node.
-    public static String suggestRemedy(Task waiting, View view) {
+    public static Reason suggestRemedy(Task waiting, View view) {
         PlacementRequirements need = PlacementRequirements.of(view.revisionOf(waiting));
         String service = view.services().require(waiting.serviceId()).spec().name();
         List<Node> open =
@@ -106,18 +108,13 @@ public final class NodeSuitability {
                 .max(Comparator.naturalOrder())
                 .orElse(open.isEmpty() ? NodeRejection.NOT_AVAILABLE : NodeRejection.CONSTRAINTS);
         return switch (nearest) {
-            case NOT_AVAILABLE -> "add a node with `panal swarm invite`, or make one active";
-            case RESOURCES ->
-                "add a node, or reserve less, as with `docker service update --reserve-memory SIZE %s`"
-                        .formatted(service);
-            case PLUGIN, PLATFORM -> "add a node with the platform and the drivers that the service needs";
-            case CONSTRAINTS ->
-                "let a second node meet its constraints, as with `docker node update --label-add KEY=VALUE NODE`";
-            case HOST_PORT -> "add a node, or publish the port with `mode: ingress`";
-            case DAEMON_MEMORY -> "add a node, or give the daemons a larger PANAL_DAEMON_HEAP";
-            case MAX_REPLICAS ->
-                "add a node, or run `docker service update --replicas-max-per-node %d %s`"
-                        .formatted(need.maxReplicas() + 1, service);
+            case NOT_AVAILABLE -> ForecastText.INVITE_NODE.with();
+            case RESOURCES -> ForecastText.RESERVE_LESS.with(service);
+            case PLUGIN, PLATFORM -> ForecastText.ADD_FITTING_NODE.with();
+            case CONSTRAINTS -> ForecastText.MEET_CONSTRAINTS.with();
+            case HOST_PORT -> ForecastText.PUBLISH_BY_INGRESS.with();
+            case DAEMON_MEMORY -> ForecastText.RAISE_HEAP.with();
+            case MAX_REPLICAS -> ForecastText.RAISE_REPLICA_LIMIT.with(need.maxReplicas() + 1, service);
         };
     }
 
@@ -127,7 +124,7 @@ public final class NodeSuitability {
         return candidate.refusal(need).map(refusal -> switch (refusal) {
             case NOT_AVAILABLE -> unavailabilityClause(node);
             case RESOURCES, HOST_PORT ->
-                "has no room for the task (%s)".formatted(suitability.describeRejection(refusal, node, candidate));
+                PlacementText.NO_ROOM.format(suitability.describeRejection(refusal, node, candidate));
             case PLUGIN, CONSTRAINTS, PLATFORM, MAX_REPLICAS, DAEMON_MEMORY ->
                 suitability.describeRejection(refusal, node, candidate);
         });
@@ -152,8 +149,8 @@ public final class NodeSuitability {
                 .or(() -> premadeVolumes.stream()
                         .filter(name -> !node.storage().volumes().containsKey(name))
                         .findFirst()
-                        .map("volume %s with its driver options"::formatted))
-                .map("lacks "::concat);
+                        .map(PlacementText.PREMADE_VOLUME::format))
+                .map(PlacementText.LACKS::format);
     }
 
     /// Describes a host requirement that the node must confirm, but has not reported on yet.
@@ -186,7 +183,7 @@ public final class NodeSuitability {
                     || node.addressReport().hosts().anyMatch(address::equals)
                     || node.addressReport().stateOf(address).isPresent();
             if (!isAvailable) {
-                return Optional.of("the address " + address);
+                return Optional.of(PlacementText.THE_ADDRESS.format(address));
             }
         }
         return Optional.empty();
@@ -195,9 +192,11 @@ public final class NodeSuitability {
     /// Returns "is down", "is drained" or "is paused" for a node that accepts no tasks.
     static String unavailabilityClause(Node node) {
         if (node.status().state() != Node.State.READY) {
-            return ReasonKind.NODE_DOWN.format();
+            return PlacementText.NODE_DOWN.format();
         }
-        return node.spec().availability() == Node.Availability.DRAIN ? "is drained" : "is paused";
+        return node.spec().availability() == Node.Availability.DRAIN
+                ? PlacementText.IS_DRAINED.format()
+                : PlacementText.IS_PAUSED.format();
     }
 
     /// Returns why the node cannot run another task of the service; empty if the node is suitable.
@@ -217,13 +216,13 @@ public final class NodeSuitability {
             case RESOURCES ->
                 ResourceShortage.find(need.reserved(), node, view.loads().of(node.id()))
                         .map(NodeSuitability::describeShortage)
-                        .orElse(ReasonKind.TOO_FEW_RESOURCES.format());
-            case PLUGIN -> ReasonKind.NO_DRIVER.format();
+                        .orElse(PlacementText.TOO_FEW_RESOURCES.format());
+            case PLUGIN -> PlacementText.NO_DRIVER.format();
             case CONSTRAINTS -> describeUnmetConstraint(node);
             case PLATFORM -> describePlatformMismatch(node);
             case HOST_PORT -> describePortConflict(node);
-            case DAEMON_MEMORY -> ReasonKind.NO_DAEMON_MEMORY.format();
-            case MAX_REPLICAS -> ReasonKind.REPLICA_LIMIT.format(candidate.replicas(), need.maxReplicas());
+            case DAEMON_MEMORY -> PlacementText.NO_DAEMON_MEMORY.format();
+            case MAX_REPLICAS -> PlacementText.REPLICA_LIMIT.format(candidate.replicas(), need.maxReplicas());
         };
     }
 
@@ -232,11 +231,13 @@ public final class NodeSuitability {
         if (node.status().state() != Node.State.READY) {
             String message = node.status().message();
             if (node.isDown()) {
-                return message.isEmpty() ? ReasonKind.NODE_DOWN.format() : ReasonKind.NODE_DOWN_BECAUSE.format(message);
+                return message.isEmpty()
+                        ? PlacementText.NODE_DOWN.format()
+                        : PlacementText.NODE_DOWN_BECAUSE.format(message);
             }
             return "is " + node.status().state().word() + (message.isEmpty() ? "" : ": " + message);
         }
-        return ReasonKind.NODE_UNAVAILABLE.format(node.spec().availability().word());
+        return PlacementText.NODE_UNAVAILABLE.format(node.spec().availability().word());
     }
 
     /// Returns a phrase such as "needs 2 CPU, has 0.5 of 4 free".
@@ -244,12 +245,12 @@ public final class NodeSuitability {
         long free = Math.max(0, shortage.free());
         return switch (shortage.kind()) {
             case ResourceShortage.CPU ->
-                ReasonKind.TOO_LITTLE.format(
+                PlacementText.TOO_LITTLE.format(
                         formatCpus(shortage.requested()), "CPU", formatCpus(free), formatCpus(shortage.capacity()));
             case ResourceShortage.MEMORY ->
-                ReasonKind.TOO_LITTLE_MEMORY.format(
+                PlacementText.TOO_LITTLE_MEMORY.format(
                         formatMemory(shortage.requested()), formatMemory(free), formatMemory(shortage.capacity()));
-            case String kind -> ReasonKind.TOO_LITTLE.format(shortage.requested(), kind, free, shortage.capacity());
+            case String kind -> PlacementText.TOO_LITTLE.format(shortage.requested(), kind, free, shortage.capacity());
         };
     }
 
@@ -276,9 +277,9 @@ public final class NodeSuitability {
         return need.constraints().stream()
                 .filter(constraint -> !constraint.isMetBy(node))
                 .findFirst()
-                .map(constraint -> ReasonKind.CONSTRAINT_UNMET.format(
+                .map(constraint -> PlacementText.CONSTRAINT_UNMET.format(
                         constraint.key() + (constraint.equal() ? "==" : "!=") + constraint.value()))
-                .orElse(ReasonKind.CONSTRAINTS_UNMET.format());
+                .orElse(PlacementText.CONSTRAINTS_UNMET.format());
     }
 
     /// Returns a phrase such as "is linux/arm64, and the image is for linux/amd64".
@@ -290,7 +291,7 @@ public final class NodeSuitability {
                 need.revision().spec().placement().map(TaskSpec.Placement::platforms).orElse(List.of()).stream()
                         .map(NodeSuitability::formatPlatform)
                         .collect(Collectors.joining(", "));
-        return ReasonKind.OTHER_PLATFORM.format(platform, requested);
+        return PlacementText.OTHER_PLATFORM.format(platform, requested);
     }
 
     private static String formatPlatform(TaskSpec.Platform platform) {
@@ -303,7 +304,7 @@ public final class NodeSuitability {
             Optional<PortConfig> taken =
                     task.isAssigned() && !task.isEnded() ? findConflictingPort(hostPorts(task)) : Optional.empty();
             if (taken.isPresent()) {
-                return ReasonKind.PORT_TAKEN_BY.format(
+                return PlacementText.PORT_TAKEN_BY.format(
                         taken.get().publishedPort() + "/"
                                 + taken.get().protocol().word(),
                         view.services()
@@ -312,7 +313,7 @@ public final class NodeSuitability {
                                 .orElse("a task that is stopping"));
             }
         }
-        return ReasonKind.PORT_TAKEN.format();
+        return PlacementText.PORT_TAKEN.format();
     }
 
     /// Returns the ports that the task publishes in host mode.

@@ -4,6 +4,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Service;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.StandbyText;
 import io.panal.core.store.Load;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -51,7 +52,7 @@ public final class VolumeDestinations {
         return group.services().stream()
                 .flatMap(service -> NodeSuitability.forService(service, view).pendingCheck(node).stream())
                 .findFirst()
-                .map(requirement -> "%s has not checked %s yet".formatted(node.hostname(), requirement));
+                .map(requirement -> StandbyText.NOT_CHECKED_YET.format(node.hostname(), requirement));
     }
 
     /// Explains why a node's host cannot run the services that share these volumes, such as a missing bind mount
@@ -68,17 +69,18 @@ public final class VolumeDestinations {
 
     /// Returns the message "service S cannot run on N, which …", ending with `clause`.
     private static String describe(Service service, Node node, String clause) {
-        return "service %s cannot run on %s, which %s".formatted(service.spec().name(), node.hostname(), clause);
+        return StandbyText.SERVICE_CANNOT_RUN.format(service.spec().name(), node.hostname(), clause);
     }
 
     /// Returns why a node cannot run the services that must stay with a set of volumes; empty if one task of each
     /// service fits on the node.
     private static Optional<String> schedulingObstacle(VolumeClaims.Group group, Node node, View view) {
         if (!Filters.acceptsTasks(node)) {
-            return Optional.of("node %s %s".formatted(node.hostname(), NodeSuitability.unavailabilityClause(node)));
+            return Optional.of(
+                    StandbyText.NODE_CLAUSE.format(node.hostname(), NodeSuitability.unavailabilityClause(node)));
         }
         if (node.diskFault().isPresent()) {
-            return Optional.of("the disk of node %s takes no writes".formatted(node.hostname()));
+            return Optional.of(StandbyText.NODE_DISK_FAILED.format(node.hostname()));
         }
         Load load = view.loads().of(node.id());
         for (Service service : group.services()) {

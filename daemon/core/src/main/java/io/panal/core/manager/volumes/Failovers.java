@@ -9,6 +9,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.StandbyText;
 import io.panal.api.text.Durations;
 import io.panal.core.decision.Decision;
 import io.panal.core.decision.VolumeReason;
@@ -63,10 +64,10 @@ public final class Failovers {
     public static Optional<String> obstacle(StandbyGroup group, View view) {
         Optional<Node> node = group.standby().map(Standby::node).flatMap(view.nodes()::find);
         if (node.isEmpty()) {
-            return Optional.of("no node has a standby");
+            return Optional.of(StandbyText.NO_NODE_HAS_STANDBY.format());
         }
         if (group.copy().isEmpty()) {
-            return Optional.of("%s has no whole copy yet".formatted(node.get().hostname()));
+            return Optional.of(StandbyText.COPY_NOT_WHOLE.format(node.get().hostname()));
         }
         return obstacleOn(node.get(), group, view);
     }
@@ -101,14 +102,16 @@ public final class Failovers {
     /// nothing prevents the failover.
     public static Optional<String> obstacleToAuto(Volume volume, View view, Instant now) {
         Optional<StandbyGroup> group = StandbyGroup.of(volume, view);
-        return group.isEmpty() ? Optional.of("it has no standby") : obstacleToAuto(group.get(), view, now);
+        return group.isEmpty()
+                ? Optional.of(StandbyText.HAS_NO_STANDBY.format())
+                : obstacleToAuto(group.get(), view, now);
     }
 
     /// Returns why the volumes would not fail over automatically, such as a missing label, a writer without
     /// split-brain protection, or too much data loss. Returns empty if nothing prevents the failover.
     public static Optional<String> obstacleToAuto(StandbyGroup group, View view, Instant now) {
         if (!group.isAutomatic()) {
-            return Optional.of("it lacks the label %s=auto".formatted(Label.VOLUME_FAILOVER));
+            return Optional.of(StandbyText.LACKS_FAILOVER_LABEL.format(Label.VOLUME_FAILOVER));
         }
         return obstacle(group, view)
                 .or(() -> findUnfencedWriter(group, view))
@@ -139,8 +142,8 @@ public final class Failovers {
                 .filter(task -> !task.isLeased())
                 .flatMap(task -> view.services().find(task.serviceId()).stream())
                 .findFirst()
-                .map(service -> "service %s writes to it without a fence"
-                        .formatted(service.spec().name()));
+                .map(service ->
+                        StandbyText.UNFENCED_WRITER.format(service.spec().name()));
     }
 
     /// Returns a message if a failover now would lose more writes than [Label#VOLUME_FAILOVER_LOSS] allows;
@@ -150,11 +153,10 @@ public final class Failovers {
         if (loss.compareTo(group.acceptedLoss()) <= 0) {
             return Optional.empty();
         }
-        return Optional.of("it lacks %s, and %s allows %s"
-                .formatted(
-                        Standby.describeLoss(loss),
-                        Label.VOLUME_FAILOVER_LOSS,
-                        Durations.format(group.acceptedLoss().toNanos())));
+        return Optional.of(StandbyText.LOSS_TOO_LARGE.format(
+                Standby.describeLoss(loss),
+                Label.VOLUME_FAILOVER_LOSS,
+                Durations.format(group.acceptedLoss().toNanos())));
     }
 
     /// Returns true if the volumes' owner node has announced a stop and is within the grace period, which suspends
@@ -276,9 +278,8 @@ public final class Failovers {
         Optional<String> obstacle = group.lastWriteAt().isPresent()
                 ? obstacleToAuto(group, view, turn.now())
                 : obstacle(group, view).or(() -> findUnfencedWriter(group, view));
-        Optional<String> reason = isOwnerInPlannedStop(group, view)
-                ? Optional.of("the node announced its stop, and has all writes")
-                : obstacle;
+        Optional<String> reason =
+                isOwnerInPlannedStop(group, view) ? Optional.of(StandbyText.STOP_ANNOUNCED.format()) : obstacle;
         reason.ifPresent(sentence -> turn.decide(new Decision.FailoverPostponed(
                 group.origin(), group.origin().home().hostname(), sentence)));
     }

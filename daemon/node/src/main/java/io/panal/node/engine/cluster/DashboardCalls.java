@@ -6,8 +6,8 @@ import io.panal.api.model.Condition;
 import io.panal.api.model.Dashboard;
 import io.panal.api.model.IdentityProvider;
 import io.panal.api.model.Node;
+import io.panal.api.reason.RouteText;
 import io.panal.api.route.RouteStatus;
-import io.panal.api.text.ReasonKind;
 import io.panal.core.engine.ApiResult;
 import io.panal.core.engine.ChangedFields;
 import io.panal.core.manager.control.Command;
@@ -152,7 +152,7 @@ public record DashboardCalls(Swarm swarm, NodeProxies proxies) {
             managers.add(
                     reports.get(at).state() == Future.State.SUCCESS
                             ? evaluate(nodes.get(at), reports.get(at).resultNow(), view)
-                            : new ManagerStatus(nodes.get(at), ReasonKind.DAEMON_SILENT.format(), false));
+                            : new ManagerStatus(nodes.get(at), RouteText.DAEMON_SILENT.format(), false));
         }
         view.managers().stream()
                 .filter(Node::isDown)

@@ -2,7 +2,7 @@ package io.panal.node.engine.cluster;
 
 import io.panal.api.model.Node;
 import io.panal.api.model.Route;
-import io.panal.api.text.ReasonKind;
+import io.panal.api.reason.RouteText;
 import io.panal.core.health.Problems;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
@@ -75,7 +75,7 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
             NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
                     ? reports.get(at).resultNow()
                     : new NodeProxies.Report(
-                            ReasonKind.DAEMON_SILENT.format(), List.of(), List.of(), Optional.empty(), 0);
+                            RouteText.DAEMON_SILENT.format(), List.of(), List.of(), Optional.empty(), 0);
             statuses.add(new NodeProxyStatus(
                     nodes.get(at).hostname(),
                     report.problem().isEmpty()

@@ -1,6 +1,10 @@
 package io.panal.node.engine.system;
 
 import io.panal.api.model.Condition;
+import io.panal.api.model.Problem;
+import io.panal.core.access.Visibility;
+import io.panal.core.health.Problems;
+import io.panal.gate.Caller;
 import io.panal.http.Call;
 import io.panal.http.Handler;
 import io.panal.http.Router;
@@ -43,15 +47,7 @@ public final class MetricCalls {
     /// Registers the handlers for metrics, `/healthz`, the list of problems and test alerts.
     public void routes(Router router) {
         addPublicRoutes(router, false);
-        router.on(
-                        "GET",
-                        "/panal/problems",
-                        call -> JsonBodies.respondJson(
-                                call,
-                                200,
-                                health.diagnose(
-                                        call.query().isSet("fresh"),
-                                        call.query().isSet("conditions"))))
+        router.on("GET", "/panal/problems", this::listProblems)
                 .on("POST", "/panal/alerts/{name}/test", this::testAlert);
     }
 
@@ -142,6 +138,22 @@ public final class MetricCalls {
             cacheExpiry = Deadline.after(Duration.ofSeconds(1));
         }
         return cachedDiagnosis.orElseThrow();
+    }
+
+    /// Responds with the problems. The parameter `explain` adds the kinds of their sentences.
+    private void listProblems(Call call) throws IOException, InterruptedException {
+        Diagnosis diagnosis =
+                health.diagnose(call.query().isSet("fresh"), call.query().isSet("conditions"));
+        boolean isExplained = call.query().isSet("explain");
+        Optional<Visibility> visibility = Caller.isLimited() ? Caller.current().visibility() : Optional.empty();
+        List<Problem> problems = diagnosis.problems().stream()
+                .map(problem -> isExplained ? problem : problem.withoutExplanation())
+                .map(problem -> visibility
+                        .map(user -> Problems.restrictExplanation(problem, user))
+                        .orElse(problem))
+                .toList();
+        JsonBodies.respondJson(
+                call, 200, new Diagnosis(diagnosis.scope(), diagnosis.node(), problems, diagnosis.conditions()));
     }
 
     /// Has the leader send a test message to the named alert webhook.

@@ -1,0 +1,53 @@
+package io.panal.api.reason;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Lists the kinds of all tables.
+public final class ReasonKinds {
+    private static final List<ReasonKind> ALL = Stream.<ReasonKind[]>of(
+                    AddressText.values(),
+                    CommonText.values(),
+                    ConflictText.values(),
+                    DecisionText.values(),
+                    DurationText.values(),
+                    ForecastText.values(),
+                    HostText.values(),
+                    MemberText.values(),
+                    NodeText.values(),
+                    PlacementText.values(),
+                    RouteText.values(),
+                    RuntimeText.values(),
+                    ServiceText.values(),
+                    StandbyText.values(),
+                    SwarmText.values(),
+                    TaskText.values(),
+                    UpdateText.values(),
+                    VolumeForecastText.values(),
+                    VolumeText.values(),
+                    VolumeWaitText.values(),
+                    Remedy.values())
+            .flatMap(Stream::of)
+            .toList();
+
+    private static final Map<String, ReasonKind> BY_NAME = new TreeMap<>();
+
+    static {
+        ALL.forEach(kind -> BY_NAME.put(kind.name(), kind));
+    }
+
+    private ReasonKinds() {}
+
+    /// Returns all kinds, table by table.
+    public static List<ReasonKind> all() {
+        return ALL;
+    }
+
+    /// Returns the kind with this name; empty if this release has none.
+    static Optional<ReasonKind> find(String name) {
+        return Optional.ofNullable(BY_NAME.get(name));
+    }
+}

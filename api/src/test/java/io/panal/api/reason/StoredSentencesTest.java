@@ -1,0 +1,120 @@
+package io.panal.api.reason;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.api.codec.Codec;
+import io.panal.api.text.Durations;
+import io.panal.api.text.Printable;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StoredSentencesTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            task: non-zero exit (3)                                 | EXIT(3)
+            no suitable node (1 node not available for new tasks)   | NO_NODE_BECAUSE(ONE_NODE_UNAVAILABLE())
+            no suitable node (the moon is full)                     | NO_NODE_BECAUSE(<the moon is full>)
+            No such image: x:1 (costs $1 (or more))                 | NO_IMAGE_BECAUSE(x:1, <costs $1 (or more)>)
+            its tasks end: task: non-zero exit (1)                  | BECAUSE(ITS_TASKS_END(), EXIT(1))
+            service web: a task has failed; no task is ready        | OF_SERVICE(web, AND(A_TASK_FAILED(), NO_TASK_READY()))
+            shop_web: it has no task                                | BECAUSE(shop_web, HAS_NO_TASK())
+            disk on fire: call somebody; now                        | <disk on fire: call somebody; now>
+            """)
+    void aSentenceGetsItsKindAndOtherTextStaysAQuotation(String sentence, String expected) {
+        Reason reason = StoredSentences.recover(sentence);
+
+        assertThat(outline(reason)).isEqualTo(expected);
+        assertThat(reason.sentence()).isEqualTo(sentence);
+    }
+
+    @Test
+    void theSentenceOfEachKindIsRecovered() {
+        // A mere comma joins only names, which need no kind.
+        assertThat(ReasonKinds.all())
+                .filteredOn(kind -> kind != CommonText.PAIR)
+                .allSatisfy(kind -> {
+                    Wording.Template template = kind.wording().parse();
+                    var values = new Object[template.valueCount()];
+                    for (Wording.Hole hole : template.holes()) {
+                        values[hole.index()] = hole.content() == Wording.Content.REASON
+                                ? TaskText.NONE_GIVEN.with()
+                                : "v" + hole.index();
+                    }
+                    Reason reason = kind.with(values);
+
+                    Reason recovered = StoredSentences.recover(reason.sentence());
+
+                    assertThat(recovered.sentence()).isEqualTo(reason.sentence());
+                    assertThat(countQuotations(recovered))
+                            .as(outline(recovered))
+                            .isEqualTo(countQuotations(reason));
+                });
+    }
+
+    @Test
+    void eachOfDockersDurationsHasAKind() {
+        for (long seconds = 0; seconds < 1_000_000_000L; seconds = seconds * 5 / 4 + 1) {
+            assertThat(StoredSentences.recover(Durations.human(seconds).toLowerCase(Locale.ROOT))
+                            .isQuotation())
+                    .isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"service a: ", "no task runs; ", ", and ", " waits for ", "x after 1 s", ": "})
+    void aContainersEndlessTextCostsLittleAndStaysWhole(String piece) {
+        String sentence = piece.repeat(5000);
+
+        Reason reason = StoredSentences.recover(sentence);
+
+        assertThat(reason.sentence()).isEqualTo(sentence);
+        assertThat(Codec.JSON.read(Codec.JSON.write(reason), Reason.class)).isEqualTo(reason);
+    }
+
+    @Test
+    void aCutReasonKeepsNothingThatItsSentenceHasLost() {
+        Reason whole = CommonText.OF_SERVICE.with("web", Reason.quotation("x".repeat(15) + "secret"));
+
+        assertThat(outline(whole.rewrite(text -> Printable.line(text, 23))))
+                .isEqualTo("OF_SERVICE(web, <xxxxxxxxxx...>)");
+    }
+
+    @Test
+    void theApiSendsAKindWithItsValues() {
+        byte[] json = Codec.JSON.write(CommonText.OF_NODE.with("one", "boom"));
+
+        assertThat(new String(json, StandardCharsets.UTF_8)).isEqualTo("""
+                {"Kind":"OF_NODE","Values":[{"Text":"one"},{"Kind":"QUOTATION","Text":"boom"}]}""");
+    }
+
+    @Test
+    void aKindOfALaterReleaseIsUnknown() {
+        var later = new Reason("ECLIPSE", List.of(), "");
+
+        assertThat(CommonText.OF_NODE.with("one", later).isKnown()).isFalse();
+        assertThat(new Reason("OF_NODE", List.of(), "").isKnown()).isFalse();
+    }
+
+    private static int countQuotations(Reason reason) {
+        return reason.isQuotation()
+                ? 1
+                : reason.values().stream()
+                        .mapToInt(StoredSentencesTest::countQuotations)
+                        .sum();
+    }
+
+    private static String outline(Reason reason) {
+        if (reason.kind().isEmpty() || reason.isQuotation()) {
+            return reason.isQuotation() ? "<" + reason.text() + ">" : reason.text();
+        }
+        return reason.values().stream()
+                .map(StoredSentencesTest::outline)
+                .collect(Collectors.joining(", ", reason.kind() + "(", ")"));
+    }
+}
