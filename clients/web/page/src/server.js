@@ -60,8 +60,8 @@ async function fetchWithRetry(path, request) {
         try {
             const answer = await fetch(path, request);
             return { answer, text: await answer.text() };
-        } catch (unreachable) {
-            if (request.method !== 'GET' || tries === READ_TRIES) throw new Refusal(0, String(unreachable));
+        } catch {
+            if (request.method !== 'GET' || tries === READ_TRIES) throw new Refusal(0, 'the server does not respond');
             await new Promise((again) => setTimeout(again, READ_AGAIN_MS));
         }
     }

@@ -50,6 +50,11 @@ test('an error shows no key', () => {
     assert.equal(new Refusal(404, message).message, 'no route for POST /api/sessions/…/machines?token=…, or SWMTKN-…');
 });
 
+test("an error has none of swarmkit's prefixes", () => {
+    const message = 'service web: rpc error: code = InvalidArgument desc = rpc error: code = Unknown desc = port 80 is in use';
+    assert.equal(new Refusal(400, message).message, 'service web: port 80 is in use');
+});
+
 test('a reason shows the words of JSON, also if that is cut off', () => {
     assert.match(reasonOf('No such image: web ({"errors":[{"code":"DENIED","message":"access denied"}]})'), /web: .access denied.$/);
     assert.match(reasonOf('unhealthy: {"level":"warn","msg":"retrying","error":"deadline exc (dockerexec: unhealthy container)'), /: .retrying: deadline exc.$/);

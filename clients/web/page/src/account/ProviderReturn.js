@@ -4,18 +4,18 @@ import { useEffect } from 'preact/hooks';
 import { Loading } from '../dashboard/Page.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
+import { describeFailure, withCode } from '../parts/refusals.js';
 import { say } from '../words.js';
 import { finishVisit, returnToPage } from './provider.js';
 import { SignInCard } from './SignIn.js';
-import { sayWithCode } from './Ways.js';
 
 /** Finishes the sign-in, or renders why it has failed. */
 export function ProviderReturn() {
     const reason = useSignal('');
-    useEffect(() => void finishVisit().catch((failure) => (reason.value = failure.message)), []);
+    useEffect(() => void finishVisit().catch((failure) => (reason.value = describeFailure(failure))), []);
     if (!reason.value) return html`<main><${Loading} /></main>`;
     return html`<${SignInCard} title=${say('account.providerFailed')}>
-        <p class="notice bad anywhere" role="alert">${sayWithCode('parts.refused', { reason: reason.value })}</p>
+        <p class="notice bad anywhere" role="alert">${withCode(reason.value)}</p>
         <${Button} kind="main" label=${say('account.goBack')} onClick=${returnToPage} />
     <//>`;
 }

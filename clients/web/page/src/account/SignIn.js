@@ -10,18 +10,26 @@ import { path } from '../route.js';
 import { isServed } from '../server.js';
 import { say } from '../words.js';
 import { addPasskey, hasPasskeys } from './passkeys.js';
-import { hasEnded, outage, renewal, session, signIn, tokenOfLink } from './session.js';
+import { hasEnded, outage, renewal, session, signIn, statusOf, tokenOfLink } from './session.js';
 import { Outage, Renewal, sayWithCode, useAction, Ways } from './Ways.js';
 
 /** The token of the link that opened this page, until it is redeemed. */
 const linkToken = signal('');
+/** The key under which this tab keeps an unused token for a reload. */
+const KEPT_TOKEN = 'panal.link';
 const isPasskeyOffered = signal(false);
 
 if (isServed && ['/', '/sign-in'].includes(location.pathname)) {
     // The token must stay neither in the address bar nor in the tab's history.
-    linkToken.value = tokenOfLink(location.hash);
+    if (tokenOfLink(location.hash)) sessionStorage.setItem(KEPT_TOKEN, tokenOfLink(location.hash));
     history.replaceState(null, '', '/cluster');
     path.value = location.pathname;
+}
+if (isServed) linkToken.value = sessionStorage.getItem(KEPT_TOKEN) ?? '';
+
+function forgetLink() {
+    sessionStorage.removeItem(KEPT_TOKEN);
+    linkToken.value = '';
 }
 
 /** Renders a page that consists of one card. @param {{ title: string, children?: unknown }} properties */
@@ -39,16 +47,19 @@ export function SignInCard({ title, children }) {
 function LinkPage() {
     const action = useAction('account.linkRefused');
     async function redeem() {
-        await signIn('link', { Token: linkToken.value });
+        await signIn('link', { Token: linkToken.value }).catch((failure) => {
+            if (statusOf(failure) === 401) sessionStorage.removeItem(KEPT_TOKEN);
+            throw failure;
+        });
         isPasskeyOffered.value = hasPasskeys && Boolean(session.value?.MayAddPasskey);
-        linkToken.value = '';
+        forgetLink();
     }
     const name = session.value?.User;
     return html`<${SignInCard} title=${say('account.welcome')}>
         ${action.notice || html`<p class="soft">${say('account.linkWhat')}</p>`}
         ${name && !action.isUnauthorized && !action.isBusy && html`<p class="notice warn">${say('account.linkReplaces', { name })}</p>`}
         ${!action.isUnauthorized && html`<${Button} kind="main" busy=${action.isBusy} label=${say('account.signIn')} onClick=${() => action.run(redeem)} />`}
-        ${(name || action.isUnauthorized) && html`<${Button} label=${name ? say('account.stay', { name }) : say('account.otherWay')} onClick=${() => (linkToken.value = '')} />`}
+        ${(name || action.isUnauthorized) && html`<${Button} label=${name ? say('account.stay', { name }) : say('account.otherWay')} onClick=${forgetLink} />`}
     <//>`;
 }
 

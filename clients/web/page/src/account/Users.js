@@ -10,76 +10,22 @@ import { html } from '../parts/html.js';
 import { Menu } from '../parts/Menu.js';
 import { sentence } from '../parts/sentence.js';
 import { attempt, showToast } from '../parts/toasts.js';
-import { isVersionConflict } from '../picture/engine.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
-import { applyForm, DEFAULT_RIGHTS, roleOf } from './roles.js';
-import { PANAL, session } from './session.js';
-import { useAction } from './Ways.js';
+import { CredentialsDialog, revokeCredentials } from './Credentials.js';
+import { RightsDialog } from './RightsDialog.js';
+import { roleOf } from './roles.js';
+import { PANAL, pathOfUser, session } from './session.js';
 
 /**
- * @typedef {{ Name: string, Version: { Index: number }, Rights: import('./roles.js').UserRights, Identity?: object, Key: { Fingerprint?: string, ExpiresAt?: string } }} User
- * @typedef {{ name: string, Url: string, ExpiresAt: string }} Link
+ * @typedef {import('./roles.js').Access & { Name: string, Version: { Index: number }, Identity?: object, LoginKeys?: number }} User
+ * @typedef {import('./Credentials.js').Credential} Credential
+ * @typedef {{ name: string, Url: string, earlier: Credential[] }} Link `earlier`: the user's other links that still work
  */
 
 /** A link from this page is sent to somebody who may not read it at once. */
 const LINK_SECONDS = 24 * 3600;
 const POLL_MS = 10_000;
-
-const pathOf = (/** @type {string} */ name) => `${PANAL}/users/${encodeURIComponent(name)}`;
-
-/** @param {{ name: string, values?: string[], hint: string, required?: boolean, pattern?: string }} properties */
-function Field({ name, values, hint, ...rules }) {
-    return html`<label class="field">
-        <span>${say('account.' + name)}</span>
-        <input class="input" name=${name} defaultValue=${values?.join(', ')} autocomplete="off" autocapitalize="none" ...${rules} />
-        <small class="soft">${hint}</small>
-    </label>`;
-}
-
-/**
- * Renders the form that creates a user, or changes a user's rights.
- *
- * @param {{ user?: User, stacks: string[], onSaved: (name: string, warnings: string[]) => void, onClose: () => void }} properties
- */
-function RightsDialog({ user, stacks, onSaved, onClose }) {
-    const rights = user?.Rights ?? DEFAULT_RIGHTS;
-    const role = useSignal(roleOf(rights));
-    const action = useAction();
-    /** @param {FormData} form */
-    async function save(form) {
-        const name = user?.Name ?? String(form.get('name'));
-        const changed = applyForm(rights, form);
-        const named = [...changed.Deploy, ...changed.View];
-        if (!changed.Admin && !named.length) throw new Error(say('account.noStackNamed'));
-        const isDemotion = rights.Admin && !changed.Admin && name === session.value?.User;
-        if (isDemotion && !(await question({ title: say('account.demoteSelf'), text: say('account.demoteSelfWhat'), action: say('account.save'), danger: true }))) return;
-        const response = await ask('POST', pathOf(name) + (user ? '/update?version=' + user.Version.Index : '/create'), { Rights: changed, Key: user?.Key }).catch((failure) => {
-            throw isVersionConflict(failure) ? new Error(say('account.changedMeanwhile', { name })) : failure;
-        });
-        const unknown = named.filter((stack) => !stack.endsWith('*') && !stacks.includes(stack) && ![...(rights.Deploy ?? []), ...(rights.View ?? [])].includes(stack));
-        onSaved(name, [...unknown.map((stack) => say('account.noSuchStack', { stack })), ...(response.Warnings ?? [])]);
-    }
-    const hint = say('account.stacksHint', { stacks: stacks.slice(0, 8).join(', ') || 'shop, blog' });
-    return html`<${Dialog} title=${user ? say('account.rightsOf', { name: user.Name }) : say('account.inviteTitle')} onClose=${onClose} onSubmit=${(/** @type {FormData} */ form) => action.run(() => save(form))}>
-        ${!user && html`<${Field} name="name" required pattern=${'[a-z0-9][a-z0-9_.\\-]{0,63}'} hint=${say('account.nameHint')} />`}
-        <label class="field">
-            <span>${say('account.role')}</span>
-            <select class="input" name="role" value=${role.value} onChange=${(/** @type {any} */ event) => (role.value = event.currentTarget.value)}>
-                ${['viewer', 'deployer', 'admin'].map((key) => html`<option value=${key}>${say('account.role.' + key)}</option>`)}
-            </select>
-            <small class="soft">${say('account.roleWhat.' + role.value)}</small>
-        </label>
-        ${role.value === 'deployer' && html`<${Field} key="deploy" name="deploy" required values=${rights.Deploy} hint=${hint} />`}
-        ${role.value !== 'admin' && html`<${Field} key="view" name="view" required=${role.value === 'viewer'} values=${rights.View} hint=${hint} />`}
-        ${role.value === 'deployer' && html`<${Field} key="names" name="names" values=${rights.Grants?.Names} hint=${say('account.namesHint')} />`}
-        ${action.notice}
-        <footer>
-            <${Button} label=${say('parts.cancel')} onClick=${onClose} />
-            <${Button} type="submit" kind="main" busy=${action.isBusy} label=${say(user ? 'account.save' : 'account.createLink')} />
-        </footer>
-    <//>`;
-}
 
 /** @param {{ link: Link, onClose: () => void, children: unknown }} properties */
 function LinkDialog({ link, onClose, children }) {
@@ -87,10 +33,17 @@ function LinkDialog({ link, onClose, children }) {
         await navigator.clipboard.writeText(link.Url);
         showToast(say('account.copied'), 'good');
     }
+    const earlier = useSignal(link.earlier);
+    const revokeEarlier = () => revokeCredentials(link.name, earlier.value).then(() => (earlier.value = []));
     const title = say('account.linkFor', { name: link.name });
     return html`<${Dialog} title=${title} onClose=${onClose}>
         <p class="soft">${say('account.linkHow', { name: link.name })}</p>
         <input class="input mono" readonly aria-label=${title} value=${link.Url} onFocus=${(/** @type {any} */ event) => event.currentTarget.select()} />
+        ${earlier.value.length > 0 &&
+        html`<div class="notice warn earlier-links">
+            <p>${say('account.earlierLinks', { count: earlier.value.length })}</p>
+            <${Button} label=${say('account.revokeEarlier')} onClick=${() => attempt(revokeEarlier)} />
+        </div>`}
         ${children}
         <footer>
             <${Button} label=${say('picture.close')} onClick=${onClose} />
@@ -105,20 +58,44 @@ function describeStacks({ Rights: { Admin, Deploy = [], View = [] } }) {
     return Admin ? say('account.all') : [...Deploy, ...viewed].join(', ');
 }
 
+/** @param {import('./RightsDialog.js').Warning} warning */
+const renderWarning = ({ text, isTranslated }) => (isTranslated ? html`<p>${text}</p>` : sentence(text));
+
+/** Says how a user gets in. @param {User} user */
+function describeAccess({ Identity, Key, LoginKeys }) {
+    const ways = [say(Identity ? 'account.access.provider' : 'account.access.browser'), Key.Fingerprint && say('account.access.key'), LoginKeys && say('account.access.login', { count: LoginKeys })];
+    return ways.filter(Boolean).join(', ');
+}
+
+/** @param {User} user */
+function renderExpiry({ Key: { ExpiresAt } }) {
+    if (!ExpiresAt) return say('account.never');
+    return Date.parse(ExpiresAt) < Date.now() ? html`<span class="mark bad">${say('account.expired')}</span>` : html`<${Ago} at=${ExpiresAt} />`;
+}
+
 /** Renders the users. @param {{ cluster: import('../dashboard/Dashboard.js').Cluster }} properties */
 export function Users({ cluster }) {
     const users = useAnswer(PANAL + '/users', [], POLL_MS);
     const form = useSignal(/** @type {{ user?: User } | null} */ (null));
     const link = useSignal(/** @type {Link | null} */ (null));
-    const createLink = (/** @type {string} */ name) => attempt(async () => (link.value = { name, ...(await ask('POST', `${pathOf(name)}/link?expires=${LINK_SECONDS}`)) }));
-    const saved = useSignal({ name: '', warnings: /** @type {string[]} */ ([]) });
-    const renderWarnings = () => saved.value.warnings.length > 0 && html`<div class="notice warn anywhere" role="alert">${saved.value.warnings.map(sentence)}</div>`;
-    /** @param {string} name @param {string[]} warnings */
-    function onSaved(name, warnings) {
+    const inspected = useSignal(/** @type {User | null} */ (null));
+    /** @param {string} name */
+    async function createLink(name) {
+        const earlier = (await ask('GET', pathOfUser(name) + '/credentials')).filter((/** @type {Credential} */ { Type }) => Type === 'link');
+        const { Url } = await ask('POST', `${pathOfUser(name)}/link?expires=${LINK_SECONDS}`);
+        saved.value = { ...saved.value, lacksLink: saved.value.lacksLink && saved.value.name !== name };
+        return (link.value = { name, Url, earlier });
+    }
+    const saved = useSignal(/** @type {{ name: string, warnings: import('./RightsDialog.js').Warning[], lacksLink?: boolean }} */ ({ name: '', warnings: [] }));
+    const renderWarnings = () => saved.value.warnings.length > 0 && html`<div class="notice warn anywhere" role="alert">${saved.value.warnings.map(renderWarning)}</div>`;
+    /** @param {string} name @param {import('./RightsDialog.js').Warning[]} warnings */
+    async function onSaved(name, warnings) {
+        const isNew = !form.value?.user;
         saved.value = { name, warnings };
-        if (!form.value?.user) createLink(name);
         form.value = null;
         users.again();
+        const lacksLink = isNew && !(await attempt(() => createLink(name)));
+        if (lacksLink) saved.value = { name, warnings, lacksLink };
     }
     /** @param {string} name @param {'revoke' | 'remove'} verb @param {() => Promise<unknown>} request */
     async function confirmAndSend(name, verb, request) {
@@ -129,26 +106,29 @@ export function Users({ cluster }) {
     }
     /** The provider decides how its users sign in, and their rights. @param {User} user */
     const listActions = (user) => [
-        { label: say('account.newLink'), icon: 'link', disabled: Boolean(user.Identity), onSelect: () => createLink(user.Name) },
+        { label: say('account.newLink'), icon: 'link', disabled: Boolean(user.Identity), onSelect: () => attempt(() => createLink(user.Name)) },
         { label: say('account.changeRights'), icon: 'wrench', disabled: Boolean(user.Identity), onSelect: () => (form.value = { user }) },
-        { label: say('account.revokeAll'), icon: 'power', onSelect: () => confirmAndSend(user.Name, 'revoke', () => ask('POST', pathOf(user.Name) + '/revoke?all=1')) },
-        { label: say('account.remove') + '…', icon: 'bin', danger: true, onSelect: () => confirmAndSend(user.Name, 'remove', () => ask('DELETE', pathOf(user.Name))) },
+        { label: say('account.credentials'), icon: 'lock', onSelect: () => (inspected.value = user) },
+        { label: say('account.revokeAll'), icon: 'power', onSelect: () => confirmAndSend(user.Name, 'revoke', () => ask('POST', pathOfUser(user.Name) + '/revoke?all=1')) },
+        { label: say('account.remove') + '…', icon: 'bin', danger: true, onSelect: () => confirmAndSend(user.Name, 'remove', () => ask('DELETE', pathOfUser(user.Name))) },
     ];
     /** @type {import('../dashboard/Table.js').Column<User>[]} */
     const columns = [
         { label: say('account.name'), value: (user) => user.Name, cell: (user) => html`<b class="anywhere">${user.Name}</b>` },
-        { label: say('account.role'), value: (user) => say('account.role.' + roleOf(user.Rights)) },
-        { label: say('dashboard.section.stacks'), value: describeStacks },
-        { label: say('account.access'), isMinor: true, value: (user) => say('account.access.' + (user.Identity ? 'provider' : user.Key.Fingerprint ? 'key' : 'browser')) },
-        { label: say('account.expires'), isMinor: true, value: (user) => user.Key.ExpiresAt ?? '', cell: (user) => (user.Key.ExpiresAt ? html`<${Ago} at=${user.Key.ExpiresAt} />` : say('account.never')) },
+        { label: say('account.role'), value: (user) => say('account.role.' + roleOf(user.Rights)), cell: (user) => html`${say('account.role.' + roleOf(user.Rights))}<span class="narrow soft anywhere">${describeStacks(user)}</span>` },
+        { label: say('dashboard.section.stacks'), isMinor: true, value: describeStacks, cell: (user) => html`<span class="anywhere">${describeStacks(user)}</span>` },
+        { label: say('account.access'), isMinor: true, value: describeAccess },
+        { label: say('account.expires'), isMinor: true, value: (user) => user.Key.ExpiresAt ?? '', cell: renderExpiry },
         { label: '', isNumber: true, cell: (user) => html`<span class="row-actions"><${Menu} icon="more" bare small kind="quiet" label=${say('account.actionsFor', { name: user.Name })} items=${listActions(user)} /></span>` },
     ];
     const stacks = [...new Set([...cluster.picture.services.values()].map((service) => service.stack))].filter(Boolean).sort();
     const title = say('dashboard.section.users');
     return html`<${Page} title=${title} actions=${html`<${Button} kind="main" icon="add" label=${say('account.invite')} onClick=${() => (form.value = {})} />`}>
+        ${saved.value.lacksLink && html`<p class="notice warn" role="alert">${say('account.createdWithoutLink', { name: saved.value.name })}</p>`}
         ${!link.value && renderWarnings()}
         <${Answered} answer=${users}>${(/** @type {User[]} */ rows) => html`<${Table} label=${title} rows=${rows} columns=${columns} keyOf=${(/** @type {User} */ user) => user.Name} empty=${say('account.noUsers')} />`}<//>
         ${form.value && html`<${RightsDialog} user=${form.value.user} stacks=${stacks} onSaved=${onSaved} onClose=${() => ((form.value = null), users.again())} />`}
+        ${inspected.value && html`<${CredentialsDialog} user=${inspected.value} onClose=${() => ((inspected.value = null), users.again())} />`}
         ${link.value && html`<${LinkDialog} link=${link.value} onClose=${() => (link.value = null)}>${link.value.name === saved.value.name && renderWarnings()}<//>`}
     <//>`;
 }

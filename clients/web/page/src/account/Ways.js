@@ -4,19 +4,19 @@ import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
 import { Dialog } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
+import { describeFailure, withCode } from '../parts/refusals.js';
 import { say } from '../words.js';
 import { hasPasskeys, signInWithPasskey } from './passkeys.js';
 import { visitProvider } from './provider.js';
 import { outage, provider, renewal, session, signIn, statusOf, tokenOfLink } from './session.js';
 
 /** Renders a translation, with the text between backticks as code. @param {string} key @param {Record<string, string>} [values] */
-export const sayWithCode = (key, values) => say(key, values).split('`').map((part, at) => (at % 2 ? html`<code>${part}</code>` : part));
+export const sayWithCode = (key, values) => withCode(say(key, values));
 
 /** @param {unknown} failure @param {string} unauthorized */
 function explain(failure, unauthorized) {
     if (failure instanceof DOMException) return say(failure.name === 'InvalidStateError' ? 'account.passkeyExists' : 'account.passkeyCancelled');
-    const key = { 0: 'parts.unreachable', 401: unauthorized }[statusOf(failure)];
-    return key ? sayWithCode(key) : say('parts.refused', { reason: /** @type {Error} */ (failure).message });
+    return withCode(statusOf(failure) === 401 ? say(unauthorized) : describeFailure(failure));
 }
 
 /**
@@ -31,7 +31,7 @@ export function useAction(unauthorized = 'account.ended') {
         isBusy: isBusy.value,
         status: statusOf(failure.value),
         isUnauthorized: statusOf(failure.value) === 401,
-        notice: failure.value && html`<p class="notice bad" role="alert">${explain(failure.value, unauthorized)}</p>`,
+        notice: failure.value && html`<p class="notice bad anywhere" role="alert">${explain(failure.value, unauthorized)}</p>`,
         /** @param {() => Promise<unknown>} work */
         async run(work) {
             isBusy.value = true;
@@ -58,7 +58,7 @@ export function Ways({ offersPasskey = true }) {
 export function Renewal() {
     const action = useAction('account.linkRefused');
     const cancel = () => renewal.value?.(false);
-    const redeem = (/** @type {FormData} */ form) => action.run(() => signIn('link', { Token: tokenOfLink(String(form.get('link'))) }));
+    const redeem = (/** @type {FormData} */ form) => action.run(() => signIn('link', { Token: tokenOfLink(String(form.get('link'))), UserId: session.value?.UserId }));
     const takesLink = session.value?.Method !== 'oidc';
     return html`<${Dialog} title=${say('account.renew')} onClose=${cancel} onSubmit=${redeem}>
         <p class="soft">${say('account.renewWhy')}</p>

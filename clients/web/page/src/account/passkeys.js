@@ -1,6 +1,7 @@
 // Creates and uses passkeys. The JSON forms of WebAuthn are converted here, because older phones lack the browser's own functions.
 import { ask, askOnce } from '../server.js';
-import { checkSession, PANAL, signIn } from './session.js';
+import { say } from '../words.js';
+import { checkSession, PANAL, renewal, session, signIn } from './session.js';
 
 /** Whether this browser can use passkeys. Those inside some chat apps cannot. */
 export const hasPasskeys = 'PublicKeyCredential' in globalThis;
@@ -30,9 +31,11 @@ export async function addPasskey() {
     await checkSession();
 }
 
-/** Signs in with a passkey that the user chooses in the browser's dialog. */
+/** Signs in with a passkey that the user chooses in the browser's dialog. Only the same user's passkey renews a sign-in. */
 export async function signInWithPasskey() {
     const options = await askOnce('POST', '/api/sign-in/passkey/options');
     const credential = await navigator.credentials.get({ publicKey: { ...options, challenge: decode(options.challenge) } });
-    await signIn('passkey', serialize(credential, ['clientDataJSON', 'authenticatorData', 'signature', 'userHandle']));
+    const proof = serialize(credential, ['clientDataJSON', 'authenticatorData', 'signature', 'userHandle']);
+    if (renewal.value && new TextDecoder().decode(decode(proof.response.userHandle ?? '')) !== session.value?.UserId) throw new Error(say('account.passkeyOfOther'));
+    await signIn('passkey', proof);
 }

@@ -1,10 +1,14 @@
 // The browser's session in the served dashboard. Only the server sees the cookie, so the page asks who is signed in.
 import { batch, signal } from '@preact/signals';
+import { dismissQuestion } from '../parts/dialogs.js';
 import { askOnce, isServed, Refusal, sessionHandlers } from '../server.js';
 
 /** The prefix of the daemon's own routes. */
 export const PANAL = '/api/cluster/engine/panal';
 const RETRY_MS = 2000;
+
+/** Returns the path of a user in the API. @param {string} name */
+export const pathOfUser = (name) => `${PANAL}/users/${encodeURIComponent(name)}`;
 
 /**
  * @typedef {{ Id: string, Name: string, CreatedAt: string }} Passkey
@@ -54,7 +58,10 @@ export async function checkSession() {
         if (check !== latestCheck) return;
         isChecking = false;
         batch(() => {
-            if (current?.UserId !== session.value?.UserId) renewal.value?.(false);
+            if (current?.UserId !== session.value?.UserId) {
+                renewal.value?.(false);
+                dismissQuestion();
+            }
             hasEnded.value = !current && (hasEnded.value || Boolean(session.value));
             session.value = current;
             outage.value = '';

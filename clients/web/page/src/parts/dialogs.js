@@ -15,6 +15,9 @@ import { html } from './html.js';
 /** @type {import('@preact/signals').Signal<(Question & { answer: (given: Record<string, string> | null) => void }) | null>} */
 const open = signal(null);
 
+/** Cancels the open question, if there is one. */
+export const dismissQuestion = () => open.value?.answer(null);
+
 /**
  * Opens a confirmation dialog with optional input fields, and cancels any previous question.
  *
@@ -22,7 +25,7 @@ const open = signal(null);
  * @returns {Promise<Record<string, string> | null>} the fields' values by name; null when the user cancels
  */
 export function question(question) {
-    open.value?.answer(null);
+    dismissQuestion();
     return new Promise((answer) => {
         open.value = {
             ...question,

@@ -5,6 +5,7 @@ import { withoutKeys } from '../server.js';
 import { say } from '../words.js';
 import { Button } from './Button.js';
 import { html } from './html.js';
+import { describeFailure, withCode } from './refusals.js';
 
 /** @typedef {{ text: string, kind: 'good' | 'bad' | 'plain' }} Toast */
 
@@ -42,8 +43,7 @@ export async function attempt(work) {
     try {
         return await work();
     } catch (failure) {
-        const { status, message } = /** @type {import('../server.js').Refusal} */ (failure);
-        showToast(status === 0 ? say('parts.unreachable') : say('parts.refused', { reason: message }), 'bad');
+        showToast(describeFailure(failure), 'bad');
         return undefined;
     }
 }
@@ -60,7 +60,7 @@ export function Toasts() {
     return html`<div class="toasts" popover="manual" ref=${place} role="status" aria-live="polite">
         ${visibleToasts.map(
             (toast) => html`<div class=${'toast ' + toast.kind}>
-                <p>${toast.text}</p>
+                <p>${withCode(toast.text)}</p>
                 <${Button} icon="close" bare small kind="quiet" label=${say('parts.dismiss')} onClick=${() => dismiss(toast)} />
             </div>`,
         )}

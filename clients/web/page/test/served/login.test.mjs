@@ -28,6 +28,16 @@ test('a key is enrolled only with its code, and docker uses it', async () => {
     assert.match(await panal('audit --filter user=lola --filter result=ok'), /key\.create/);
 });
 
+test("an administrator's list of users shows the key", async (context) => {
+    await createUser('luz', { Admin: true });
+    const admin = await signIn('luz');
+    context.after(() => admin.close().then(() => panal('user rm luz')));
+    await admin.follow('Users');
+    await admin.page.getByRole('row', { name: /^lola.*browser, computers: 1/ }).waitFor();
+    await admin.choose('Actions for lola', 'Sign-ins and keys');
+    await admin.page.getByRole('dialog').getByRole('row', { name: /^Computer/ }).waitFor();
+});
+
 test('the key works only where the dashboard admits its computer', async (context) => {
     context.after(() => panal(`dashboard serve ${NAME} --allow all`));
     await panal(`dashboard serve ${NAME} --allow 192.0.2.0/24,2001:db8::1`);

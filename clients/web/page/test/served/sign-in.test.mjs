@@ -27,6 +27,7 @@ for (const { name, rights, role, services, mayScale } of [
         assert.equal(page.url(), swarm.origin + '/cluster');
         assert.deepEqual(await page.context().cookies(), [], 'opening a link redeems nothing');
         await look('link');
+        await page.reload();
         await click('Sign in');
         await button('Not now').waitFor();
         await look('passkey-offer');
@@ -92,4 +93,30 @@ test('a removed passkey signs nobody in, and signing out reaches every tab', asy
     await tab.getByText('Your session has ended').waitFor();
     await click('Sign in with a passkey');
     await page.getByText('did not accept this passkey').waitFor();
+});
+
+test("another user's passkey does not confirm a sign-in", async (context) => {
+    await createUser('pia', { Admin: true });
+    await createUser('pau', { View: ['bank'] });
+    const devices = [await signIn('pia'), await signIn('pau')];
+    context.after(() => Promise.all(devices.map((device) => device.close())));
+    for (const device of devices) {
+        await device.page.goto('/cluster/account');
+        await device.click('Add a passkey');
+        await device.page.getByRole('cell', { name: 'Linux' }).waitFor();
+    }
+    const { page, click, choose, confirm, follow } = devices[1];
+    await page.goto(await createLink('pia'));
+    await click('Sign in');
+    await click('Not now');
+    await follow('Users');
+    // The daemon's response is replaced, because a session needs ten minutes to get it.
+    await page.route(/pau\/link/, (route) => route.fulfill({ status: 428, json: { message: 'sign in again' } }));
+    await choose('Actions for pau', 'New link');
+
+    await confirm('Sign in with a passkey');
+
+    await page.getByText('This passkey is of another user').waitFor();
+    await page.reload();
+    await page.getByRole('link', { name: 'pia', exact: true }).waitFor();
 });

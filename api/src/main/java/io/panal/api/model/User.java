@@ -121,6 +121,16 @@ public record User(
             return new Rights(admin, view, deploy, grants.withFeatures(words), tasks, nanoCpus, memoryBytes);
         }
 
+        /// Returns whether these rights have each stack and grant of `other`. Quotas do not count.
+        public boolean includes(Rights other) {
+            return admin
+                    || (!other.admin
+                            && view.containsAll(other.view)
+                            && deploy.containsAll(other.deploy)
+                            && features().containsAll(other.features())
+                            && grants.includes(other.grants));
+        }
+
         /// Returns whether the user may view the stack, which the right to deploy includes.
         public boolean canView(String stack) {
             return canCopyFrom(stack) || StackPatterns.matches(view, stack);
@@ -171,6 +181,16 @@ public record User(
             return new Grants(names, ports, networks, secrets, repositories, next, sources);
         }
 
+        /// Returns whether each list but that of the features has all entries of the same list in `other`.
+        boolean includes(Grants other) {
+            return names.containsAll(other.names)
+                    && ports.containsAll(other.ports)
+                    && networks.containsAll(other.networks)
+                    && secrets.containsAll(other.secrets)
+                    && repositories.containsAll(other.repositories)
+                    && sources.containsAll(other.sources);
+        }
+
         /// Returns whether a granted host name or wildcard covers `host`.
         public boolean allowsHost(String host) {
             return names.stream()
@@ -195,9 +215,22 @@ public record User(
                                 .formatted(name, key.expiresAt()));
     }
 
+    /// Returns whether this is a local user who still has the key and each right of an earlier version.
+    public boolean keepsAccessOf(User earlier) {
+        // The rights of an account in one stack also depend on which group gives them.
+        return identity.isEmpty()
+                && (!earlier.hasKey() || key.fingerprint().equals(earlier.key.fingerprint()))
+                && rights.includes(earlier.rights);
+    }
+
     /// Returns a copy that stands for an account at the OIDC provider, with the rights of its groups.
     public User withAccount(Identity account, Rights groupRights) {
         return new User(id, meta, name, groupRights, key, isRemoved, Optional.of(account));
+    }
+
+    /// Returns a copy with other rights.
+    public User withRights(Rights next) {
+        return new User(id, meta, name, next, key, isRemoved, identity);
     }
 
     /// Returns a copy whose key file no longer works. The user's expiry stays.

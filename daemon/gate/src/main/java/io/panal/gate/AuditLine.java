@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/// Records one API request in the audit log. A line contains names only: no values, and no parameters or error
-/// reasons, which could quote a value.
+/// Records one API request in the audit log. A line contains names and users' rights only: no other values, and no
+/// parameters or error reasons, which could quote a value.
 ///
 /// @param node the host name of the node that received the request; filled in by the reader of the log
 /// @param user the user's name; otherwise `unix:ACCOUNT`, `tls:NAME`, or `unknown`

@@ -374,6 +374,11 @@ public final class Caller {
                 && nonAdminUser().isEmpty();
     }
 
+    /// Returns whether a browser without a session only reads, as each page that was left open does repeatedly.
+    boolean isSignedOutPage() {
+        return isBrowser && isAnonymous && !isAudited() && !Identities.isSignInRoute(this);
+    }
+
     /// Returns whether the request belongs in the audit log even on success. Plain reads usually do not.
     boolean isAudited() {
         return operation()

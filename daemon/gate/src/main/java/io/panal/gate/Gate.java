@@ -260,7 +260,9 @@ public final class Gate {
                             .flatMap(View::cluster)
                             .map(swarm -> swarm.authority().joinTokens())
                             .hashCode());
-        } else if (!caller.isAuditDone && (caller.isAudited() || caller.isDeniedWith(status))) {
+        } else if (!caller.isAuditDone
+                && !caller.isSignedOutPage()
+                && (caller.isAudited() || caller.isDeniedWith(status))) {
             if (caller.isAnonymous) {
                 audit.addAnonymous(caller.toAuditLine(status));
             } else {
@@ -280,9 +282,7 @@ public final class Gate {
         for (Caller caller : activeCallers) {
             User admitted = caller.user().orElseThrow();
             boolean isValid = view.flatMap(current -> current.users().find(admitted.id()))
-                    .filter(now -> now.meta().version().index()
-                                    <= admitted.meta().version().index()
-                            && now.refusal(Instant.now()).isEmpty())
+                    .filter(now -> mayContinue(caller, now))
                     .isPresent();
             // An administrator who changes their own user must still receive the response.
             boolean isOwnChange = admitted.rights().admin()
@@ -305,6 +305,17 @@ public final class Gate {
                 && leaseRenewalPermit.tryAcquire()) {
             Thread.ofVirtual().start(this::renewLease);
         }
+    }
+
+    /// Returns whether an open request may continue under the present version of its user. What runs in a task,
+    /// such as a shell, survives a change that takes nothing away. Other streams end, since they are filtered by
+    /// the previous rights.
+    private static boolean mayContinue(Caller caller, User now) {
+        User admitted = caller.user().orElseThrow();
+        boolean isUnchanged =
+                now.meta().version().index() <= admitted.meta().version().index();
+        boolean isInTask = caller.operation().map(Operation::access).equals(Optional.of(Access.OWN_TASK));
+        return now.refusal(Instant.now()).isEmpty() && (isUnchanged || (isInTask && now.keepsAccessOf(admitted)));
     }
 
     /// Keeps users' open requests authorized, by confirming with the leader that this manager's cluster state is

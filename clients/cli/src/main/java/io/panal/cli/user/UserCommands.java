@@ -161,7 +161,7 @@ public final class UserCommands {
                                 CommandUsage.of(
                                         "panal user update",
                                         "[OPTIONS] NAME",
-                                        "Change a user's rights or key; that ends the user's open streams",
+                                        "Change a user's rights or key; taking either away ends the user's shells",
                                         options(true),
                                         CommandUsage.Arity.ONE),
                                 UserCommands::update);

@@ -7,6 +7,7 @@ import io.panal.api.request.SyntaxErrors;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -118,6 +119,13 @@ public record Filters(Map<String, List<String>> values) {
     /// the key is absent.
     public boolean matchesPrefix(String key, String text) {
         return all(key).isEmpty() || all(key).stream().anyMatch(text::startsWith);
+    }
+
+    /// Returns whether `text` contains any value of the filter key, in any case; true if the key is absent.
+    public boolean matchesPart(String key, String text) {
+        return all(key).isEmpty()
+                || all(key).stream()
+                        .anyMatch(part -> text.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT)));
     }
 
     /// Returns whether any value of the filter key, as a regular expression, matches part of `text`; true if the

@@ -3,6 +3,7 @@ package io.panal.core.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.model.Credential;
 import io.panal.api.model.Id;
 import io.panal.api.model.Meta;
 import io.panal.api.model.User;
@@ -11,6 +12,8 @@ import io.panal.api.request.ServiceRules;
 import io.panal.api.setting.Grant;
 import io.panal.api.text.StackPatterns;
 import io.panal.core.manager.control.Command;
+import io.panal.core.store.View;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -54,12 +57,22 @@ public final class UserCalls {
                 .set("Key", key);
     }
 
-    /// Responds to `GET /panal/users` with the current users, sorted by name.
+    /// Responds to `GET /panal/users` with the current users, sorted by name. `LoginKeys` counts a user's valid
+    /// keys of `panal login`.
     static ApiResult list(RequestContext context) {
-        return new ApiResult.StreamedList(context.view().users().all().stream()
+        View view = context.view();
+        return new ApiResult.Timed(now -> new ApiResult.StreamedList(view.users().all().stream()
                 .filter(user -> !user.isRemoved())
                 .sorted(Comparator.comparing(User::name))
-                .map(UserCalls::toJson));
+                .map(user -> toJson(user).put("LoginKeys", countLoginKeys(user, view, now)))));
+    }
+
+    private static int countLoginKeys(User user, View view, Instant now) {
+        return view.signIns()
+                .credentialsOf(user.id())
+                .withoutExpired(now)
+                .ofType(Credential.EnrolledKey.class)
+                .size();
     }
 
     /// Returns the user with this name, or throws a 404 error.

@@ -66,7 +66,8 @@ class ReceiversTest {
                 + (stacks == null ? "" : ",'io.panal.alert.stacks':'%s'".formatted(stacks));
         tenants.assertAccepted(
                 ADMIN,
-                tenants.command("POST /secrets/create", "{'Name':'ops','Data':'eA==','Labels':{%s}}".formatted(labels)));
+                tenants.command(
+                        "POST /secrets/create", "{'Name':'ops','Data':'eA==','Labels':{%s}}".formatted(labels)));
 
         assertThat(selectFor("ops")).isEqualTo(causes);
     }

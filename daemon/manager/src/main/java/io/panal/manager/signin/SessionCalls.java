@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Handles the endpoints for sign-in links and sessions, and those with which administrators revoke credentials.
 public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
@@ -79,19 +80,20 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
                                 .orElse("")));
     }
 
+    /// Opens a session for a link's token. With `UserId`, another user's link is refused, and stays unused.
     private void redeemLink(Call call) throws IOException {
         Caller.current().recordSignInAttempt(Credential.Method.LINK);
-        String hash = Hashes.hex(
-                Sessions.readBody(call).path("Token").stringValueOpt().orElse(""));
+        JsonNode body = Sessions.readBody(call);
+        String hash = Hashes.hex(body.path("Token").stringValueOpt().orElse(""));
         View view = anonymous.fetchViewFor(Link.class, hash);
         if (view.signIns().findValidCredential(Link.class, hash, Instant.now()).isEmpty()) {
             throw new HttpRefusal(401, CredentialControl.INVALID_LINK);
         }
-        sessions.open(
-                call,
-                view.signIns().userWithCredential(hash).orElseThrow(),
-                new CredentialChange.Proof.OfLink(hash),
-                view);
+        User user = view.signIns().userWithCredential(hash).orElseThrow();
+        if (!body.path("UserId").stringValue(user.id().value()).equals(user.id().value())) {
+            throw new HttpRefusal(403, "this link is for another user");
+        }
+        sessions.open(call, user, new CredentialChange.Proof.OfLink(hash), view);
     }
 
     private void inspectSession(Call call) throws IOException {

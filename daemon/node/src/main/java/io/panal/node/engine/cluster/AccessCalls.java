@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.BiPredicate;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the endpoints for the caller's identity, the users' API port and CA, and the managers' audit logs.
@@ -183,20 +184,26 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
         return Integer.parseInt(text);
     }
 
+    /// Reads this node's matching lines. With the parameter `partial`, a filter for the user, stack, action or
+    /// object matches any part of that field, in any case.
     private Lines readLocalAuditLog(Query query) throws IOException {
         Filters filters = Filters.of(query, List.of("user", "stack", "action", "object", "result", "from"));
         Instant since = Times.parse(query.text("since")).orElse(Instant.MIN);
         Instant until = Times.parse(query.text("until")).orElse(Instant.MAX);
+        BiPredicate<String, String> matchesName =
+                query.isSet("partial") ? filters::matchesPart : filters::matchesExactly;
+        BiPredicate<String, String> matchesStart =
+                query.isSet("partial") ? filters::matchesPart : filters::matchesPrefix;
         List<String> problems = audit.flush().stream().toList();
         return new Lines(
                 audit.read(
                         line -> (filters.all("from").isEmpty()
                                         ? !line.from().equals(AuditLine.RELAYED)
                                         : filters.matchesExactly("from", line.from()))
-                                && filters.matchesExactly("user", line.user())
-                                && filters.matchesExactly("stack", line.stack())
-                                && filters.matchesPrefix("action", line.action())
-                                && filters.matchesPrefix("object", line.object())
+                                && matchesName.test("user", line.user())
+                                && matchesName.test("stack", line.stack())
+                                && matchesStart.test("action", line.action())
+                                && matchesStart.test("object", line.object())
                                 && filters.matchesExactly("result", line.result())
                                 && !line.time().isBefore(since)
                                 && line.time().isBefore(until),
