@@ -165,9 +165,10 @@ public enum Operation {
     VOLUME_COPY("POST /panal/volumes/{name}/copy", Subject.NONE, Place.CLUSTER, Access.COPY),
     VOLUME_CANCEL("POST /panal/volumes/{name}/cancel", Subject.VOLUME, Place.CLUSTER, Access.OWN_VOLUME),
     /// Lists a volume's backups.
-    VOLUME_SNAPSHOTS("GET /panal/volumes/{name}/snapshots", Subject.NONE, Place.HOST),
+    VOLUME_SNAPSHOTS("GET /panal/volumes/{name}/snapshots", Subject.VOLUME, Place.HOST, Access.OWN_SNAPSHOT),
     VOLUME_COPIES("GET /panal/volumes/{name}/copies", Subject.NONE, Place.HOST),
-    VOLUME_RESTORE("POST /panal/volumes/{name}/restore", Subject.NONE, Place.HOST),
+    /// Fills a volume, which need not exist, from a backup.
+    VOLUME_RESTORE("POST /panal/volumes/{name}/restore", Subject.NONE, Place.HOST, Access.OWN_SNAPSHOT),
     VOLUME_ADOPT("POST /panal/volumes/{name}/adopt", Subject.NONE, Place.HOST),
     /// Hands a volume over between Docker and Panal on the same host, without copying.
     CONTAINER_DELETE_FILES("POST /panal/containers/{name}/delete-files", Subject.NONE, Place.HOST),

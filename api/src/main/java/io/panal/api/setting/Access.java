@@ -32,6 +32,8 @@ public enum Access {
     OWN_TASK(Right.DEPLOY, "It acts only in a container whose program the user may choose anyway."),
     /// Allows users with deploy rights to act on the volumes of the permitted stacks.
     OWN_VOLUME(Right.DEPLOY, "It acts on the stack's volume, and names neither a node nor a repository."),
+    /// Allows users with deploy rights to list and restore the snapshots of the permitted stacks' volumes.
+    OWN_SNAPSHOT(Right.DEPLOY, "It reads only the stack's snapshots, and names neither a node nor a repository."),
     /// Allows users with deploy rights to configure HTTPS routes for granted host names.
     OWN_ROUTE(Right.DEPLOY, "It acts only on granted host names, with secrets and services that the user may use."),
     /// Allows users with deploy rights to control when a service's tasks start and stop.

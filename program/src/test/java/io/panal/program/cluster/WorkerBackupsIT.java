@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -15,7 +17,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that a worker makes, checks, prunes and restores backups, and never has the key of their server.
+/// Tests that a worker makes, checks, prunes and restores backups, and never has the key of their server; and
+/// that a deployer restores from these servers.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WorkerBackupsIT {
     /// Makes the keys, prints the host's, and runs Dropbear on the address `$0` with a home directory of its own.
@@ -33,6 +36,7 @@ class WorkerBackupsIT {
 
     private final MachineFixture place = MachineFixture.make();
     private final List<Process> servers = new ArrayList<>();
+    private final Map<String, Server> serversByName = new HashMap<>();
     private ImageRegistry registry;
 
     @BeforeAll
@@ -103,12 +107,80 @@ class WorkerBackupsIT {
                 "PRIVATE KEY-----");
     }
 
+    /// Returns the server `s3` or `sftp`. The first call starts it, and creates the secret of that name.
+    private Server server(String name) throws IOException {
+        Server server = serversByName.get(name);
+        if (server == null) {
+            server = name.equals("s3") ? startS3() : startSftp();
+            serversByName.put(name, server);
+            Path file = Files.writeString(place.storage().resolve(name + ".env"), server.settings());
+            place.docker("one", "secret", "create", name, file.toString()).requireSuccess();
+        }
+        return server;
+    }
+
+    /// The volume `STACK_sso_db` first belongs to the stack `STACK_sso`, and then to the deployer's `STACK`.
+    @ParameterizedTest
+    @ValueSource(strings = {"s3", "sftp"})
+    void aDeployerRestoresOnlyTheSnapshotsOfItsStack(String name) throws IOException {
+        Server _ = server(name);
+        String volume = name + "_sso_db";
+        String create = """
+                 service create -q --name %1$s -l %2$s --constraint node.role==worker --stop-grace-period 0s --mount \
+                src=%1$s,dst=/data,volume-label=%2$s,volume-label=io.panal.backup.to=%3$s busybox sleep 9999""";
+        String stackLabel = "com.docker.stack.namespace=" + name;
+        String inTask = "docker exec $(docker ps -qf name=^%s.1) sh -c ".formatted(volume);
+        run("one", "panal" + create.formatted(volume, stackLabel + "_sso", name));
+        run("two", inTask + "'echo theirs >/data/rows'");
+        String foreign = run(
+                "one",
+                "panal volume backup %1$s >&2; panal volume snapshots %1$s | tail -1 | cut -c -8".formatted(volume));
+        run("one", "panal service rm " + volume);
+        Eventually.untilAsserted(
+                () -> place.panal("one", "volume", "rm", volume).requireSuccess());
+        Eventually.untilAsserted(() ->
+                assertThat(place.panal("one", "volume", "ls").requireSuccess()).doesNotContain(volume));
+        run(
+                "one",
+                "panal user add %1$s --deploy %1$s --backup-to %1$s --grant volume-labels >key.zip; panal context import %1$s key.zip"
+                        .formatted(name));
+        String deployer = "panal -c " + name;
+        run("one", deployer + create.formatted(volume, stackLabel, name));
+        run("two", inTask + "'echo ours >/data/rows'");
+        run("one", deployer + " volume backup " + volume);
+        run("two", inTask + "'echo lost >/data/rows'");
+
+        run("one", deployer + " stack restore " + name);
+        run("one", deployer + " volume restore --as %s_copy %s".formatted(name, volume));
+
+        assertThat(run("two", inTask + "'cat /data/rows'")).isEqualTo("ours");
+        String copyNode = run("one", deployer + " volume ls | awk '$1 == \"%s_copy\" {print $2}'".formatted(name));
+        assertThat(run(copyNode, "cat $(docker volume inspect -f {{.Mountpoint}} %s_copy)/rows".formatted(name)))
+                .isEqualTo("ours");
+        assertThat(run("one", deployer + " volume snapshots " + volume))
+                .doesNotContain(foreign)
+                .hasLineCount(2);
+        assertThat(run("one", "panal volume snapshots " + volume)).contains(foreign);
+        Map.of(
+                        volume + " " + foreign,
+                        "has no snapshot " + foreign,
+                        "--as %s_other %s %s".formatted(name, volume, foreign),
+                        "has no snapshot " + foreign,
+                        "--as other " + volume,
+                        "Names in this stack begin with",
+                        "--from %s %s".formatted(name, volume),
+                        "only an administrator may name a repository")
+                .forEach((words, reason) -> assertThat(place.runInside("one", deployer + " volume restore " + words)
+                                .err())
+                        .contains(reason));
+        assertThat(run("one", "panal audit --user %1$s --stack %1$s".formatted(name)))
+                .containsPattern("volume.restore +%s +ok".formatted(volume));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"s3", "sftp"})
     void aWorkerNeedsNoKey(String name) throws IOException {
-        Server server = name.equals("s3") ? startS3() : startSftp();
-        Path file = Files.writeString(place.storage().resolve(name + ".env"), server.settings());
-        place.docker("one", "secret", "create", name, file.toString()).requireSuccess();
+        Server server = server(name);
         run("one", """
                 panal service create -q --name %1$s --constraint node.role==worker --stop-grace-period 0s --mount \
                 src=%1$s,dst=/data,volume-label=io.panal.backup.to=%1$s,volume-label=io.panal.backup.keep=last=1 busybox sleep 9999""".formatted(name));

@@ -13,6 +13,7 @@ import io.panal.api.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.DerivedNames;
+import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,21 @@ public record VolumeRights(Deployer deployer) {
                 .map(foreign -> deployer.adminOnlyMessage(
                         "volume %s for this, because that also reaches %s".formatted(volume.name(), foreign)))
                 .or(() -> refusalOfDerivedNames(List.of(volume.name()), Stacks.of(volume, view)));
+    }
+
+    /// Returns a denial unless the deployer may replace the volume `name` by a snapshot of the volume `source`.
+    /// A new volume joins the stack of `source`. The message does not tell a hidden source from a missing one.
+    public Optional<String> refusalToRestore(String source, String name, UnclaimedVolumes unclaimed) {
+        View view = deployer.view();
+        Optional<Volume> saved = view.volumeNamed(source).filter(deployer::owns);
+        if (saved.isEmpty()) {
+            return Optional.of(deployer.adminOnlyMessage("the snapshots of a volume outside this user's stacks"));
+        }
+        Optional<Volume> replaced = view.volumeNamed(name).filter(deployer::owns);
+        return deployer.refusalToUse(saved.get())
+                .or(() -> replaced.isPresent()
+                        ? refusal(replaced.get(), AffectedVolumes.ofMounts(List.of(name), view))
+                        : deployer.refusalToCopy(source, name, Stacks.of(saved.get(), view), unclaimed));
     }
 
     /// Returns a denial if a backup verification would start a service that the deployer may not use.

@@ -135,7 +135,7 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param keep the numbers of backups to retain, as in [io.panal.api.model.VolumeSettings]
     /// @param plausibleBytes the expected size; if a volume has shrunk from this size, the run deletes no snapshot
     ///     of any volume
-    /// @param tags the snapshot's tags; see [io.panal.core.volume.SecretTags]
+    /// @param tags the snapshot's tags; see [io.panal.core.volume.SecretTags] and [io.panal.core.volume.StackTags]
     /// @param awaitsBudget whether a disruption budget currently forbids pausing the tasks; may change during the
     ///     backup
     /// @param proven the ID of the snapshot that has last passed a check, which must stay; empty if unknown

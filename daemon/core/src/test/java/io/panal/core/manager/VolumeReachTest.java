@@ -18,8 +18,10 @@ import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.volume.StackTags;
 import io.panal.core.volume.StandbyGroup;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,11 +31,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Verifies that the volume moves, backups, backup checks and failovers of a deployer never affect another stack's
-/// volumes or an administrator's services.
+/// Verifies that the volume moves, backups, checks, restores and failovers of a deployer never affect another
+/// stack's volumes or an administrator's services.
 class VolumeReachTest {
     private static final Id<User> ANA = new Id<>("ana");
     private static final Id<Node> WORKER = new Id<>("node1");
@@ -166,7 +169,78 @@ class VolumeReachTest {
                 new VolumeRequest.Move("id", WORKER, true),
                 new VolumeRequest.TakeOver("id", 1),
                 new VolumeRequest.BackUp("id", "", true),
+                restoreOf("shop_a"),
                 new VolumeRequest.Verify("id", "", "true"));
+    }
+
+    private static VolumeRequest.Restore restoreOf(String source) {
+        return new VolumeRequest.Restore("id", Optional.empty(), "", source, "snapshot", Map.of(), true, List.of());
+    }
+
+    private static Command restoreCommand(String source, String name) {
+        return new Command.OfUser(ANA, new Command.ChangeVolume(name, restoreOf(source)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop_a", "shop_c", "shop_new"})
+    void aDeployerRestoresIntoAVolumeOfTheStack(String name) {
+        deployStacks("");
+        assertAccepted(restoreCommand("shop_a", name));
+        assertThat(volume(name).transfer()).isPresent();
+        assertThat(volume(name).labels()).containsEntry(Deployment.STACK, "shop");
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            bank_data, shop_a,        outside this user's stacks
+            bank_data, shop_new,      outside this user's stacks
+            shop_gone, shop_a,        outside this user's stacks
+            shop_a,    bank_data,     exists or is mounted already
+            shop_a,    bank_new,      Names in this stack begin with shop_
+            shop_a,    shop_sso_db,   Names in this stack begin with shop_
+            shop_a,    shop_a.replaced-20270101-000000, named like the copy
+            """)
+    void aRestoreNeitherReadsNorFillsAVolumeOutsideTheStack(String source, String name, String reason) {
+        deployStacks("");
+        deploy(spec("bank_login").replace("'bank'", "'shop_sso'"), false);
+        assertThat(cluster.submit(restoreCommand(source, name)))
+                .isInstanceOfSatisfying(
+                        Response.Denied.class,
+                        denied -> assertThat(denied.why()).contains(reason));
+    }
+
+    @Test
+    void aDeployersRestoreNamesNoRepositoryNodeOrForeignCompanion() {
+        deployStacks("");
+        Optional<Id<Node>> home = Optional.empty();
+        assertDenied(
+                deployerCommand(
+                        new VolumeRequest.Restore("id", home, "offsite", "shop_a", "a", Map.of(), true, List.of())),
+                "may name a repository or a node");
+        assertDenied(
+                deployerCommand(new VolumeRequest.Restore(
+                        "id", Optional.of(WORKER), "", "shop_a", "a", Map.of(), true, List.of())),
+                "may name a repository or a node");
+        assertDenied(
+                deployerCommand(new VolumeRequest.Restore(
+                        "id", home, "", "shop_a", "a", Map.of("bank_data", "b"), false, List.of())),
+                "outside this user's stacks");
+        assertDenied(
+                deployerCommand(restoreOf("shop_a").withOthers(List.of(restoreOf("bank_data")))),
+                "outside this user's stacks");
+    }
+
+    @Test
+    void aSnapshotBelongsToTheStackInItsTagOrElseToTheVolumeOfItsTime() {
+        deployStacks("");
+        Volume volume = volume("shop_a");
+        Instant earlier = volume.meta().createdAt().minusSeconds(1);
+        assertThat(StackTags.isOfStack(volume, List.of("stack=shop"), earlier)).isTrue();
+        assertThat(StackTags.isOfStack(volume, List.of("stack=bank"), cluster.now))
+                .isFalse();
+        assertThat(StackTags.isOfStack(volume, List.of("stack="), cluster.now)).isFalse();
+        assertThat(StackTags.isOfStack(volume, List.of(), cluster.now)).isTrue();
+        assertThat(StackTags.isOfStack(volume, List.of(), earlier)).isFalse();
     }
 
     @ParameterizedTest

@@ -121,7 +121,7 @@ public final class Control {
             case Command.OfUser userCommand ->
                 UserControl.authorize(userCommand, turn, unclaimed)
                         .<Response>map(Response.Denied::new)
-                        .orElseGet(() -> UserControl.markDeployerSecret(
+                        .orElseGet(() -> UserControl.markCreatedObject(
                                 userCommand,
                                 validateAndDispatch(userCommand.command(), turn, members, unclaimed),
                                 turn));

@@ -1,6 +1,7 @@
 package io.panal.core.manager.control;
 
 import io.panal.api.model.Config;
+import io.panal.api.model.Deployment;
 import io.panal.api.model.Label;
 import io.panal.api.model.Secret;
 import io.panal.api.model.User;
@@ -12,13 +13,16 @@ import io.panal.core.access.LockedServices;
 import io.panal.core.access.PrivilegedServices;
 import io.panal.core.access.RevivedSecrets;
 import io.panal.core.access.Stacks;
+import io.panal.core.access.VolumeRights;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Applies the commands that store users and the user CA, and authorizes the commands of non-admin users.
 final class UserControl {
@@ -154,6 +158,8 @@ final class UserControl {
                         .flatMap(deployer::refusalToUse);
             case Command.ChangeVolume(String name, VolumeRequest.Copy copy) ->
                 deployer.refusalToCopy(copy.source(), name, copy.stack(), unclaimed);
+            case Command.ChangeVolume(String name, VolumeRequest.Restore restore) ->
+                authorizeRestore(name, restore, new VolumeRights(deployer), unclaimed);
             case Command.ChangeVolume(String name, VolumeRequest request)
             when isForDeployers(request) ->
                 new GrantChecks(
@@ -172,8 +178,35 @@ final class UserControl {
         };
     }
 
-    /// Records on a newly created secret that a non-admin user chose the content. Returns `response` unchanged.
-    static Response markDeployerSecret(Command.OfUser userCommand, Response response, Turn turn) {
+    /// Returns why a deployer may not restore a volume and those that the request restores with it. The manager
+    /// that has read the repository has checked whose the snapshots are.
+    private static Optional<String> authorizeRestore(
+            String name, VolumeRequest.Restore restore, VolumeRights rights, UnclaimedVolumes unclaimed) {
+        List<VolumeRequest.Restore> parts =
+                Stream.concat(Stream.of(restore), restore.others().stream()).toList();
+        if (parts.stream()
+                .anyMatch(part -> !part.repository().isEmpty() || part.target().isPresent())) {
+            return Optional.of("only an administrator may name a repository or a node for a restore");
+        }
+        return rights.refusalToRestore(restore.source(), name, unclaimed)
+                .or(() -> parts.stream()
+                        .flatMap(VolumeRequest.Restore::sources)
+                        .flatMap(source -> rights.refusalToRestore(source, source, unclaimed).stream())
+                        .findFirst());
+    }
+
+    /// Marks what a non-admin user's command has created: a secret as that of a deployer, and the new volume of a
+    /// restore as one of its source's stack. Returns `response` unchanged.
+    static Response markCreatedObject(Command.OfUser userCommand, Response response, Turn turn) {
+        if (userCommand.command() instanceof Command.ChangeVolume(String name, VolumeRequest.Restore restore)
+                && response instanceof Response.Done) {
+            View view = turn.view();
+            String stack = Stacks.of(view.volumeNamed(restore.source()).orElseThrow(), view);
+            User.Rights rights = view.users().require(userCommand.user()).rights();
+            view.volumeNamed(name)
+                    .filter(volume -> !rights.canDeploy(Stacks.of(volume, view)))
+                    .ifPresent(volume -> turn.put(volume.withLabels(Map.of(Deployment.STACK, stack))));
+        }
         if (userCommand.command() instanceof Command.CreateSecret create && response instanceof Response.Done) {
             turn.view()
                     .secrets()

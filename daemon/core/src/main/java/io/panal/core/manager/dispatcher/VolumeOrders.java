@@ -22,6 +22,7 @@ import io.panal.core.store.View;
 import io.panal.core.volume.NodeRepositories;
 import io.panal.core.volume.RepositoryPermit;
 import io.panal.core.volume.SecretTags;
+import io.panal.core.volume.StackTags;
 import io.panal.core.volume.VolumeClaims;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -261,10 +262,12 @@ final class VolumeOrders {
                 view.cluster().map(Repositories::author).orElse(""),
                 mayDelete ? VolumeSettings.of(labelled).keep() : Map.of(),
                 volume.backups().plausibleBytes(),
-                view.secrets()
-                        .find(run.repository())
-                        .map(repository -> new SecretTags(repository, volume.name()).currentTags(view))
-                        .orElse(List.of()),
+                Stream.concat(
+                                Stream.of(StackTags.tagOf(volume)),
+                                view.secrets().find(run.repository()).stream()
+                                        .flatMap(repository ->
+                                                new SecretTags(repository, volume.name()).currentTags(view).stream()))
+                        .toList(),
                 run.awaitsBudget(),
                 proven.orElse(""),
                 volume.backups().failedSnapshot().orElse(""));

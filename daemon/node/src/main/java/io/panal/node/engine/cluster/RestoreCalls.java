@@ -4,13 +4,17 @@ import io.panal.api.codec.Codec;
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.request.ApiRefusal;
+import io.panal.core.access.Deployer;
+import io.panal.core.access.Stacks;
 import io.panal.core.engine.ApiResult;
+import io.panal.core.engine.ChangedFields;
 import io.panal.core.engine.Lookup;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.store.View;
 import io.panal.core.volume.SecretTags;
 import io.panal.core.volume.VolumeClaims;
+import io.panal.gate.Caller;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -28,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import tools.jackson.databind.node.ArrayNode;
@@ -38,7 +44,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// Applies to pinned volumes, which belong to a single node. `restore` and `adopt` respond with the `ID` of the
 /// resulting transfer.
-public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
+public final class RestoreCalls {
     /// The tolerance for recognizing leftover volume copies that come from the same move or restore, and so are
     /// consistent with each other.
     ///
@@ -47,29 +53,65 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
 
     private static final int CONCURRENT_NODE_QUERIES_MAX = 32;
 
+    /// The longest wait of a deployer's request for those of other deployers.
+    private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(1);
+
+    private final Swarm swarm;
+    /// The settings for running restic.
+    private final Restic.Setup setup;
+    /// Limits the deployers' requests that read a repository at once, because each starts several processes.
+    private final Semaphore deployerPermits = new Semaphore(2, true);
+
+    /// Creates the endpoints of this node.
+    public RestoreCalls(Swarm swarm, Restic.Setup setup) {
+        this.swarm = swarm;
+        this.setup = setup;
+    }
+
     /// Registers `snapshots`, `copies`, `restore` and `adopt` under `/panal/volumes/{name}`.
     public void routes(Router router) {
-        router.on(
-                        "GET",
-                        "/panal/volumes/{name}/snapshots",
-                        call -> BackupCalls.respond(call, () -> listSnapshots(call)))
+        router.on("GET", "/panal/volumes/{name}/snapshots", call -> respondInTurn(call, () -> listSnapshots(call)))
                 .on(
                         "GET",
                         "/panal/volumes/{name}/copies",
                         call -> BackupCalls.respond(call, () -> listCopies(call.name("name"))))
-                .on("POST", "/panal/volumes/{name}/restore", call -> BackupCalls.respond(call, () -> restore(call)))
+                .on("POST", "/panal/volumes/{name}/restore", call -> respondInTurn(call, () -> restore(call)))
                 .on("POST", "/panal/volumes/{name}/adopt", call -> BackupCalls.respond(call, () -> adopt(call)));
+    }
+
+    /// Serves a request that reads a repository. A deployer's request waits for a permit.
+    private void respondInTurn(Call call, BackupCalls.ResponseSupplier operation) throws IOException {
+        BackupCalls.respond(call, () -> {
+            if (!Caller.isLimited()) {
+                return operation.compute();
+            }
+            if (!deployerPermits.tryAcquire(QUEUE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new HttpRefusal(429, "this manager reads the repositories of other users: try again");
+            }
+            try {
+                return operation.compute();
+            } finally {
+                deployerPermits.release();
+            }
+        });
     }
 
     /// Returns access to the volume backups that the query parameters `repository` and `node` select.
     private VolumeSnapshots repository(Call call) throws IOException {
         View view = swarm.view();
+        Optional<Deployer> deployer = Caller.current().nonAdminUser().map(user -> new Deployer(user, view));
+        if (deployer.isPresent()
+                && !(call.query().text("repository") + call.query().text("node")).isEmpty()) {
+            throw new HttpRefusal(
+                    403, "only an administrator may name a repository or a node: leave out --from and --node");
+        }
         return new VolumeSnapshots(
                 swarm,
                 view,
                 setup,
                 call.query().text("repository"),
-                call.query().text("node").isEmpty() ? Optional.empty() : Optional.of(node(call, view)));
+                call.query().text("node").isEmpty() ? Optional.empty() : Optional.of(node(call, view)),
+                deployer);
     }
 
     /// Resolves the `node` query parameter to a swarm node.
@@ -119,6 +161,12 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
             }
         }
         PlannedRestore first = all.removeFirst();
+        View view = repository.view();
+        String stack = view.volumeNamed(name)
+                .or(() -> view.volumeNamed(source))
+                .map(volume -> Stacks.of(volume, view))
+                .orElse("");
+        Caller.current().recordSubmission(new ChangedFields(name, stack, List.of()));
         submit(
                 name,
                 first.request()
@@ -161,8 +209,13 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
 
     /// Sends a change of the named volume to the leader, and throws a rejection as an HTTP error.
     private void submit(String name, VolumeRequest request) throws IOException {
+        Command change = new Command.ChangeVolume(name, request);
         var submit = new ApiResult.Submit(
-                new Command.ChangeVolume(name, request), _ -> new ApiResult.HttpResult(200, Optional.empty()));
+                Caller.current()
+                        .nonAdminUser()
+                        .<Command>map(user -> new Command.OfUser(user.id(), change))
+                        .orElse(change),
+                _ -> new ApiResult.HttpResult(200, Optional.empty()));
         ApiResult.HttpResult outcome = submit.toHttpResult(swarm.submit(submit.command()));
         if (outcome.body().isPresent()) {
             throw new HttpRefusal(

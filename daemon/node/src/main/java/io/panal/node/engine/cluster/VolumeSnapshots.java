@@ -6,8 +6,11 @@ import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.volume.Repositories;
 import io.panal.containers.specification.Volumes;
+import io.panal.core.access.Deployer;
+import io.panal.core.access.Stacks;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.store.View;
+import io.panal.core.volume.StackTags;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.http.HttpRefusal;
 import io.panal.node.swarm.Swarm;
@@ -17,6 +20,8 @@ import io.panal.volumes.backup.Repository;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +36,14 @@ import java.util.TreeSet;
 ///
 /// @param requestedSecret the name of the repository's secret; empty to use the volume's labels
 /// @param reader the node that reads a directory repository; if empty, the volume's node, or else this node
-record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String requestedSecret, Optional<Node> reader) {
+/// @param deployer the user who asks, and gets only the snapshots of the user's stacks; empty for an administrator
+record VolumeSnapshots(
+        Swarm swarm,
+        View view,
+        Restic.Setup setup,
+        String requestedSecret,
+        Optional<Node> reader,
+        Optional<Deployer> deployer) {
     /// The keyword that a user gives in place of a snapshot ID to restore this swarm's newest backup, even if the
     /// cluster state has no record of that backup.
     static final String LATEST = "latest";
@@ -53,6 +65,9 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         if (!Volumes.isValidName(name)) {
             throw new HttpRefusal(400, "\"%s\" is no name for a volume".formatted(name));
         }
+        if (deployer.isPresent()) {
+            requireUsable(name, deployer.get());
+        }
         Map<String, String> labels =
                 view.volumeNamed(name).map(Volume::labels).orElseGet(() -> VolumeClaims.labels(name, view));
         String secret = requestedSecret.isEmpty() ? VolumeSettings.of(labels).repository() : requestedSecret;
@@ -63,13 +78,32 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
                 .orElseThrow(() -> new HttpRefusal(404, BackupRuns.missingRepositoryMessage(secret)));
     }
 
+    /// Fails with 404 unless the deployer sees the volume, and with 403 unless the deployer may change it.
+    private void requireUsable(String name, Deployer user) throws HttpRefusal {
+        Volume volume = view.volumeNamed(name)
+                .filter(found -> user.user().rights().canView(Stacks.of(found, view)))
+                .orElseThrow(() -> new HttpRefusal(404, "volume %s not found".formatted(name)));
+        Optional<String> refusal = user.refusalToUse(volume);
+        if (refusal.isPresent()) {
+            throw new HttpRefusal(403, refusal.get());
+        }
+    }
+
     /// Returns the snapshots of the named volume, oldest first, with the verdicts of their checks.
     BackupListing list(String name) throws IOException, InterruptedException {
         BackupListing stored = read(name);
         return view.volumeNamed(name)
                 .map(volume -> new BackupListing(
-                        CheckVerdicts.addRecorded(stored.backups(), volume.backups()), stored.unreadable()))
+                        CheckVerdicts.addRecorded(stored.backups(), volume.backups()).stream()
+                                .filter(backup -> isVisible(backup, volume))
+                                .toList(),
+                        stored.unreadable()))
                 .orElse(stored);
+    }
+
+    /// Returns whether the caller may see a snapshot. Another swarm's stack of the same name has other deployers.
+    private boolean isVisible(Backup backup, Volume volume) {
+        return deployer.isEmpty() || (isOwn(backup) && StackTags.isOfStack(volume, backup.tags(), backup.time()));
     }
 
     /// Reads the snapshots of the named volume. A directory repository is read on the node that has the directory.
@@ -77,11 +111,20 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         Secret secret = secret(name);
         Optional<Volume> volume = view.volumeNamed(name);
         boolean isDirectory = Repository.of(secret).isDirectory();
-        Optional<Node> node = reader.or(() -> volume.flatMap(Volume::owner).flatMap(view.nodes()::find))
-                .filter(owner -> isDirectory && !owner.isDown());
+        Optional<Node> node = reader.or(() -> volume.flatMap(Volume::owner).flatMap(view.nodes()::find));
         var question = new VolumeInquiries.Snapshots(name, secret.spec().name(), Repositories.ofVolume(secret, name));
-        if (node.isEmpty()) {
+        if (node.isEmpty() || !isDirectory) {
             return question.read(setup);
+        }
+        if (node.get().isDown()) {
+            // All nodes may mount the directory from a server.
+            if (Files.isDirectory(Path.of(Repositories.location(secret).orElseThrow(), Repositories.pathOf(name)))) {
+                return question.read(setup);
+            }
+            throw new HttpRefusal(
+                    409,
+                    "node %s is down, and the snapshots of volume %s are in a directory of that node: try again when it is back"
+                            .formatted(node.get().hostname(), name));
         }
         VolumeInquiries.Response response = swarm.queryVolume(node.get().id(), question);
         if (!response.error().isEmpty()) {
@@ -238,6 +281,6 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         boolean hasOwn = view.volumeNamed(other)
                 .filter(volume -> !VolumeSettings.of(volume).repository().isEmpty())
                 .isPresent();
-        return hasOwn ? this : new VolumeSnapshots(swarm, view, setup, secretName(name), reader);
+        return hasOwn ? this : new VolumeSnapshots(swarm, view, setup, secretName(name), reader, deployer);
     }
 }
