@@ -156,6 +156,21 @@ describe('remedies of a volume', () => {
         assert.equal(await run(`cat ${directory}/rows`, 'worker1'), 'three\n');
     });
 
+    test('a volume leaves a drained node, and its standby takes over when its files are lost', async () => {
+        await create();
+        await run('docker node update --availability drain worker1');
+        await apply('Move', 'Move');
+        await isReadyOn('manager1');
+        assert.equal(await run(`cat ${directory}/rows`), 'three\n');
+
+        await run(`docker node update --availability active worker1; docker service update -d --mount-add src=${name},dst=/data,volume-label=io.panal.volume.standby=5s remedy`);
+        await awaitVolume(({ standby }) => standby?.hostname === 'worker1' && standby.copiedAt && standby.isFit);
+        await run(`data=${directory}; mv $data $data.lost`);
+        await apply('Fail over', 'Fail over');
+        await isReadyOn('worker1');
+        assert.equal(await run(`cat ${directory}/rows`, 'worker1'), 'three\n');
+    });
+
     test('a restore that hangs is cancelled', async (context) => {
         await create('volume-label=io.panal.backup.dump=cat /data/rows,volume-label=io.panal.backup.load=sleep 900');
         await run('panal volume backup ' + name);
