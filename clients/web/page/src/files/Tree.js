@@ -4,16 +4,22 @@ import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { say } from '../words.js';
 
+/** Returns a click handler that acts in place of the row's own. @param {() => void} act */
+const instead = (act) => (/** @type {Event} */ event) => {
+    event.stopPropagation();
+    act();
+};
+
 /**
- * Renders the entries of the expanded directories, with a download link for each file.
+ * Renders the entries of the expanded directories, each with its actions.
  *
  * @typedef {import('./directories.js').Entry} Entry
  * @param {{
  *   tree: ReturnType<typeof import('./directories.js').openTree>, current?: string, href: (path: string) => string,
- *   onOpen: (entry: Entry) => void, onRemove: (entry: Entry) => void,
+ *   onOpen: (entry: Entry) => void, onRename: (entry: Entry) => void, onRemove: (entry: Entry) => void,
  * }} given
  */
-export function Tree({ tree, current, href, onOpen, onRemove }) {
+export function Tree({ tree, current, href, onOpen, onRename, onRemove }) {
     const rows = tree.rows();
     const at = useSignal('');
     const focused = rows.some((row) => row.path === at.value) ? at.value : rows[0]?.path;
@@ -35,6 +41,7 @@ export function Tree({ tree, current, href, onOpen, onRemove }) {
             ArrowLeft: () => (isOpen ? onOpen(row) : go(rows.findLastIndex((candidate, i) => i < index && candidate.depth < row.depth))),
             Enter: () => onOpen(row),
             ' ': () => onOpen(row),
+            F2: () => onRename(row),
             Delete: () => onRemove(row),
         };
         const work = keys[event.key];
@@ -73,6 +80,10 @@ export function Tree({ tree, current, href, onOpen, onRemove }) {
                     ${!row.directory &&
                     html`<a class="tree-action" tabindex="-1" href=${href(row.path)} download=${row.name} title=${say('files.download')}
                         aria-label=${say('files.download')} onClick=${(/** @type {Event} */ event) => event.stopPropagation()}><${Icon} name="download" /></a>`}
+                    <button type="button" class="tree-action" tabindex="-1" title=${say('files.rename') + ' (F2)'} aria-label=${say('files.rename')}
+                        onClick=${instead(() => onRename(row))}><${Icon} name="text" /></button>
+                    <button type="button" class="tree-action" tabindex="-1" title=${say('machine.removeAction')} aria-label=${say('machine.removeAction')}
+                        onClick=${instead(() => onRemove(row))}><${Icon} name="bin" /></button>
                 </li>`,
             )}
         </ul>`;

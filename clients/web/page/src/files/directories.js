@@ -75,6 +75,11 @@ export function openTree(place) {
             collapse(path);
             chosen.value = path.replace(/\/[^/]*$/, '') || '/';
         },
+        /** Forgets a file or directory that is gone, so that nothing lists it or puts new files into it. @param {string} path */
+        forget(path) {
+            collapse(path);
+            if ((chosen.value + '/').startsWith(path + '/')) chosen.value = path.replace(/\/[^/]*$/, '') || '/';
+        },
         /** Makes a directory the root of the tree. @param {string} path */
         async go(path) {
             top.value = path;

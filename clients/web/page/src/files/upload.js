@@ -6,6 +6,8 @@ import { ask, withoutKeys } from '../server.js';
 import { say } from '../words.js';
 
 const MOST_BYTES = 1 << 30;
+/** The HTTP status of a write to a full disk. */
+export const DISK_FULL = 507;
 const SHOWN_MS = 4000;
 const FAILED_SHOWN_MS = 20_000;
 
@@ -35,15 +37,17 @@ export const dismiss = (id) => (uploads.value = uploads.value.filter((transfer) 
  * @param {string} url
  * @param {Blob} body
  * @param {number} id
+ * @param {string} machine
  */
-function put(url, body, id) {
+function put(url, body, id, machine) {
     return new Promise((done) => {
         const request = new XMLHttpRequest();
         update(id, { cancel: () => request.abort() });
         request.upload.onprogress = ({ loaded }) => update(id, { sent: loaded });
         request.onload = () => {
             const isDone = request.status < 300;
-            update(id, isDone ? { isDone, sent: body.size } : { error: say('parts.refused', { reason: withoutKeys(messageIn(request.responseText) || request.statusText) }) });
+            const refusal = () => say('parts.refused', { reason: withoutKeys(messageIn(request.responseText) || request.statusText) });
+            update(id, isDone ? { isDone, sent: body.size } : { error: request.status === DISK_FULL ? say('files.diskFull', { machine }) : refusal() });
             done(isDone);
         };
         request.onerror = () => done(update(id, { error: say('parts.unreachable') }));
@@ -103,7 +107,7 @@ export async function uploadAll(place, machine, directory, files) {
         const mine = uploads.value.find((transfer) => transfer.id === id);
         if (!mine || mine.error) continue;
         const target = directory.replace(/\/$/, '') + '/' + path;
-        if (await put(`${place}/files?path=${encodeURIComponent(target)}`, file, id)) {
+        if (await put(`${place}/files?path=${encodeURIComponent(target)}`, file, id, machine)) {
             arrived.value++;
             setTimeout(() => dismiss(id), SHOWN_MS);
         }

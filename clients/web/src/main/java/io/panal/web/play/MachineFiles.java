@@ -29,9 +29,13 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
             """;
 
     /// The shell script that gives the temporary file `$2` the owner and mode of `$1`, and moves it there. A link
-    /// stays, and its target is replaced.
+    /// stays, and its target is replaced. A file with several names is overwritten, so that they keep one text.
     private static final String REPLACE_SCRIPT = """
             target=$(realpath -m -- "$1") || exit
+            if [ -e "$target" ] && [ "$(stat -c %h -- "$target")" -gt 1 ]; then
+                dd if="$2" of="$target" conv=notrunc status=none && truncate -r "$2" -- "$target" && rm -- "$2"
+                exit
+            fi
             [ ! -e "$target" ] || { chown --reference="$target" -- "$2" && chmod --reference="$target" -- "$2"; } || exit
             mv -T -- "$2" "$target"
             """;
