@@ -29,7 +29,7 @@ export function applyChanges(before, ...steps) {
     for (const changes of steps) {
         after.at = changes.at;
         if (changes.reachable !== undefined) after.reachable = changes.reachable;
-        if (changes.message !== undefined) after.message = changes.message;
+        if (changes.message !== undefined) Object.assign(after, { message: changes.message, messageReason: changes.messageReason });
         for (const kind of KINDS) {
             const gone = changes.gone?.[kind] ?? [];
             const fresh = changes[kind] ?? [];
@@ -72,7 +72,7 @@ function compactHistory(history) {
     if (history.length < MOST_STEPS) return history;
     const first = pictureAfter(history, MOST_STEPS / 4);
     const lists = Object.fromEntries(KINDS.map((kind) => [kind, [...first[kind].values()]]));
-    return [{ at: first.at, reachable: first.reachable, message: first.message, ...lists }, ...history.slice(MOST_STEPS / 4)];
+    return [{ at: first.at, reachable: first.reachable, message: first.message, messageReason: first.messageReason, ...lists }, ...history.slice(MOST_STEPS / 4)];
 }
 
 /**

@@ -91,6 +91,19 @@ type Condition =
     | 'healthy' | 'starting' | 'updating' | 'paused' | 'degraded' | 'waiting' | 'crashing' | 'stopped' | 'asleep'
     | 'running' | 'completed' | 'failed' | 'scheduled';
 
+/** A sentence as a kind of `reasonKinds.js` with its values. Without a kind, it is a name or a number. */
+interface Reason {
+    Kind?: string;
+    Values?: Reason[];
+    Text?: string;
+}
+
+/** The two sentences of a problem or a forecast. */
+interface Explanation {
+    Reason?: Reason;
+    Remedy?: Reason;
+}
+
 /** A service's recent failures; `at` and what follows are of the last one. */
 interface Failures {
     count: number;
@@ -101,6 +114,7 @@ interface Failures {
     task: string;
     exit: number | null;
     error: string;
+    errorReason?: Reason;
 }
 
 /** What a node says to another task of a service; `reason` is empty if it accepts one. */
@@ -130,6 +144,7 @@ interface ClusterService {
     networks: string[];
     update: string;
     updateMessage: string;
+    updateReason?: Reason;
     updatedAt: string;
     canRollBack: boolean;
     scalesByLoad?: true;
@@ -156,6 +171,7 @@ interface ClusterTask {
     since: string;
     message: string;
     error: string;
+    errorReason?: Reason;
     exit: number | null;
     createdAt: string;
     /** Its node is down, so `state` is only what that reported last. */
@@ -175,6 +191,7 @@ interface PictureMessage {
     at: string;
     reachable: boolean;
     message: string;
+    messageReason?: Reason;
     nodes: ClusterNode[];
     services: ClusterService[];
     tasks: ClusterTask[];
@@ -192,6 +209,7 @@ interface Picture {
     at: string;
     reachable: boolean;
     message: string;
+    messageReason?: Reason;
     nodes: Map<string, ClusterNode>;
     services: Map<string, ClusterService>;
     tasks: Map<string, ClusterTask>;
@@ -203,4 +221,5 @@ interface ClusterEvent {
     kind: 'fault' | 'node' | 'leader' | 'service' | 'task' | 'decision';
     subject: string;
     text: Texts;
+    reason?: Reason;
 }

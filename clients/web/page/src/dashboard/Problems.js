@@ -10,7 +10,7 @@ import { NewestOutput, ServiceTrouble, TroubleCard } from './Trouble.js';
 import { looksTroubled, urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
-/** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string, refersToTasks: boolean, actions: string[], explanation?: import('../picture/reasons.js').Explanation }} Problem */
+/** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string, refersToTasks: boolean, actions: string[], explanation?: Explanation }} Problem */
 
 /** The polling interval. A problem can arise merely because time passes, without any event. */
 const EVERY_MS = 3000;

@@ -62,13 +62,13 @@ function Summary({ cluster, service }) {
 
 /** Renders why each node accepts or rejects the service's tasks, like `panal service why`. @param {Given} given */
 function Placement({ cluster, service }) {
-    /** @typedef {{ node: string, name: string, reason: string }} Verdict */
+    /** @typedef {{ node: string, name: string, reason: string, why: Reason }} Verdict */
     const response = useAnswer(`${cluster.scope}/services/${service.id}/why`, [service, cluster.picture.nodes]);
     /** @type {import('./Table.js').Column<Verdict>[]} */
     const columns = [
         { label: say('dashboard.node'), value: (row) => row.name, cell: (row) => html`<a href=${cluster.link('nodes', row.node)}>${row.name}</a>` },
         { label: say('dashboard.accepts'), value: (row) => say(row.reason ? 'dashboard.no' : 'dashboard.yes'), cell: (row) => html`<span class=${'mark ' + (row.reason ? '' : 'good')}>${say(row.reason ? 'dashboard.no' : 'dashboard.yes')}</span>` },
-        { label: say('picture.reason'), value: (row) => row.reason, cell: (row) => row.reason && reasonOf(row.reason) },
+        { label: say('picture.reason'), value: (row) => row.reason, cell: (row) => reasonOf(row.why) },
     ];
     return html`<${Answered} answer=${response}>
         ${(/** @type {Verdict[]} */ rows) => html`<${Table} label=${say('dashboard.tab.placement')} rows=${rows.toSorted(byName)} columns=${columns} keyOf=${(/** @type {Verdict} */ row) => row.node} empty=${say('dashboard.onlyPanalTells')} />`}

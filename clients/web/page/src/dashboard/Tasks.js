@@ -33,7 +33,7 @@ function stateOf(picture, task) {
 
 /** Why a task has ended, or does not run yet. @param {Picture} picture @param {ClusterTask} task */
 function whyOf(picture, task) {
-    if (task.error) return reasonOf(task.error);
+    if (task.error) return reasonOf(task.errorReason);
     if (task.state === 'complete') return say('dashboard.exited', { exit: 0 });
     if (task.state === 'orphaned') return say('dashboard.task.orphaned');
     if (!hasEnded(task)) return '';

@@ -30,16 +30,16 @@ export function TroubleCard({ kind, name, link, mark, at, children }) {
 }
 
 /** @param {NonNullable<ClusterService['failures']>} failures */
-function failuresText({ count, atLeast, exit, error }) {
+function failuresText({ count, atLeast, exit, errorReason }) {
     const times = say(atLeast ? 'dashboard.failedAtLeast' : count === 1 ? 'dashboard.failedOnce' : 'dashboard.failedTimes', { count });
-    const hasOwnReason = error && !/non-zero exit \(\d+\)$/.test(error);
-    return html`${times} ${hasOwnReason || exit === null ? reasonOf(error) : say(count === 1 ? 'dashboard.exited' : 'dashboard.lastExited', { exit })}`;
+    const hasOwnReason = errorReason && errorReason.Kind !== 'EXIT';
+    return html`${times} ${hasOwnReason || exit === null ? reasonOf(errorReason) : say(count === 1 ? 'dashboard.exited' : 'dashboard.lastExited', { exit })}`;
 }
 
 /** Why tasks of a service do not run, each reason once. @param {Picture} picture @param {ClusterService} service */
 function reasonsOf(picture, service) {
     const late = [...picture.tasks.values()].filter((task) => task.service === service.id && task.error && task.wanted !== 'shutdown' && task.id !== service.failures?.task);
-    return [...new Set(late.map((task) => task.error))].slice(0, 3);
+    return [...new Set(late.map((task) => reasonOf(task.errorReason)))].slice(0, 3);
 }
 
 /**
@@ -56,10 +56,10 @@ export function ServiceTrouble({ cluster, service, isOnItsPage, isBrief, severit
     const repeatsFailure = failures?.error && service.updateMessage?.endsWith(failures.error);
     const isShort = !service.mode.endsWith('job') && service.condition !== 'crashing' && running < wanted;
     return html`<${TroubleCard} kind=${severity ?? kind} at=${failures?.at} ...${about}>
-        ${service.condition === 'paused' && html`<p>${say('dashboard.updatePaused')} ${service.updateMessage && !repeatsFailure && reasonOf(service.updateMessage)}</p>`}
+        ${service.condition === 'paused' && html`<p>${say('dashboard.updatePaused')} ${service.updateMessage && !repeatsFailure && reasonOf(service.updateReason)}</p>`}
         ${failures && html`<p>${failuresText(failures)}</p>`}
         ${isShort && html`<p>${say('dashboard.runningOf', { running, wanted })}</p>`}
-        ${reasonsOf(cluster.picture, service).map((reason) => html`<p key=${reason}>${reasonOf(reason)}</p>`)}
+        ${reasonsOf(cluster.picture, service).map((reason) => html`<p key=${reason}>${reason}</p>`)}
         ${service.condition === 'waiting' && html`<p><a href=${cluster.link('services', service.name, 'placement')}>${say('dashboard.whyEachNode')}</a></p>`}
         ${failures?.task && failures.exit !== null && !isBrief && html`<${LastOutput} scope=${cluster.scope} task=${failures.task} lines=${LINES} />`}
         ${children}

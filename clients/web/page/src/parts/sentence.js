@@ -16,6 +16,6 @@ export const sentence = (text) => paragraph(text, 'en');
 /**
  * Renders a message in the user's language, or in English if it has no kind. Renders nothing for an empty message.
  *
- * @param {string} text @param {import('../picture/reasons.js').Reason} [reason]
+ * @param {string} text @param {Reason} [reason]
  */
 export const explained = (text, reason) => text && (reason && reason.Kind !== 'QUOTATION' ? paragraph(translate(text, reason), language.value) : sentence(text));

@@ -25,7 +25,7 @@ function taskFacts(picture, task) {
     const isLate = task.message && task.message !== task.state && !task.error;
     return {
         state: say('picture.state.' + senseOf(task)) + (task.state === 'running' ? '' : ` (${task.state})`),
-        reason: reasonOf(task.error),
+        reason: reasonOf(task.errorReason),
         machine: picture.nodes.get(task.node)?.name,
         image: html`<code>${task.image}</code>`,
         health: task.health && say('picture.health.' + task.health),
@@ -38,7 +38,7 @@ function taskFacts(picture, task) {
 const serviceFacts = (picture, service) => ({
     state: html`<span class=${'mark ' + conditionOf(service)[0]}>${conditionOf(service)[1]}</span>`,
     running: `${service.running}/${service.wanted}`,
-    lastFailure: service.failures && reasonOf(service.failures.error),
+    lastFailure: service.failures && reasonOf(service.failures.errorReason),
     stack: service.stack,
     image: html`<code>${service.image}</code>`,
     ports: service.ports.map((port) => `${port.published} → ${port.target}/${port.protocol}`).join(', '),

@@ -26,7 +26,7 @@ const AROUND = 112;
  */
 function describeTask(picture, { task, name }) {
     const node = picture.nodes.get(task.node)?.name;
-    const words = [name, say('picture.state.' + senseOf(task)), node && say('picture.on', { node }), task.image, task.health && say('picture.health.' + task.health), reasonOf(task.error)];
+    const words = [name, say('picture.state.' + senseOf(task)), node && say('picture.on', { node }), task.image, task.health && say('picture.health.' + task.health), reasonOf(task.errorReason)];
     return words.filter(Boolean).join(', ');
 }
 

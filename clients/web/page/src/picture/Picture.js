@@ -36,7 +36,7 @@ export function quorumOf(picture) {
 function whyEmpty(picture, session) {
     if (session?.state === 'making') return say('session.making');
     const hasNoSwarm = session?.machines.every((machine) => !machine.role);
-    return hasNoSwarm || !picture.message ? say('picture.none') : say('picture.noManager', { reason: reasonOf(picture.message) });
+    return hasNoSwarm || !picture.message ? say('picture.none') : say('picture.noManager', { reason: reasonOf(picture.messageReason) });
 }
 
 /**

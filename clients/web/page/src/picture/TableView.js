@@ -67,7 +67,7 @@ export function TableView({ view }) {
                     <td><span class=${'mark ' + MARKS[senseOf(task)]}>${say('picture.state.' + senseOf(task))}</span></td>
                     <td>${picture.nodes.get(task.node)?.name ?? ''}</td>
                     <td class="mono">${task.image}</td>
-                    <td>${reasonOf(task.error)}</td>
+                    <td>${reasonOf(task.errorReason)}</td>
                 </tr>`,
             )}
         <//>

@@ -11,7 +11,7 @@ import { conditionOf } from './states.js';
 export function waitingOf(picture) {
     // A new task has no error until the leader's next scheduling pass, and is ignored.
     const waiting = [...picture.tasks.values()].filter((task) => !task.node && task.error);
-    return [...groupBy(waiting, (task) => task.service + ' ' + task.error).values()].map((tasks) => ({ service: tasks[0].service, reason: tasks[0].error, count: tasks.length }));
+    return [...groupBy(waiting, (task) => task.service + ' ' + task.error).values()].map((tasks) => ({ service: tasks[0].service, reason: tasks[0].error, why: tasks[0].errorReason, count: tasks.length }));
 }
 
 /**
@@ -24,15 +24,15 @@ export function Troubles({ view }) {
     if (!picture) return null;
     const failing = servicesInOrder(picture).flatMap((service) => {
         const [kind, text] = conditionOf(service);
-        return kind === 'bad' && service.failures ? [{ service: service.id, kind, text, reason: service.failures.error }] : [];
+        return kind === 'bad' && service.failures ? [{ service: service.id, kind, text, reason: service.failures.error, why: service.failures.errorReason }] : [];
     });
-    const waiting = waitingOf(picture).map(({ service, reason, count }) => ({ service, kind: 'warn', text: say(count === 1 ? 'picture.waits' : 'picture.wait', { count }), reason }));
+    const waiting = waitingOf(picture).map(({ service, reason, why, count }) => ({ service, kind: 'warn', text: say(count === 1 ? 'picture.waits' : 'picture.wait', { count }), reason, why }));
     if (!failing.length && !waiting.length) return null;
     return html`<div class="picture-troubles" role="status" tabindex="0">
         ${[...failing, ...waiting].map(
-            ({ service, kind, text, reason }) => html`<p key=${service + kind + reason} class=${kind}>
+            ({ service, kind, text, reason, why }) => html`<p key=${service + kind + reason} class=${kind}>
                 <${Icon} name=${kind === 'bad' ? 'warning' : 'clock'} />
-                <span><b>${picture.services.get(service)?.name ?? service}</b> · ${text}${reason && ': ' + reasonOf(reason)}</span>
+                <span><b>${picture.services.get(service)?.name ?? service}</b> · ${text}${reason && ': ' + reasonOf(why)}</span>
             </p>`,
         )}
     </div>`;

@@ -5,7 +5,7 @@ import { html } from '../parts/html.js';
 import { explained } from '../parts/sentence.js';
 import { say } from '../words.js';
 
-/** @typedef {{ Severity: 'critical' | 'warning' | 'note', Object: { Name: string }, Effect: string, Cure: string, Explanation?: import('./reasons.js').Explanation }} Consequence */
+/** @typedef {{ Severity: 'critical' | 'warning' | 'note', Object: { Name: string }, Effect: string, Cure: string, Explanation?: Explanation }} Consequence */
 /** @typedef {{ Survives?: boolean, Partial?: boolean, Consequences?: Consequence[] }} Forecast empty from Docker */
 
 /** The polling interval. Each request runs a manager's scheduler, so the page does not refetch at each change. */

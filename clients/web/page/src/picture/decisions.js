@@ -1,7 +1,7 @@
 // Reads the leader's decisions, which the managers keep, and puts them into words.
 import { useAnswer } from '../dashboard/answers.js';
 import { localize } from '../words.js';
-import { reasonOf } from './reasons.js';
+import { reasonOf, translate } from './reasons.js';
 
 const POLL_INTERVAL_MS = 5000;
 
@@ -16,7 +16,8 @@ const POLL_INTERVAL_MS = 5000;
  * @property {string} Action
  * @property {Record<string, string>} Details
  * @property {string} Reason
- * @property {string} Error
+ * @property {Reason} Why
+ * @property {Reason} ErrorReason
  */
 
 /** An action of a later release stays in English. @type {Record<string, string>} */
@@ -49,8 +50,8 @@ export const formatAction = ({ Action, Count }) => localize({ en: Action, es: SP
 /** Formats the reason, the task's error and the details. @param {Decision} decision */
 export function formatCause(decision) {
     const details = Object.entries(decision.Details).map(([key, detail]) => key + '=' + detail);
-    const reason = localize({ en: decision.Reason, es: reasonOf(decision.Reason) });
-    return [reason, reasonOf(decision.Error), details.join(' ')].filter(Boolean).join(' · ');
+    const reason = translate(decision.Reason, decision.Why);
+    return [reason, reasonOf(decision.ErrorReason), details.join(' ')].filter(Boolean).join(' · ');
 }
 
 /** Converts a decision to a mark of the map's time line. @param {Decision} decision @returns {ClusterEvent} */

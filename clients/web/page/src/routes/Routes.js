@@ -11,8 +11,8 @@ import { serviceLinks } from '../volumes/Volumes.js';
 import { say } from '../words.js';
 
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
-/** @typedef {{ name: string, service: string, port: number, ready: number, issuer: string, end: string, trouble: string, asleep: boolean, requests: number, failed: number }} Route */
-/** @typedef {{ routes: Route[], nodes: { name: string, trouble: string }[] }} All */
+/** @typedef {{ name: string, service: string, port: number, ready: number, issuer: string, end: string, trouble: string, troubleReason: Reason, asleep: boolean, requests: number, failed: number }} Route */
+/** @typedef {{ routes: Route[], nodes: { name: string, trouble: string, troubleReason: Reason }[] }} All */
 
 /**
  * Polls the routes, because no event reports a change of a certificate.
@@ -31,7 +31,7 @@ export const SiteLink = ({ route }) =>
     /^[a-z0-9.-]+(\/[\w./~%-]*)?$/i.test(route.name) ? html`<a class="site" href=${nameOf(route)} target="_blank" rel="noopener noreferrer">${nameOf(route)}</a>` : html`<b>${nameOf(route)}</b>`;
 
 /** @param {Cluster} cluster @param {All['nodes']} nodes */
-const nodeTroubles = (cluster, nodes) => nodes.map((node) => ({ key: `proxy/${node.name}`, kind: 'bad', name: node.name, link: cluster.link('routes'), text: reasonOf(node.trouble) }));
+const nodeTroubles = (cluster, nodes) => nodes.map((node) => ({ key: `proxy/${node.name}`, kind: 'bad', name: node.name, link: cluster.link('routes'), text: reasonOf(node.troubleReason) }));
 
 /**
  * Polls and renders a service's routes with their states. Returns false if the service has no route.
@@ -57,7 +57,7 @@ function describe(route, condition) {
 /** Renders a route's status badge, with the reason of a problem. @param {Cluster} cluster @param {Route} route */
 export function stateOf(cluster, route) {
     const condition = cluster.conditions('route', route.name);
-    return html`<span class=${'mark ' + (LEVELS[condition.level] || (route.trouble && 'bad'))}>${say(describe(route, condition))}</span> ${reasonOf(route.trouble)}`;
+    return html`<span class=${'mark ' + (LEVELS[condition.level] || (route.trouble && 'bad'))}>${say(describe(route, condition))}</span> ${reasonOf(route.troubleReason)}`;
 }
 
 /** Renders the table of routes, below a card for each node whose proxy has a problem. @param {{ cluster: Cluster }} given */

@@ -57,7 +57,7 @@ export function Users({ cluster, kind, store, versions, onChanged }) {
     /** @param {(typeof rows)[number]} row */
     function state({ service }) {
         const [mark, text] = service ? conditionOf(service) : [];
-        return html`<span class=${'mark ' + mark} title=${reasonOf(service?.updateMessage ?? '')}>${text}</span>`;
+        return html`<span class=${'mark ' + mark} title=${reasonOf(service?.updateReason)}>${text}</span>`;
     }
     /** @type {import('../dashboard/Table.js').Column<(typeof rows)[number]>[]} */
     const columns = [

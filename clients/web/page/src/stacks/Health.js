@@ -9,6 +9,7 @@ import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { sentence } from '../parts/sentence.js';
 import { attempt } from '../parts/toasts.js';
+import { translate } from '../picture/reasons.js';
 import { say } from '../words.js';
 import { historyPath, lastRollback, returnToRelease } from './rollback.js';
 import { statusOf } from './status.js';
@@ -67,7 +68,7 @@ export function Health({ cluster, stack: { name, services }, history }) {
             <div class="grow">
                 <b role="status">${say('stacks.status.' + key, { name, target: newest?.ReturnsTo ?? 0 })}</b>
                 ${newest && key !== 'unknown' && html`<div>${say('stacks.release', { number: newest.Number })}, ${newest.By && newest.By + ', '}<${Ago} at=${newest.CreatedAt} />${summary && ': ' + summary}</div>`}
-                ${(hasFailed || newest?.Open || newest?.Verdict === 'succeeded') && html`<div lang="en">${newest?.Cause}</div>`}
+                ${(hasFailed || newest?.Open || newest?.Verdict === 'succeeded') && html`<div>${translate(newest?.Cause ?? '', newest?.CauseReason)}</div>`}
                 <div>${history.failure || cluster.problems.failure}</div>
                 ${target > 0 && !cluster.rights.deploys(name) && html`<div>${say('stacks.deployerReturns', { number: target })} <code>panal stack rollback ${name}</code></div>`}
             </div>

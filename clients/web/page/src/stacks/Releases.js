@@ -5,6 +5,7 @@ import { Section } from '../dashboard/Page.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
+import { translate } from '../picture/reasons.js';
 import { say } from '../words.js';
 import { renderImage, renderSource, returnToRelease } from './rollback.js';
 
@@ -52,7 +53,7 @@ export function Releases({ cluster, name, releases, periods }) {
                 <${ReleaseHead} release=${release} />
                 ${release.ReturnsTo > 0 && html`<div>${say('stacks.returnsTo', { number: release.ReturnsTo })}</div>`}
                 ${renderSource(release)}
-                <div class="soft"><div>${release.Cause}</div>${release.Abandoned && html`<div>${say('stacks.abandoned')}</div>`}${renderChanges(release)}</div>
+                <div class="soft"><div>${translate(release.Cause, release.CauseReason)}</div>${release.Abandoned && html`<div>${say('stacks.abandoned')}</div>`}${renderChanges(release)}</div>
                 ${renderRequests(periods.find((period) => period.Release === number))}
             </div>
             ${mayReturn && html`<${Button} label=${say('stacks.return')} aria-label=${say('stacks.returnTo', { number })} onClick=${() => attempt(() => returnToRelease(cluster, name, number))} />`}

@@ -4,6 +4,7 @@ import { signal } from '@preact/signals';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { engineOf } from '../picture/engine.js';
+import { translate } from '../picture/reasons.js';
 import { navigate, path } from '../route.js';
 import { ask, Refusal } from '../server.js';
 import { say } from '../words.js';
@@ -11,7 +12,7 @@ import { say } from '../words.js';
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
 /**
  * @typedef {{
- *   Number: number, CreatedAt: string, By: string, ReturnsTo: number, Verdict: string, Cause: string, Images: Record<string, string>,
+ *   Number: number, CreatedAt: string, By: string, ReturnsTo: number, Verdict: string, Cause: string, CauseReason?: Reason, Images: Record<string, string>,
  *   Changed: string[], Differing?: string[], Replicas?: Record<string, number[]>,
  *   Open?: boolean, Symptom?: string, Abandoned?: boolean,
  *   Source?: { Commit?: string, Subject?: string, Dirty?: boolean, Message?: string },
@@ -65,7 +66,7 @@ export async function returnToRelease(cluster, stack, number) {
         // The rollback itself reports what is wrong, and a manager of 0.4.0 has no such check.
         .catch(() => ({}));
     const details = html`${release.Source && html`<div>${renderSource(release)}</div>`}
-        ${isDoubtful && html`<p class="notice warn">${say('stacks.doubtful')} ${release.Cause}</p>`}
+        ${isDoubtful && html`<p class="notice warn">${say('stacks.doubtful')} ${translate(release.Cause, release.CauseReason)}</p>`}
         ${check.Objections?.map(({ Cause }) => html`<p class="notice warn" lang="en">${Cause}</p>`)}
         ${renderChanges(cluster, stack, release)}
         <p class="soft">${say('stacks.returnWhat')}</p>`;

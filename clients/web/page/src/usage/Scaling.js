@@ -9,8 +9,8 @@ import { reasonOf } from '../picture/reasons.js';
 import { language, say } from '../words.js';
 import { Chart } from './Chart.js';
 
-/** @typedef {{ At: string, Count: number, Reason: string }} Step */
-/** @typedef {{ Min: number, Max: number, Count: number, Measure: string, At: string, History: { Points: { Load: number, Count: number }[], Load: number, Hold: string }, Steps: Step[] }} Status */
+/** @typedef {{ At: string, Count: number, Reason: string, Why: Reason }} Step */
+/** @typedef {{ Min: number, Max: number, Count: number, Measure: string, At: string, History: { Points: { Load: number, Count: number }[], Load: number, Hold: string }, HoldReason: Reason, Steps: Step[] }} Status */
 
 const POINTS = 240;
 const POINT_MS = 15_000;
@@ -34,12 +34,12 @@ export function Scaling({ cluster, service }) {
     const columns = [
         { label: say('dashboard.changed'), value: (step) => step.At, cell: (step) => html`<${Ago} at=${step.At} />` },
         { label: say('usage.tasks'), isNumber: true, value: (step) => step.Count, cell: (step) => step.Count },
-        { label: say('picture.reason'), value: (step) => step.Reason, cell: (step) => reasonOf(step.Reason) },
+        { label: say('picture.reason'), value: (step) => step.Reason, cell: (step) => reasonOf(step.Why) },
     ];
     return html`<section class="charts" aria-label=${say('usage.scaling')}>
             <${Chart} title=${say(Measure === 'cpu' ? 'usage.load' : 'usage.requests')} values=${valuesOf('Load')} limit=${0} limitText="" least=${Measure === 'cpu' ? 0.02 : 2} format=${format} noteOf=${noteOf} />
             <${Chart} title=${say('usage.tasks')} values=${valuesOf('Count')} limit=${Max} limitText=${say('usage.range', { min: Min, max: Max })} least=${2} format=${format} noteOf=${noteOf} />
-            ${History.Hold && html`<p class="notice">${say('usage.held', { why: reasonOf(History.Hold) })}</p>`}
+            ${History.Hold && html`<p class="notice">${say('usage.held', { why: reasonOf(status.HoldReason) })}</p>`}
         </section>
         <${Section} title=${say('usage.scaling')}>
             <${Table} label=${say('usage.scaling')} rows=${Steps.toReversed()} columns=${columns} keyOf=${(/** @type {Step} */ step) => step.At} empty=${say('usage.noSteps')} />

@@ -71,8 +71,8 @@ export function Backups({ cluster, volume }) {
         [say('volumes.repository'), repository],
     ];
     return html`<${Section} title=${say('volumes.backups')}>
-            ${last?.result === 'good' && last.text && html`<p class="notice warn">${reasonOf(last.text)}</p>`}
-            ${lastCheck?.result === 'failed' && lastCheck.text && html`<p class="notice warn">${reasonOf(lastCheck.text)}</p>`}
+            ${last?.result === 'good' && last.text && html`<p class="notice warn">${reasonOf(last.textReason)}</p>`}
+            ${lastCheck?.result === 'failed' && lastCheck.text && html`<p class="notice warn">${reasonOf(lastCheck.textReason)}</p>`}
             <${Facts} of=${facts} />
         <//>
         ${lastGood && cluster.isLimited && html`<p class="notice">${say('volumes.adminRestores')} <code>panal volume restore ${volume.name}</code></p>`}

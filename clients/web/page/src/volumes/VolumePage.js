@@ -47,7 +47,7 @@ function Pinned({ cluster, volume }) {
     // The page's own buttons replace those of the remedies.
     const problems = cluster.problems.value?.problems.filter(({ id }) => cluster.conditions('volume', volume.name).problems.includes(id)).map((problem) => ({ ...problem, actions: [] })) ?? [];
     return html`${problems.length > 0 && html`<div class="troubles">${problemCards(cluster, problems, 0)}</div>`}
-        ${volume.notice && html`<p class="notice warn">${reasonOf(volume.notice)}</p>`}
+        ${volume.notice && html`<p class="notice warn">${reasonOf(volume.noticeReason)}</p>`}
         ${current && html`<p class="notice busy" role="status">${say('volumes.under.' + current.kind, { node: current.hostname })} ${phase}${amount}</p>`}
         ${volume.backups.isRunning && html`<p class="notice busy" role="status">${say('volumes.under.backup')}</p>`}
         ${link === cluster.link('volumes', volume.name) && changedSecrets.length > 0 && html`<p class="notice warn" role="alert">${say('volumes.changedSecrets', { names: changedSecrets.join(', ') })}</p>`}

@@ -1,10 +1,10 @@
 // Puts a pinned volume's state into words. The returned keys select texts in words.js.
 import { hasProblem, LEVELS } from '../dashboard/conditions.js';
 
-/** @typedef {{ at: string, result: 'good' | 'failed' | 'cancelled', text: string }} Outcome */
+/** @typedef {{ at: string, result: 'good' | 'failed' | 'cancelled', text: string, textReason?: Reason }} Outcome */
 /**
  * @typedef {{
- *   name: string, stack: string, node: string, hostname: string, state: string, notice: string, size: number, createdAt: string, services: string[],
+ *   name: string, stack: string, node: string, hostname: string, state: string, notice: string, noticeReason?: Reason, size: number, createdAt: string, services: string[],
  *   moves: { atDrain: boolean, current: { kind: string, hostname: string, phase: string, done: number, total: number } | null, last: Outcome | null },
  *   backups: { repository: string, schedule: string, keep: string, isRunning: boolean, nextAt: string, dueAt: string, last: Outcome | null, lastGood: Outcome | null, lastCheck: Outcome | null, lastGoodCheck: Outcome | null },
  *   standby: { node: string, hostname: string, copiedAt: string, lossSeconds: number, intervalSeconds: number, isAutomatic: boolean, isFit: boolean, takeoverEpoch: number, trouble: string, volumes: string[], isStopPlanned: boolean } | null,

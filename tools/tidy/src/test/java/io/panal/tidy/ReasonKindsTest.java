@@ -76,14 +76,13 @@ class ReasonKindsTest {
     @Test
     void thePagesTableIsMadeFromTheKinds() throws IOException {
         String table = ReasonKinds.all().stream()
-                .map(kind -> Stream.of(formatEnglish(kind), kind.wording().spanish(), findPattern(kind))
-                        .filter(text -> !text.isEmpty())
+                .map(kind -> Stream.of(formatEnglish(kind), kind.wording().spanish())
                         .map(text -> "'" + text.replace("'", "\\'") + "'")
                         .collect(Collectors.joining(", ", "    " + kind.name() + ": [", "],\n")))
                 .collect(Collectors.joining("", """
                         // ReasonKindsTest makes this file from the tables of io.panal.api.reason.
 
-                        /** @type {Record<string, [en: string, es: string, pattern?: string]>} */
+                        /** @type {Record<string, [en: string, es: string]>} */
                         export const REASONS = {
                         """, "};\n"));
         Path file = Sources.ROOT.resolve("clients/web/page/src/picture/reasonKinds.js");
@@ -94,15 +93,6 @@ class ReasonKindsTest {
         assertThat(Files.readString(file))
                 .as("to renew it: ./test ReasonKindsTest -Dpanal.rewrite=true")
                 .isEqualTo(table);
-    }
-
-    /// Returns the sentence with its holes, if the page gets sentences of this kind without the kind.
-    private static String findPattern(ReasonKind kind) {
-        String table = kind.getClass().getSimpleName();
-        String sentence = kind.wording().english();
-        return table.matches("(Task|Placement|Route|Update|Decision|Node|VolumeWait)Text") && !sentence.contains("{1")
-                ? sentence
-                : "";
     }
 
     /// Returns the English that the page shows, with `$1`, `$2` for the values.

@@ -8,15 +8,21 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param kind the category: `fault`, `node`, `leader`, `service` or `task`
 /// @param subject the name of the affected object
-public record Event(Instant at, String kind, String subject, Text text) {
+/// @param reason the stored sentence that follows the text after a colon; may be empty
+public record Event(Instant at, String kind, String subject, Text text, String reason) {
     /// A sentence in each language of the dashboard: English and Spanish.
     public record Text(String en, String es) {}
 
-    /// Serializes this timeline entry for the browser, as the message `event` in docs/reference/play-api.md.
+    public Event(Instant at, String kind, String subject, Text text) {
+this(at, kind, subject, text, "");
+}
+
+/// Serializes this timeline entry for the browser, as the message `event` in docs/reference/play-api.md.
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("at", at.toString()).put("kind", kind).put("subject", subject);
         json.putObject("text").put("en", text.en()).put("es", text.es());
+ReasonJson.put(json, "reason", reason);
         return json;
     }
 }

@@ -1,5 +1,7 @@
 package io.panal.web.cluster;
 
+import tools.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.panal.api.model.Label;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.DaemonAddress;
@@ -40,7 +42,12 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
             List<String> services,
             Moves moves,
             Backups backups,
-            @Nullable Standby standby) {}
+            @Nullable Standby standby) {
+@JsonProperty
+ObjectNode noticeReason() {
+return ReasonJson.of(notice);
+}
+}
 
     /// The state of a volume's standby replica, for the dashboard.
     ///
@@ -102,7 +109,12 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
     ///
     /// @param result the word `good`, `failed` or `cancelled`
     /// @param text the error or a warning
-    public record Outcome(String at, String result, String text) {}
+    public record Outcome(String at, String result, String text) {
+@JsonProperty
+ObjectNode textReason() {
+return ReasonJson.of(text);
+}
+}
 
     /// Fetches the swarm's pinned volumes (volumes bound to one node) from a manager.
     ///

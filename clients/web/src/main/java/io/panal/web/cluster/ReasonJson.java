@@ -1,14 +1,27 @@
 package io.panal.web.cluster;
 
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.panal.api.reason.Reason;
 import io.panal.api.reason.StoredSentences;
 import io.panal.client.json.JsonObject;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// Gives the page the kinds of sentences, in the API's format, and only kinds that the page knows.
 public final class ReasonJson {
     private ReasonJson() {}
+
+    /// Returns the reason of a sentence that has arrived without its kind.
+    public static ObjectNode of(String sentence) {
+        return write(StoredSentences.recover(sentence));
+    }
+
+    /// Adds the reason of a sentence to an object, unless the sentence is empty.
+    static void put(ObjectNode object, String field, String sentence) {
+        if (!sentence.isEmpty()) {
+            object.set(field, of(sentence));
+        }
+    }
 
     /// Returns the `Explanation` of a problem or a forecast. It is recovered from the sentences if the manager has
     /// sent none, or kinds of a later release.
@@ -30,17 +43,12 @@ public final class ReasonJson {
                 json.text("Text"));
     }
 
-    private static Map<String, Object> write(Reason reason) {
-        Map<String, Object> json = new LinkedHashMap<>();
+    private static ObjectNode write(Reason reason) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
         if (!reason.kind().isEmpty()) {
             json.put("Kind", reason.kind());
         }
-        if (!reason.values().isEmpty()) {
-            json.put("Values", reason.values().stream().map(ReasonJson::write).toList());
-        }
-        if (!reason.text().isEmpty()) {
-            json.put("Text", reason.text());
-        }
-        return json;
+        reason.values().forEach(value -> json.withArrayProperty("Values").add(write(value)));
+        return reason.text().isEmpty() ? json : json.put("Text", reason.text());
     }
 }

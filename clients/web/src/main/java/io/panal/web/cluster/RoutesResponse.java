@@ -1,5 +1,7 @@
 package io.panal.web.cluster;
 
+import tools.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
@@ -30,13 +32,23 @@ public record RoutesResponse(List<RouteEntry> routes, List<FailingNode> nodes) {
             String trouble,
             boolean asleep,
             long requests,
-            long failed) {}
+            long failed) {
+@JsonProperty
+ObjectNode troubleReason() {
+return ReasonJson.of(trouble);
+}
+}
 
     /// A node whose proxy does not serve the routes.
     ///
     /// @param name the node's hostname
     /// @param trouble the error message
-    public record FailingNode(String name, String trouble) {}
+    public record FailingNode(String name, String trouble) {
+@JsonProperty
+ObjectNode troubleReason() {
+return ReasonJson.of(trouble);
+}
+}
 
     /// Fetches the status of all routes and of the nodes' proxies through a manager.
     public static RoutesResponse read(DaemonAddress manager, Instant now) throws IOException {

@@ -1,5 +1,6 @@
 package io.panal.web.cluster;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
@@ -29,7 +30,12 @@ public final class ServiceDetails {
     /// @param node the node's id
     /// @param name the node's hostname
     /// @param reason the reason why the node rejects the task; empty if the node accepts the task
-    public record NodeReason(String node, String name, String reason) {}
+    public record NodeReason(String node, String name, String reason) {
+@JsonProperty
+ObjectNode why() {
+return ReasonJson.of(reason);
+}
+}
 
     /// Fetches all of a service's tasks that the swarm retains, newest first; an empty list if the service was
     /// removed.

@@ -1,5 +1,7 @@
 package io.panal.web.server;
 
+import io.panal.client.json.JsonObject;
+import io.panal.web.cluster.ReasonJson;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
@@ -80,7 +82,7 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         boolean isReader = access.isReader(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             var decisions = engine.list(path).stream()
-                    .map(decision -> (isReader ? decision.put("Error", "") : decision).map())
+                    .map(decision -> isReader ? decision.put("Error", "") : decision).map(decision -> decision.put("Why", ReasonJson.of(decision.text("Reason"))).put("ErrorReason", ReasonJson.of(decision.text("Error"))).map())
                     .toList();
             JsonRecords.respond(call.exchange(), 200, decisions);
         } catch (RefusedException refused) {
@@ -95,10 +97,14 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
     /// releases, which lack the endpoint.
     private void respondWithWhatIf(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.NODE_WHAT_IF, requireValidId(call))
-                .with("drain", call.query().isSet("drain"));
+                .with("drain", call.query().isSet("drain")).with("explain", 1);
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            JsonRecords.respond(call.exchange(), 200, engine.get(path).map());
+            JsonObject forecast = engine.get(path);
+for (JsonObject consequence : forecast.trees("Consequences")) {
+consequence.put("Explanation", ReasonJson.explain(consequence, consequence.text("Effect"), consequence.text("Cure")));
+}
+JsonRecords.respond(call.exchange(), 200, forecast.map());
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
                 throw refused;

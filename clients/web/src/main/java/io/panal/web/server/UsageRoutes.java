@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.web.cluster.ReasonJson;
 import io.panal.api.request.Operation;
 import io.panal.client.deploy.StackSettings;
 import io.panal.client.engine.DaemonAddress;
@@ -33,11 +34,11 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         router.on(
                 "GET",
                 access.path() + "/releases/{stack}",
-                call -> forwardToManager(call, RequestPath.of(Operation.STACK_RELEASES, call.name("stack"))));
+                this::respondWithReleases);
         router.on(
                 "GET",
                 access.path() + "/scaling/{service}",
-                call -> forwardToManager(call, RequestPath.of(Operation.SERVICE_SCALING, call.name("service"))));
+                this::respondWithScaling);
     }
 
     /// Responds with CPU and memory usage, optionally filtered by node, service or stack.
@@ -69,7 +70,25 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         respond(call, engine -> engine.get(path).put("Paths", List.of()).map());
     }
 
-    /// Fetches an API path from a manager, and relays the JSON to the browser.
+    /// Responds with a stack's releases, and the reason of each cause.
+private void respondWithReleases(Call call) throws IOException {
+respond(call, engine -> {
+JsonObject history = engine.get(RequestPath.of(Operation.STACK_RELEASES, call.name("stack")));
+history.trees("Releases").forEach(release -> release.put("CauseReason", ReasonJson.of(release.text("Cause"))));
+return history.map();
+});
+}
+
+/// Responds with a service's load, and the reason of each step of its scaling.
+private void respondWithScaling(Call call) throws IOException {
+respond(call, engine -> {
+JsonObject status = engine.get(RequestPath.of(Operation.SERVICE_SCALING, call.name("service")));
+status.trees("Steps").forEach(step -> step.put("Why", ReasonJson.of(step.text("Reason"))));
+return status.put("HoldReason", ReasonJson.of(status.text("History.Hold"))).map();
+});
+}
+
+/// Fetches an API path from a manager, and relays the JSON to the browser.
     private void forwardToManager(Call call, RequestPath path) throws IOException {
         respond(call, engine -> engine.get(path).map());
     }

@@ -72,8 +72,9 @@ class ClusterWatchTest {
         JsonNode changes = awaitMessage("changes", _ -> true);
         assertThat(changes.path("tasks").get(0).path("id").asString()).isEqualTo("3");
         assertThat(changes.path("gone").path("tasks").get(0).asString()).isEqualTo("2");
-        assertThat(awaitMessage("event", _ -> true).path("text").path("en").asString())
-                .isEqualTo("web.2 failed on b: exit 1");
+        JsonNode event = awaitMessage("event", _ -> true);
+        assertThat(event.path("text").path("en").asString()).isEqualTo("web.2 failed on b");
+        assertThat(event.path("reason").path("Text").asString()).isEqualTo("exit 1");
     }
 
     @Test
