@@ -14,6 +14,9 @@ const SHOWN = 20;
 const MARKS = { critical: 'bad', warning: 'warn', note: 'good' };
 
 /** @param {Forecast} forecast */
+const verdictOf = ({ Survives, Consequences = [] }) => (!Survives ? 'fails' : Consequences.some(({ Severity }) => Severity === 'warning') ? 'harms' : 'survives');
+
+/** @param {Forecast} forecast */
 const listOf = ({ Consequences: all = [] }) =>
     all.length > 0 &&
     html`<ul class="consequences card">
@@ -35,7 +38,7 @@ export function IfItDies({ scope, node }) {
     const response = useAnswer(`${scope}/nodes/${node.id}/what-if`, [node.availability, node.role], EVERY_MS);
     if (response.value ? !response.value.Consequences : !response.failure) return null;
     /** @param {Forecast} forecast */
-    const renderForecast = (forecast) => html`<p>${say(forecast.Survives ? 'picture.whatIf.survives' : 'picture.whatIf.fails')} ${forecast.Partial && say('picture.whatIf.partial')}</p>${listOf(forecast)}`;
+    const renderForecast = (forecast) => html`<p>${say('picture.whatIf.' + verdictOf(forecast))} ${forecast.Partial && say('picture.whatIf.partial')}</p>${listOf(forecast)}`;
     return html`<${Section} title=${say('picture.whatIf.title')}><${Answered} answer=${response}>${renderForecast}<//><//>`;
 }
 

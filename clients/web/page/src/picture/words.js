@@ -124,6 +124,7 @@ addWords({
     'picture.drain': ['Drain', 'Vaciar'],
     'picture.whatIf.title': ['If this node dies now', 'Si este nodo cae ahora'],
     'picture.whatIf.survives': ['Nothing that works now stays out of service.', 'Nada de lo que funciona ahora queda fuera de servicio.'],
+    'picture.whatIf.harms': ['Its loss would do harm, but cause no further lasting outage.', 'Su pérdida causaría daños, pero ninguna caída duradera más.'],
     'picture.whatIf.fails': ['This node is a single point of failure.', 'Este nodo es un punto único de fallo.'],
     'picture.whatIf.partial': ['This covers only the stacks that you may see.', 'Solo se cuentan los stacks que puedes ver.'],
     'picture.whatIf.critical': ['Outage', 'Caída'],

@@ -21,6 +21,8 @@ public final class OutboundRequest {
     private final String requestLine;
     private final Map<String, String> headers = new LinkedHashMap<>();
 
+    /// Begins a request.
+    ///
     /// @param target the path and query
     public OutboundRequest(String method, String target) {
         requestLine = "%s %s HTTP/1.1\r\n".formatted(method, target);

@@ -120,6 +120,8 @@ public final class ObjectConditions {
         return view.countOf(service.id()).live() == 0 ? Level.IDLE : Level.CHANGING;
     }
 
+    /// Returns a stack's condition: the worst of its parts, with the state of its newest release.
+    ///
     /// @param parts the conditions of the stack's services and volumes
     private ObjectCondition judge(String stack, List<ObjectCondition> parts) {
         // A volume does no work itself, so it makes no stopped stack well.
