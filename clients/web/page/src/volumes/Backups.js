@@ -6,6 +6,7 @@ import { Answered, Facts, Section } from '../dashboard/Page.js';
 import { Table } from '../dashboard/Table.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
+import { translate } from '../parts/refusals.js';
 import { attempt } from '../parts/toasts.js';
 import { engineOf } from '../picture/engine.js';
 import { reasonOf } from '../picture/reasons.js';
@@ -22,13 +23,17 @@ import { restore } from './actions.js';
  */
 export const outcomeOf = (outcome) => outcome && html`<${Ago} at=${outcome.at} />, ${say('volumes.result.' + outcome.result)}`;
 
+/** @param {Given['cluster']} cluster @param {Given['volume']} volume */
+const mayRestore = ({ rights }, volume) => rights.changes(volume.stack, volume.services);
+
 /**
- * Renders the repository's snapshots. Each request runs restic, so the list is refetched only after a backup or a move.
+ * Renders the repository's snapshots. Each request runs restic, so the list is refetched only after a backup or a move,
+ * and when the volume's node goes down or returns.
  *
  * @param {Given} given
  */
 function Snapshots({ cluster, volume }) {
-    const response = useAnswer(`${engineOf(cluster.scope)}/panal/volumes/${volume.name}/snapshots`, [volume.backups.last?.at, volume.node]);
+    const response = useAnswer(`${engineOf(cluster.scope)}/panal/volumes/${volume.name}/snapshots`, [volume.backups.last?.at, volume.node, volume.state === 'down']);
     const restoring = useSignal('');
     /** @param {Snapshot} snapshot */
     async function restoreSnapshot(snapshot) {
@@ -45,16 +50,16 @@ function Snapshots({ cluster, volume }) {
         { label: say('volumes.verdict'), value: (snapshot) => (snapshot.Check ? say('volumes.verdict.' + snapshot.Check) : '–') },
         { label: say('volumes.size'), isNumber: true, value: (snapshot) => snapshot.SizeBytes ?? 0, cell: (snapshot) => (snapshot.SizeBytes === undefined ? '–' : size(snapshot.SizeBytes)) },
     ];
-    if (cluster.rights.admin && !volume.moves.current) columns.push({ label: say('volumes.action'), value: () => '', cell: (snapshot) => html`<${Button} label=${say('volumes.restore')} busy=${restoring.value === snapshot.ID} onClick=${() => restoreSnapshot(snapshot)} />` });
+    if (mayRestore(cluster, volume) && !volume.moves.current) columns.push({ label: say('volumes.action'), value: () => '', cell: (snapshot) => html`<${Button} label=${say('volumes.restore')} busy=${restoring.value === snapshot.ID} onClick=${() => restoreSnapshot(snapshot)} />` });
     /** @param {{ Snapshots: Snapshot[], Warning?: string }} found */
     const table = ({ Snapshots: all, Warning: warning }) => html`
         ${warning && html`<p class="notice warn">${warning}</p>`}
         <${Table} label=${say('volumes.snapshots')} rows=${all.toSorted((one, other) => Date.parse(other.Time) - Date.parse(one.Time))} columns=${columns} keyOf=${(/** @type {Snapshot} */ snapshot) => snapshot.ID} empty=${say('volumes.noSnapshots')} />
         ${all.length > 0 && html`<p class="soft">${say('volumes.toRestore')} <code>panal volume restore ${volume.name} SNAPSHOT</code></p>`}`;
-    return html`<${Section} title=${say('volumes.snapshots')}><${Answered} answer=${response}>${table}<//><//>`;
+    return html`<${Section} title=${say('volumes.snapshots')}><${Answered} answer=${{ ...response, failure: translate(response.failure) || response.failure }}>${table}<//><//>`;
 }
 
-/** Renders a volume's backup settings and results, and for an administrator also the snapshots. @param {Given} given */
+/** Renders a volume's backup settings and results, and the snapshots for those who may restore them. @param {Given} given */
 export function Backups({ cluster, volume }) {
     const { repository, schedule, keep, nextAt, last, lastGood, lastCheck, lastGoodCheck } = volume.backups;
     if (!repository && !schedule && !last) {
@@ -75,6 +80,5 @@ export function Backups({ cluster, volume }) {
             ${lastCheck?.result === 'failed' && lastCheck.text && html`<p class="notice warn">${reasonOf(lastCheck.textReason)}</p>`}
             <${Facts} of=${facts} />
         <//>
-        ${lastGood && cluster.isLimited && html`<p class="notice">${say('volumes.adminRestores')} <code>panal volume restore ${volume.name}</code></p>`}
-        ${repository && lastGood && !cluster.isLimited && html`<${Snapshots} cluster=${cluster} volume=${volume} />`}`;
+        ${repository && lastGood && (!cluster.isLimited || mayRestore(cluster, volume)) && html`<${Snapshots} cluster=${cluster} volume=${volume} />`}`;
 }

@@ -95,7 +95,6 @@ addWords({
     'volumes.stopPlanned': ['{node} or its daemon was stopped on purpose. If you wait for it, nothing is lost.', '{node} o su daemon se detuvo a propósito. Si esperas a que vuelva, no se pierde nada.'],
     'volumes.foreignSnapshot': ['This snapshot comes from another swarm, or from before this swarm was restored.', 'Esta instantánea viene de otro swarm, o de antes de restaurar este.'],
     'volumes.changedSecrets': ['These secrets have changed since the snapshot: {names}. If the data has the previous password or key, give the services the previous secret again.', 'Estos secretos han cambiado desde la instantánea: {names}. Si los datos tienen la contraseña o clave anterior, vuelve a dar a los servicios el secreto anterior.'],
-    'volumes.adminRestores': ['Only an administrator lists and restores snapshots, because a restore opens the repository and leaves a second copy on the node. Send one the address of this page, or this command:', 'Solo un administrador lista y restaura instantáneas, porque restaurar abre el repositorio y deja una segunda copia en el nodo. Envíale la dirección de esta página, o este comando:'],
     'volumes.noTarget': ['No other node is ready and active.', 'Ningún otro nodo está listo y activo.'],
     'volumes.noStandby': ['none', 'ninguna'],
     'volumes.verify': ['Check the backup', 'Comprobar la copia'],

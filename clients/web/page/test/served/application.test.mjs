@@ -1,4 +1,4 @@
-// A broken shop on three phones: the viewer sees why, the deployer returns, and the administrator restores.
+// A broken shop on three phones: the viewer sees why, the deployer returns and restores, and the administrator removes it.
 import { strict as assert } from 'node:assert';
 import { after, before, describe, test } from 'node:test';
 import { createNotes } from '../notes.mjs';
@@ -33,22 +33,21 @@ describe('an application', () => {
         await close();
     });
 
-    test('a deployer returns and backs up, and learns who restores', async () => {
+    test('a deployer returns, backs up and restores', async () => {
         const { page, button, close } = await signIn('dario', { viewport: PHONE });
         await shop.seeWhy(page);
         await shop.rollBack(page);
         await shop.hasStatus(page, 'dario');
         await shop.backUpAndSpoil(page);
-        await page.getByText('Only an administrator lists and restores').waitFor();
-        assert.equal(await button(/^(Restore|Move)$/).count(), 0);
+        await button('Restore').waitFor();
+        assert.equal(await button('Move').count(), 0);
         await inspect(page, 'volume-deployer');
+        await shop.restore(page);
         await close();
     });
 
-    test('an administrator restores, and removes the stack after signing in again', async () => {
+    test('an administrator removes the stack after signing in again', async () => {
         const { page, click, confirm, close } = await signIn('adela', { viewport: PHONE });
-        await page.goto('/cluster/volumes/shop_data');
-        await shop.restore(page);
         await page.goto('/cluster/stacks/shop');
         // The first response is replaced, because a session needs ten minutes to get it.
         await page.route('**/api/cluster/stacks/shop', (route) => route.fulfill({ status: 428, json: { message: 'sign in again' } }), { times: 1 });
