@@ -9,6 +9,8 @@ public enum Feature {
     ANONYMOUS_VOLUMES("0.5.0"),
     /// A manager reads compressed entries of the log.
     COMPRESSED_ENTRIES("0.5.0"),
+    /// A leader sends a deployer's receiver only the problems of its stack.
+    DEPLOYER_RECEIVERS("0.5.0"),
     /// A manager stores when a node has returned, to tell that it flaps.
     NODE_RETURNS("0.5.0"),
     /// A node starts a one-off container when its client has attached.

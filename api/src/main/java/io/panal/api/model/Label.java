@@ -355,25 +355,30 @@ public interface Label {
     Setting<Integer> HTTPS_CLIENT_LIMIT = label("https.client-limit", LIMIT, SWARM);
     /// Makes the address in a secret a [receiver of alerts](monitoring.md#alerts), and chooses the form of its
     /// messages.
-    Setting<AlertFormat> ALERT_FORMAT = label("alert.format", oneOf(AlertFormat.values()), SECRET);
+    Setting<AlertFormat> ALERT_FORMAT =
+            label("alert.format", oneOf(AlertFormat.values()), SECRET).openedAs(Access.OWN_RECEIVER);
     /// The time that a problem must last before an alert is sent (default: 30 seconds), or the time between two
     /// pings (default: a minute).
-    Setting<Duration> ALERT_PERIOD = label("alert.period", DURATION, SECRET).needs(ALERT_FORMAT);
+    Setting<Duration> ALERT_PERIOD =
+            label("alert.period", DURATION, SECRET).needs(ALERT_FORMAT).openedAs(Access.OWN_RECEIVER);
     /// Limits a receiver to the problems of these stacks, with their causes and the problems of the whole swarm.
     Setting<List<String>> ALERT_STACKS = label(
                     "alert.stacks",
                     ValueType.text("a stack's name", "shop", StackPatterns.SYNTAX)
                             .list(),
                     SECRET)
-            .needs(ALERT_FORMAT);
+            .needs(ALERT_FORMAT)
+            .openedAs(Access.OWN_RECEIVER);
 
     /// The lowest severity that a receiver gets.
     Setting<String> ALERT_SEVERITY = label("alert.severity", oneOf(List.of("warning", "critical")), SECRET)
             .orElse("warning")
-            .needs(ALERT_FORMAT);
+            .needs(ALERT_FORMAT)
+            .openedAs(Access.OWN_RECEIVER);
 
     /// Marks a secret that `panal alert add` has made, and that `panal alert rm` therefore removes.
-    Setting<Boolean> ALERT_OWNED = label("alert.owned", BOOLEAN, SECRET).orElse("false");
+    Setting<Boolean> ALERT_OWNED =
+            label("alert.owned", BOOLEAN, SECRET).orElse("false").openedAs(Access.OWN_RECEIVER);
     /// The name, within the stack, of the secret or config of which this object is a version.
     Setting<String> VERSION_OF = label("version-of", TEXT, SECRET, CONFIG).openedAs(Access.NOTE);
     /// The source of the mount whose files this object contains.

@@ -34,7 +34,7 @@ public enum Operation {
     BUILD_CHECK("POST /build/check", Subject.NONE, Place.HOST, Access.BUILD),
     /// Lists the stored files of a stack's build context.
     BUILD_CONTEXT("POST /build/context", Subject.NONE, Place.HOST, Access.BUILD),
-    ALERT_TEST("POST /panal/alerts/{name}/test", Subject.NONE, Place.HOST),
+    ALERT_TEST("POST /panal/alerts/{name}/test", Subject.SECRET, Place.HOST, Access.OWN_RECEIVER),
     /// Reads the swarm's audit log.
     AUDIT("GET /panal/audit", Subject.NONE, Place.HOST),
     /// Reads only the receiving node's audit log.

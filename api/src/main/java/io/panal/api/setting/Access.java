@@ -34,6 +34,8 @@ public enum Access {
     OWN_VOLUME(Right.DEPLOY, "It acts on the stack's volume, and names neither a node nor a repository."),
     /// Allows users with deploy rights to list and restore the snapshots of the permitted stacks' volumes.
     OWN_SNAPSHOT(Right.DEPLOY, "It reads only the stack's snapshots, and names neither a node nor a repository."),
+    /// Allows users with deploy rights to have a stack's alerts sent to a hosted chat.
+    OWN_RECEIVER(Right.DEPLOY, "It sends only the stack's problems, and only to a hosted chat."),
     /// Allows users with deploy rights to configure HTTPS routes for granted host names.
     OWN_ROUTE(Right.DEPLOY, "It acts only on granted host names, with secrets and services that the user may use."),
     /// Allows users with deploy rights to control when a service's tasks start and stop.

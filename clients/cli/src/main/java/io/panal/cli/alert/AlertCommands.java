@@ -1,6 +1,7 @@
 package io.panal.cli.alert;
 
 import io.panal.api.model.AlertFormat;
+import io.panal.api.model.Deployment;
 import io.panal.api.model.Label;
 import io.panal.api.model.Settings;
 import io.panal.api.request.Operation;
@@ -15,7 +16,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.ListKind;
 import io.panal.client.engine.EngineClient;
-import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.OwnRights;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.health.ProblemList;
 import io.panal.client.session.CommandFailure;
@@ -138,6 +139,9 @@ public final class AlertCommands {
         if (ProblemList.read(engine, false).isEmpty()) {
             throw CommandFailure.because("this daemon sends no alerts: it is Docker, or an older Panal");
         }
+        if (!OwnRights.read(engine).admin()) {
+            labels.put(Deployment.STACK, requireOneStack(name, arguments));
+        }
         if (secret.filter(AlertCommands::isReceiver).isPresent()) {
             throw CommandFailure.because(
                     "receiver %1$s exists already: to change it, run `panal alert rm %1$s` first".formatted(name));
@@ -157,18 +161,21 @@ public final class AlertCommands {
             labels.put(Label.ALERT_OWNED.key(), "true");
             String encoded =
                     Base64.getEncoder().encodeToString(url.orElseThrow().getBytes(StandardCharsets.UTF_8));
-            try {
-                engine.post(Operation.SECRET_CREATE, Map.of("Name", name, "Labels", labels, "Data", encoded));
-            } catch (RefusedException refused) {
-                if (refused.status() == 403) {
-                    throw CommandFailure.because("only an administrator may add a receiver of alerts");
-                }
-                throw refused;
-            }
+            engine.post(Operation.SECRET_CREATE, Map.of("Name", name, "Labels", labels, "Data", encoded));
         }
         session.out().println(name);
         session.err().println("Nothing has checked the address yet: run `panal alert test %s`.".formatted(name));
         return 0;
+    }
+
+    /// Returns the stack to which a deployer's receiver belongs.
+    private static String requireOneStack(String name, Arguments arguments) throws CommandFailure {
+        String stack = String.join(",", arguments.all("stack"));
+        if (stack.isEmpty() || !name.startsWith(stack + "_")) {
+            throw CommandFailure.because(
+                    "a deployer's receiver is for one stack, and is named after it: panal alert add --stack shop shop_chat URL");
+        }
+        return stack;
     }
 
     /// Returns the format of `--format`, or else that of the chat that the URL names.

@@ -176,6 +176,7 @@ record Changes(
                 boolean isUsed = holding.contains(name)
                         || used.contains(kind.idOf(object))
                         || object.isTrue("IsNeededByBackups")
+                        || object.strings("Spec.Labels").containsKey(Label.ALERT_FORMAT.key())
                         || (kind == ObjectKind.SECRET && used.contains(name));
                 boolean isCopy = object.strings("Spec.Labels").containsKey(Label.COPY_OF.key());
                 if (!isUsed && (isCopy || files.contains(FileVersions.baseName(object)))) {

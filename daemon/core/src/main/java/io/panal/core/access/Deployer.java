@@ -137,6 +137,10 @@ public final class Deployer {
                 view.servicesMounting(volume.name()).stream()
                         .flatMap(service -> refusalToUse(service).stream())
                         .findFirst();
+            case Secret secret
+            when !secret.isOfDeployer()
+                    && ReceiverRights.hasReceiverLabel(secret.spec().labels()) ->
+                Optional.of(adminOnlyMessage("an administrator's receiver of alerts"));
             case Secret secret ->
                 AllowedFields.findForbiddenLabel(secret.spec().labels()).map(this::adminOnlyMessage);
             case Stored<?> _ -> Optional.empty();
@@ -419,6 +423,8 @@ public final class Deployer {
     /// Returns the reason why this user may not create the secret; empty if allowed.
     public Optional<String> refusalToCreate(Secret.SecretSpec spec) {
         return refusalToCreateFile(spec.name(), spec.labels(), spec.data())
+                .or(() -> new ReceiverRights(this)
+                        .refusal(Secret.create(new Id<>("new"), spec).markCreatedByDeployer()))
                 .or(() -> view.secretNamed(spec.name()).isEmpty() && isReferencedByForeignLabel(spec.name())
                         ? Optional.of(adminOnlyMessage(
                                 "the Name %s, which a label of somebody else would then mean".formatted(spec.name())))
@@ -498,6 +504,9 @@ public final class Deployer {
         return refusalToUse(file)
                 .or(() -> refusalOfStackChange(file, labels))
                 .or(() -> refusalOfSize(labels))
-                .or(() -> AllowedFields.findForbiddenLabel(labels).map(this::adminOnlyMessage));
+                .or(() -> AllowedFields.findForbiddenLabel(labels).map(this::adminOnlyMessage))
+                .or(() -> file instanceof Secret secret
+                        ? new ReceiverRights(this).refusal(secret.withLabels(labels))
+                        : Optional.empty());
     }
 }

@@ -178,6 +178,7 @@ record ResponseFilter(Visibility visibility) {
                     VOLUME_VERIFY,
                     VOLUME_TAKEOVER,
                     VOLUME_CANCEL,
+                    ALERT_TEST,
                     VOLUME_SNAPSHOTS,
                     VOLUME_RESTORE,
                     ROUTE_AUTHORITY,
@@ -200,7 +201,6 @@ record ResponseFilter(Visibility visibility) {
             // Only administrators get a response.
             case REGISTRY,
                     REGISTRY_REMOVE,
-                    ALERT_TEST,
                     AUDIT,
                     AUDIT_OF_NODE,
                     IMAGE_CREATE,

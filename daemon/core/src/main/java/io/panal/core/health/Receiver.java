@@ -60,10 +60,16 @@ public record Receiver(Secret secret) {
     }
 
     /// Returns the problems that this receiver has chosen. With chosen stacks, these are the stacks' problems,
-    /// the problems that have caused them, and those of the whole swarm.
+    /// the problems that have caused them, and those of the whole swarm. A deployer's receiver gets only the
+    /// problems of its secret's stack.
     public List<Problem> select(List<Problem> problems, View view) {
         boolean takesWarnings = settings().value(Label.ALERT_SEVERITY).equals(Condition.Severity.WARNING.word());
         Predicate<Problem> isSevere = problem -> takesWarnings || problem.severity() == Condition.Severity.CRITICAL;
+        if (isOfDeployer()) {
+            return problems.stream()
+                    .filter(isSevere.and(problem -> stackOf(problem, view).equals(Stacks.of(secret, view))))
+                    .toList();
+        }
         Optional<List<String>> stacks = settings().find(Label.ALERT_STACKS);
         Predicate<Problem> isOfStack = problem -> stacks.isEmpty()
                 || problem.object().type().equals(Problem.Subject.SWARM.type())
@@ -77,6 +83,11 @@ public record Receiver(Secret secret) {
                 .filter(isSevere.and(
                         isOfStack.or(problem -> causes.contains(problem.object().id()))))
                 .toList();
+    }
+
+    /// Returns whether a deployer has chosen the address, and the receiver is limited to stacks.
+    private boolean isOfDeployer() {
+        return secret.isOfDeployer() && settings().find(Label.ALERT_STACKS).isPresent();
     }
 
     private static String stackOf(Problem problem, View view) {
@@ -98,7 +109,8 @@ public record Receiver(Secret secret) {
         return Settings.of(secret.spec().labels(), LabelPlace.SECRET);
     }
 
-    /// Returns a warning if the last alert could not be delivered to this webhook.
+    /// Returns a warning if the last alert could not be delivered to this webhook. For a deployer's webhook it is
+    /// a note, so that no deployer raises an alert about the swarm.
     Optional<Problem> findDeliveryProblem(Observation observation) {
         if (sentAlerts().error().isEmpty()) {
             return Optional.empty();
@@ -107,8 +119,9 @@ public record Receiver(Secret secret) {
                 Kind.ALERTS,
                 SwarmText.ALERTS_FAIL.with(name(), sentAlerts().error()),
                 SwarmText.REPAIR_RECEIVER.with(name()));
-        return Optional.of(Problem.of(
+        Problem problem = Problem.of(
                 new Problem.Subject("alert", secret.id().value(), name()),
-                failing.withSince(observation.toWallClock(secret.meta().updatedAt()))));
+                failing.withSince(observation.toWallClock(secret.meta().updatedAt())));
+        return Optional.of(isOfDeployer() ? problem.withSeverity(Condition.Severity.NOTE) : problem);
     }
 }

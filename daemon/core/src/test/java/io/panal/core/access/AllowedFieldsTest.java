@@ -63,7 +63,13 @@ class AllowedFieldsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"scale.max,true", "https.request-header.X,true", "backup.to,true", "alert.format,false", "new,false"})
+    @CsvSource({
+        "scale.max,true",
+        "https.request-header.X,true",
+        "backup.to,true",
+        "https.client-limit,false",
+        "new,false"
+    })
     void theLabelTableDeterminesWhichLabelsADeployerMaySet(String name, boolean isAllowed) {
         assertThat(AllowedFields.findForbiddenLabel(Map.of("io.panal." + name, ""))
                         .isEmpty())
