@@ -65,7 +65,7 @@ function describeActions(cluster, problem) {
         RENEW_CERTIFICATE: ['dashboard.renew', rights.admin, post(`/panal/routes/${encodeURIComponent(name.split('/')[0])}/renew`, 'dashboard.renewing')],
         BACK_UP_VOLUME: ['volumes.backUp', deploys, onVolume((_, volume) => begin(cluster, volume, 'backup'))],
         VERIFY_VOLUME: ['volumes.verify', deploys && rights.has('verify'), onVolume((_, volume) => begin(cluster, volume, 'verify'))],
-        RESTORE_VOLUME: ['volumes.restore', rights.admin, onVolume(restore)],
+        RESTORE_VOLUME: ['volumes.restore', deploys, onVolume(restore)],
         FAIL_OVER_VOLUME: ['volumes.takeOver', deploys && rights.has('takeover'), onVolume(failOver)],
         MOVE_VOLUME: ['volumes.move', deploys && rights.has('move'), onVolume(move)],
         CANCEL_TRANSFER: ['volumes.cancel.transfer', deploys, onVolume((_, volume) => begin(cluster, volume, 'cancel'))],

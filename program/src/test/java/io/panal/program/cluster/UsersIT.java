@@ -203,8 +203,8 @@ class UsersIT {
                     : Operation.Subject.NONE;
             int refusal = expectedRejectionStatus(
                     user, Operation.of(route).map(Operation::access).orElse(Access.ADMIN), subject);
-            // The request names another user, for whom only an administrator gets a link.
-            if (refusal == 0 && route.endsWith("/link") && !user.equals("boss")) {
+            // The request names another user, or a new volume outside the user's stacks.
+            if (refusal == 0 && route.matches(".*/(link|copy)") && !user.equals("boss")) {
                 refusal = 403;
             }
             boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");
