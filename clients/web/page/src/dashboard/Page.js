@@ -2,6 +2,7 @@
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Menu } from '../parts/Menu.js';
+import { withCode } from '../parts/refusals.js';
 import { say } from '../words.js';
 
 /**
@@ -59,7 +60,7 @@ export const Missing = ({ text, isLimited }) => html`<p class="page-empty soft">
  * @param {{ answer: import('./answers.js').Answer<T>, children: (value: T) => unknown }} given
  */
 export function Answered({ answer: { value, failure }, children }) {
-    return html`${failure && html`<p class="notice bad" role="alert">${failure}${value !== undefined && html`<br />${say('dashboard.earlierAnswer')}`}</p>`}
+    return html`${failure && html`<p class="notice bad" role="alert">${withCode(failure)}${value !== undefined && html`<br />${say('dashboard.earlierAnswer')}`}</p>`}
     ${value !== undefined ? children(value) : !failure && html`<${Loading} />`}`;
 }
 

@@ -14,15 +14,15 @@ public record Event(Instant at, String kind, String subject, Text text, String r
     public record Text(String en, String es) {}
 
     public Event(Instant at, String kind, String subject, Text text) {
-this(at, kind, subject, text, "");
-}
+        this(at, kind, subject, text, "");
+    }
 
-/// Serializes this timeline entry for the browser, as the message `event` in docs/reference/play-api.md.
+    /// Serializes this timeline entry for the browser, as the message `event` in docs/reference/play-api.md.
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("at", at.toString()).put("kind", kind).put("subject", subject);
         json.putObject("text").put("en", text.en()).put("es", text.es());
-ReasonJson.put(json, "reason", reason);
+        ReasonJson.put(json, "reason", reason);
         return json;
     }
 }

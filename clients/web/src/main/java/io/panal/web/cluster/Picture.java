@@ -98,6 +98,6 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
     /// Adds the fields `reachable` and `message`, which show whether the cluster could be read and why not.
     private void putReachability(ObjectNode json) {
         json.put("reachable", readError.isEmpty()).put("message", readError.orElse(""));
-ReasonJson.put(json, "messageReason", readError.orElse(""));
+        ReasonJson.put(json, "messageReason", readError.orElse(""));
     }
 }

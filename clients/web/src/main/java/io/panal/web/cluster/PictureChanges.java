@@ -47,7 +47,7 @@ final class PictureChanges {
         Optional<String> currentError = after.picture().readError();
         if (previousError.isEmpty() && currentError.isPresent()) {
             var text = new Text("No manager responds", "Ningún manager responde");
-events.add(new Event(at, "leader", "", text, currentError.get()));
+            events.add(new Event(at, "leader", "", text, currentError.get()));
         } else if (previousError.isPresent() && currentError.isEmpty()) {
             add("leader", "", "The managers respond again", "Los managers vuelven a responder");
         }
@@ -180,12 +180,12 @@ events.add(new Event(at, "leader", "", text, currentError.get()));
         String slot = text(tasks.getFirst(), "slot");
         boolean isOne = tasks.size() == 1;
         String one = slot.equals("0") ? service : service + "." + slot;
-        
+
         String en = isOne ? one + " failed" : "%d tasks of %s failed".formatted(tasks.size(), service);
         String es = isOne ? one + " ha fallado" : "%d tareas de %s han fallado".formatted(tasks.size(), service);
         boolean isPlaced = !node.isEmpty();
         var text = new Text(en + (isPlaced ? " on " + node : ""), es + (isPlaced ? " en " + node : ""));
-events.add(new Event(at, "task", service, text, key.get(2)));
+        events.add(new Event(at, "task", service, text, key.get(2)));
     }
 
     /// Returns a node's or service's current name, the previous name after a removal, or else the ID.

@@ -80,7 +80,7 @@ final class PictureJson {
         }
         json.put("update", service.updateStateWord());
         json.put("updateMessage", service.updateMessage());
-ReasonJson.put(json, "updateReason", service.updateMessage());
+        ReasonJson.put(json, "updateReason", service.updateMessage());
         json.put("updatedAt", service.updatedAt());
         if (service.hasUpdatedBy()) {
             json.put("updatedBy", service.updatedBy());
@@ -125,7 +125,7 @@ ReasonJson.put(json, "updateReason", service.updateMessage());
         json.putNull("exit");
         last.ifPresent(task -> task.exitCode().ifPresent(status -> json.put("exit", status)));
         json.put("error", last.map(ListedTask::error).orElse(""));
-last.ifPresent(task -> ReasonJson.put(json, "errorReason", task.error()));
+        last.ifPresent(task -> ReasonJson.put(json, "errorReason", task.error()));
         return json;
     }
 
@@ -191,7 +191,7 @@ last.ifPresent(task -> ReasonJson.put(json, "errorReason", task.error()));
         json.put("since", task.sinceText());
         json.put("message", task.message());
         json.put("error", listed.error());
-ReasonJson.put(json, "errorReason", listed.error());
+        ReasonJson.put(json, "errorReason", listed.error());
         json.putNull("exit");
         listed.exitCode().ifPresent(status -> json.put("exit", status));
         json.put("createdAt", task.createdAtText());

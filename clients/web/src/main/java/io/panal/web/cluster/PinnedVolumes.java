@@ -1,6 +1,5 @@
 package io.panal.web.cluster;
 
-import tools.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.panal.api.model.Label;
 import io.panal.client.deploy.SwarmVolumes;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The swarm's pinned volumes (volumes bound to one node), as JSON for the dashboard.
 ///
@@ -43,11 +43,11 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
             Moves moves,
             Backups backups,
             @Nullable Standby standby) {
-@JsonProperty
-ObjectNode noticeReason() {
-return ReasonJson.of(notice);
-}
-}
+        @JsonProperty
+        ObjectNode noticeReason() {
+            return ReasonJson.of(notice);
+        }
+    }
 
     /// The state of a volume's standby replica, for the dashboard.
     ///
@@ -110,11 +110,11 @@ return ReasonJson.of(notice);
     /// @param result the word `good`, `failed` or `cancelled`
     /// @param text the error or a warning
     public record Outcome(String at, String result, String text) {
-@JsonProperty
-ObjectNode textReason() {
-return ReasonJson.of(text);
-}
-}
+        @JsonProperty
+        ObjectNode textReason() {
+            return ReasonJson.of(text);
+        }
+    }
 
     /// Fetches the swarm's pinned volumes (volumes bound to one node) from a manager.
     ///

@@ -1,11 +1,11 @@
 package io.panal.web.cluster;
 
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import io.panal.api.reason.Reason;
 import io.panal.api.reason.StoredSentences;
 import io.panal.client.json.JsonObject;
 import java.util.Map;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Gives the page the kinds of sentences, in the API's format, and only kinds that the page knows.
 public final class ReasonJson {

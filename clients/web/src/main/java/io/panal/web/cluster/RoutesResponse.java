@@ -1,6 +1,5 @@
 package io.panal.web.cluster;
 
-import tools.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
@@ -9,6 +8,7 @@ import io.panal.client.route.SwarmRoutes;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The status of the HTTPS routes, as sent to the dashboard page. Read-only users may see all fields, because
 /// certificates are public.
@@ -33,22 +33,22 @@ public record RoutesResponse(List<RouteEntry> routes, List<FailingNode> nodes) {
             boolean asleep,
             long requests,
             long failed) {
-@JsonProperty
-ObjectNode troubleReason() {
-return ReasonJson.of(trouble);
-}
-}
+        @JsonProperty
+        ObjectNode troubleReason() {
+            return ReasonJson.of(trouble);
+        }
+    }
 
     /// A node whose proxy does not serve the routes.
     ///
     /// @param name the node's hostname
     /// @param trouble the error message
     public record FailingNode(String name, String trouble) {
-@JsonProperty
-ObjectNode troubleReason() {
-return ReasonJson.of(trouble);
-}
-}
+        @JsonProperty
+        ObjectNode troubleReason() {
+            return ReasonJson.of(trouble);
+        }
+    }
 
     /// Fetches the status of all routes and of the nodes' proxies through a manager.
     public static RoutesResponse read(DaemonAddress manager, Instant now) throws IOException {

@@ -31,11 +31,11 @@ public final class ServiceDetails {
     /// @param name the node's hostname
     /// @param reason the reason why the node rejects the task; empty if the node accepts the task
     public record NodeReason(String node, String name, String reason) {
-@JsonProperty
-ObjectNode why() {
-return ReasonJson.of(reason);
-}
-}
+        @JsonProperty
+        ObjectNode why() {
+            return ReasonJson.of(reason);
+        }
+    }
 
     /// Fetches all of a service's tasks that the swarm retains, newest first; an empty list if the service was
     /// removed.

@@ -1,19 +1,19 @@
 package io.panal.web.server;
 
-import io.panal.client.json.JsonObject;
-import io.panal.web.cluster.ReasonJson;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.web.cluster.EngineProxy;
 import io.panal.web.cluster.PinnedVolumes;
 import io.panal.web.cluster.ProblemsResponse;
+import io.panal.web.cluster.ReasonJson;
 import io.panal.web.cluster.RoutesResponse;
 import io.panal.web.cluster.ServiceDetails;
 import io.panal.web.http.JsonRecords;
@@ -82,7 +82,10 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         boolean isReader = access.isReader(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             var decisions = engine.list(path).stream()
-                    .map(decision -> isReader ? decision.put("Error", "") : decision).map(decision -> decision.put("Why", ReasonJson.of(decision.text("Reason"))).put("ErrorReason", ReasonJson.of(decision.text("Error"))).map())
+                    .map(decision -> isReader ? decision.put("Error", "") : decision)
+                    .map(decision -> decision.put("Why", ReasonJson.of(decision.text("Reason")))
+                            .put("ErrorReason", ReasonJson.of(decision.text("Error")))
+                            .map())
                     .toList();
             JsonRecords.respond(call.exchange(), 200, decisions);
         } catch (RefusedException refused) {
@@ -97,14 +100,17 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
     /// releases, which lack the endpoint.
     private void respondWithWhatIf(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.NODE_WHAT_IF, requireValidId(call))
-                .with("drain", call.query().isSet("drain")).with("explain", 1);
+                .with("drain", call.query().isSet("drain"))
+                .with("explain", 1);
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             JsonObject forecast = engine.get(path);
-for (JsonObject consequence : forecast.trees("Consequences")) {
-consequence.put("Explanation", ReasonJson.explain(consequence, consequence.text("Effect"), consequence.text("Cure")));
-}
-JsonRecords.respond(call.exchange(), 200, forecast.map());
+            for (JsonObject consequence : forecast.trees("Consequences")) {
+                consequence.put(
+                        "Explanation",
+                        ReasonJson.explain(consequence, consequence.text("Effect"), consequence.text("Cure")));
+            }
+            JsonRecords.respond(call.exchange(), 200, forecast.map());
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
                 throw refused;

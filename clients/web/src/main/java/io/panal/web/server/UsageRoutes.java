@@ -1,6 +1,5 @@
 package io.panal.web.server;
 
-import io.panal.web.cluster.ReasonJson;
 import io.panal.api.request.Operation;
 import io.panal.client.deploy.StackSettings;
 import io.panal.client.engine.DaemonAddress;
@@ -12,6 +11,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.web.cluster.ReasonJson;
 import io.panal.web.http.JsonRecords;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,14 +31,8 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         router.on("GET", access.path() + "/traffic/{service}", this::respondWithTraffic);
         router.on("GET", access.path() + "/requests/{stack}", this::respondWithRequests);
         router.on("GET", access.path() + "/previews", call -> respond(call, StackSettings::readPreviews));
-        router.on(
-                "GET",
-                access.path() + "/releases/{stack}",
-                this::respondWithReleases);
-        router.on(
-                "GET",
-                access.path() + "/scaling/{service}",
-                this::respondWithScaling);
+        router.on("GET", access.path() + "/releases/{stack}", this::respondWithReleases);
+        router.on("GET", access.path() + "/scaling/{service}", this::respondWithScaling);
     }
 
     /// Responds with CPU and memory usage, optionally filtered by node, service or stack.
@@ -71,24 +65,26 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
     }
 
     /// Responds with a stack's releases, and the reason of each cause.
-private void respondWithReleases(Call call) throws IOException {
-respond(call, engine -> {
-JsonObject history = engine.get(RequestPath.of(Operation.STACK_RELEASES, call.name("stack")));
-history.trees("Releases").forEach(release -> release.put("CauseReason", ReasonJson.of(release.text("Cause"))));
-return history.map();
-});
-}
+    private void respondWithReleases(Call call) throws IOException {
+        respond(call, engine -> {
+            JsonObject history = engine.get(RequestPath.of(Operation.STACK_RELEASES, call.name("stack")));
+            history.trees("Releases")
+                    .forEach(release -> release.put("CauseReason", ReasonJson.of(release.text("Cause"))));
+            return history.map();
+        });
+    }
 
-/// Responds with a service's load, and the reason of each step of its scaling.
-private void respondWithScaling(Call call) throws IOException {
-respond(call, engine -> {
-JsonObject status = engine.get(RequestPath.of(Operation.SERVICE_SCALING, call.name("service")));
-status.trees("Steps").forEach(step -> step.put("Why", ReasonJson.of(step.text("Reason"))));
-return status.put("HoldReason", ReasonJson.of(status.text("History.Hold"))).map();
-});
-}
+    /// Responds with a service's load, and the reason of each step of its scaling.
+    private void respondWithScaling(Call call) throws IOException {
+        respond(call, engine -> {
+            JsonObject status = engine.get(RequestPath.of(Operation.SERVICE_SCALING, call.name("service")));
+            status.trees("Steps").forEach(step -> step.put("Why", ReasonJson.of(step.text("Reason"))));
+            return status.put("HoldReason", ReasonJson.of(status.text("History.Hold")))
+                    .map();
+        });
+    }
 
-/// Fetches an API path from a manager, and relays the JSON to the browser.
+    /// Fetches an API path from a manager, and relays the JSON to the browser.
     private void forwardToManager(Call call, RequestPath path) throws IOException {
         respond(call, engine -> engine.get(path).map());
     }
