@@ -85,11 +85,7 @@ class PlayIT {
     @TestFactory
     List<DynamicTest> allBrowserTestsPassAndPressEveryControl() throws Exception {
         String named = System.getProperty("panal.pages", "");
-        Stream<String> files = named.isEmpty()
-                ? Stream.of(PageServer.PAGE.resolve("test").toFile().list())
-                        .filter(name -> name.endsWith(".test.mjs") && !name.equals(LESSONS))
-                        .sorted()
-                : Stream.of(named.split(","));
+        Stream<String> files = named.isEmpty() ? listBrowserTests() : Stream.of(named.split(","));
         Files.deleteIfExists(PageServer.PAGE.resolve("../target/presses"));
         try (PageServer server = serve(directory);
                 var scope = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -103,6 +99,16 @@ class PlayIT {
             }
             return tests;
         }
+    }
+
+    /// Lists the files of the playground's tests without the lessons, and those of the dashboard's pages.
+    private static Stream<String> listBrowserTests() {
+        Path tests = PageServer.PAGE.resolve("test");
+        return Stream.concat(
+                        Stream.of(tests.toFile().list())
+                                .filter(name -> name.endsWith(".test.mjs") && !name.equals(LESSONS)),
+                        Stream.of(tests.resolve("pages").toFile().list()).map("pages/"::concat))
+                .sorted();
     }
 
     /// Runs the lessons' browser tests on a separate server, so that other tests do not see the lessons' session.
