@@ -42,6 +42,8 @@ interface Session {
     note: string;
     step: null | { kind: string; machine: string; detail: string };
     machines: Machine[];
+    /** One manager of each swarm that the map does not show. */
+    otherSwarms: string[];
     lesson: null | { name: string; step: number; passed: number[]; begun: number[]; check: null | { step: number; passed: boolean; message: string; at: string } };
     /** The name of the student who created it; empty for a teacher. */
     student: string;

@@ -25,11 +25,12 @@ test('what was printed is there again after a reload', async () => {
 test('a machine has several terminals', async () => {
     await page.getByRole('button', { name: 'Another terminal of manager1' }).click();
     await page.getByRole('tab', { name: 'manager1 2' }).waitFor();
-    await type(page, 'tty; echo $((7 * 7))-second', /49-second/);
+    await type(page, 'echo $((7 * 7))-second; sleep 900', /49-second/);
     await page.getByRole('tab', { name: 'manager1 2' }).press('Delete');
     assert.equal(await page.getByRole('tab', { name: 'manager1' }).count(), 1);
 
     await page.getByRole('button', { name: 'Another terminal of manager1' }).click();
+    await type(page, 'echo $((7 * 9))-third', /63-third/);
     await page.getByRole('tab', { name: 'manager1 3' }).press('Delete');
 });
 

@@ -7,7 +7,6 @@ import { PRESSES, unpressed } from './controls.mjs';
 /** What the tests need not press: the file, a part of the line or the label, and why. @type {[string, string, string][]} */
 const EXCEPTIONS = [
     ['home/Lessons.js', 'Services', 'the title of a lesson, which would make five machines; its neighbour is pressed'],
-    ['lesson/Choice.js', 'Services', 'it is pressed in Spanish'],
 ];
 
 const folders = process.argv.slice(2);

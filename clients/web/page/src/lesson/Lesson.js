@@ -65,7 +65,7 @@ function Answer({ verdict }) {
  * @param {{
  *   session: Session,
  *   live: import('../live.js').Live,
- *   run: (machine: string, text: string, more?: { interrupt?: boolean }) => void,
+ *   run: import('./Text.js').Run,
  * }} given `run` types into that machine's terminal, and presses Enter; `interrupt` presses Ctrl+C first
  */
 export function Lesson({ session, live, run }) {
@@ -99,7 +99,7 @@ export function Lesson({ session, live, run }) {
             const begun = await ask('PUT', scope + '/lesson', { name, step });
             if (begun.run) run(session.machines[0].name, begun.run);
         });
-    const isNew = session.state === 'ready' && session.machines.length > 0 && session.lesson?.begun.includes(at) === false;
+    const isNew = session.state === 'ready' && session.machines[0]?.state === 'running' && session.lesson?.begun.includes(at) === false;
     useEffect(() => {
         if (isNew) goToStep(at);
     }, [isNew, at]);
@@ -113,7 +113,7 @@ export function Lesson({ session, live, run }) {
         let machines = 'new';
         if (session.machines.length) {
             /** @type {[string, string][]} */
-            const options = [['new', say('lesson.machines.new')], ['these', say('lesson.machines.these')]];
+            const options = [['these', say('lesson.machines.these')], ['new', say('lesson.machines.new')]];
             const formValues = await question({
                 title: say('lesson.machines', { title: localize(lesson.title) }),
                 text: say('lesson.machines.text'),
@@ -138,7 +138,7 @@ export function Lesson({ session, live, run }) {
         if (turn === turns.current) setVerdict(answer ?? null);
     }
 
-    if (!name || isChoosing) return html`<${Choice} onChoose=${choose} />`;
+    if (!name || isChoosing) return html`<${Choice} onChoose=${choose} onCancel=${name ? () => setChoosing(false) : undefined} />`;
     const step = course?.steps[at];
     if (!course || !step) return html`<section class="lesson"><span class="spinner" /></section>`;
     const passed = session.lesson?.passed ?? [];

@@ -10,7 +10,7 @@ import { machineOf, splitAtPlaceholders } from './actions.js';
 import { block } from './block.js';
 import { PORT, read } from './markdown.js';
 
-/** @typedef {(machine: string, text: string, more?: { interrupt?: boolean }) => void} Run */
+/** @typedef {(machine: string, text: string, more?: { interrupt?: boolean }) => Promise<boolean>} Run */
 
 /**
  * Replaces each `{{NAME = machine: command}}` with that command's output, and throws if a command fails.
@@ -75,18 +75,20 @@ export function Text(props) {
     const place = useRef(/** @type {HTMLElement | null} */ (null));
     const newest = useRef(props);
     newest.current = props;
-    const names = props.machines.map((machine) => machine.name).join();
+    // A block is labelled with its machine, which may be chosen by its role.
+    const names = props.machines.flatMap(({ name }, at) => [name, ...['manager', 'worker'].map((role) => machineOf(role + (at + 1), props.machines))]).join();
 
-    /** @param {import('./markdown.js').Block} piece */
+    /** Runs a block's command or fault, and resolves to whether it did. @param {import('./markdown.js').Block} piece */
     async function act({ text, action }) {
         const { scope, machines, run } = newest.current;
-        if (!('machine' in action)) return;
+        if (!('machine' in action)) return false;
         const name = machineOf(action.machine, machines);
         const machine = machines.find((candidate) => candidate.name === name);
         if (!machine || (action.kind === 'exec' && machine.state === 'stopped')) throw new Error(say(machine ? 'lesson.machineOff' : 'lesson.noMachine', { name }));
-        if (action.kind === 'exec') run(name, await expandPlaceholders(scope, text, machines), { interrupt: action.interrupt });
-        else if (action.kind === 'fault') await ask('POST', `${scope}/machines/${name}/faults`, { kind: action.fault });
+        if (action.kind === 'exec') return run(name, await expandPlaceholders(scope, text, machines), { interrupt: action.interrupt });
+        if (action.kind === 'fault') await ask('POST', `${scope}/machines/${name}/faults`, { kind: action.fault });
         else await ask('DELETE', `${scope}/machines/${name}/faults/${action.fault}`);
+        return true;
     }
 
     /** @param {import('./markdown.js').Block} piece */

@@ -8,7 +8,7 @@ import { say } from '../words.js';
 import { machineOf, splitAtPlaceholders } from './actions.js';
 
 /** @typedef {import('./markdown.js').Block} Block */
-/** @typedef {{ act: (block: Block) => Promise<void>, copy: (block: Block) => Promise<void> }} Hands */
+/** @typedef {{ act: (block: Block) => Promise<boolean>, copy: (block: Block) => Promise<void> }} Hands */
 
 /** @param {{ text: string }} given */
 function Code({ text }) {
@@ -29,7 +29,7 @@ function Piece({ block, machine, hands }) {
 
     async function act() {
         setBusy(true);
-        const done = await attempt(() => hands.act(block).then(() => true));
+        const done = await attempt(() => hands.act(block));
         setBusy(false);
         setDone(Boolean(done));
     }

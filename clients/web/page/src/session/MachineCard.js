@@ -7,7 +7,7 @@ import { Menu } from '../parts/Menu.js';
 import { attempt, showToast } from '../parts/toasts.js';
 import { ask, withoutKeys } from '../server.js';
 import { say } from '../words.js';
-import { faultItems, faultText, removeFault } from './faults.js';
+import { faultItems, faultText, removeFault, switchOn } from './faults.js';
 import { area } from './layout.js';
 import { Ports } from './Ports.js';
 import { Usage } from './Usage.js';
@@ -63,6 +63,8 @@ export function MachineCard({ machine, session, live, desk }) {
             </button>
             <${RoleMark} machine=${machine} />
             <span class="grow" />
+            ${machine.state === 'stopped' &&
+            html`<${Button} icon="play" bare small kind="quiet" label=${say('machine.startOne', { machine: machine.name })} onClick=${() => switchOn(session, machine)} />`}
             <${Menu} icon="bolt" bare small kind="quiet" label=${say('fault.title', { machine: machine.name })} items=${faultItems(session, machine)} />
             <${Menu} icon="more" bare small kind="quiet" label=${say('machine.actions', { machine: machine.name })} items=${actions} />
         </div>

@@ -9,22 +9,21 @@ import { Icon } from '../parts/Icon.js';
 import { withoutKeys } from '../server.js';
 import { TerminalView } from '../terminal/TerminalView.js';
 import { say } from '../words.js';
-import { removeFault } from './faults.js';
+import { switchOn } from './faults.js';
 import { paneName, panelId } from './names.js';
 
 /**
- * Renders the overlay for a machine that is not running, with a start button if the user stopped or killed the machine.
+ * Renders the overlay for a machine that is not running, with a start button if it is off.
  *
  * @param {{ machine: Machine, session: Session }} given
  */
 function Off({ machine, session }) {
     if (machine.state === 'running' || machine.state === 'paused') return null;
-    const fault = machine.faults.find(({ kind }) => kind === 'kill' || kind === 'stop');
     return html`<div class="pane-off">
         ${machine.state === 'making' ? html`<span class="spinner" />` : html`<${Icon} name=${machine.state === 'failed' ? 'warning' : 'power'} />`}
         <strong>${machine.name}: ${say('machine.is.' + machine.state)}</strong>
         ${machine.error && html`<pre>${withoutKeys(machine.error)}</pre>`}
-        ${fault && html`<${Button} kind="main" icon="play" label=${say('machine.start')} onClick=${() => removeFault(session, machine, fault.kind)} />`}
+        ${machine.state === 'stopped' && html`<${Button} kind="main" icon="play" label=${say('machine.start')} onClick=${() => switchOn(session, machine)} />`}
     </div>`;
 }
 
@@ -44,7 +43,7 @@ export function Pane({ pane, machine, session, desk, isSeen, hasHead }) {
     const name = paneName(pane);
     const section = useRef(/** @type {HTMLElement | null} */ (null));
     useEffect(() => {
-        if (isChosen && desk.focus.value) desk.shell(pane.id)?.focus();
+        if (isChosen && desk.focus.value) desk.shell(pane.id)?.focus(desk.focus.value.isAsked);
     }, [isChosen, desk.focus.value]);
 
     /** @param {'tab' | 'next' | 'previous'} to */

@@ -20,8 +20,8 @@ export function openDesk(key) {
     const layout = createStoredSignal('layout', /** @type {'one' | 'grid'} */ ('one'));
     /** Whether keyboard input is broadcast to all terminals. */
     const isToAll = signal(false);
-    /** Incremented to request the keyboard focus for the selected pane. */
-    const focus = signal(0);
+    /** Replaced to request the keyboard focus for the selected pane. `isAsked`: the user has opened a terminal to type in it. */
+    const focus = signal(/** @type {{ isAsked: boolean } | null} */ (null));
     /** @type {Map<string, import('../terminal/shell.js').Shell>} */
     const shells = new Map();
     /** @type {Map<string, ((shell: import('../terminal/shell.js').Shell) => void)[]>} */
@@ -33,13 +33,13 @@ export function openDesk(key) {
     let isFresh = panes.peek().length === 0;
 
     /** @param {string} id */
-    function choose(id) {
+    function choose(id, isAsked = false) {
         chosen.value = id;
-        focus.value = focus.peek() + 1;
+        focus.value = { isAsked };
     }
 
     /** Selects a pane, and opens the pane first if necessary. @param {Pane} next */
-    function show(next) {
+    function show(next, isAsked = false) {
         const open = panes.peek();
         isFresh = false;
         if (!open.some((candidate) => candidate.id === next.id)) {
@@ -47,7 +47,7 @@ export function openDesk(key) {
             const after = open.findLastIndex((candidate) => candidate.machine === next.machine);
             panes.value = after < 0 ? [...open, next] : open.toSpliced(after + 1, 0, next);
         }
-        choose(next.id);
+        choose(next.id, isAsked);
     }
 
     return {
@@ -69,7 +69,7 @@ export function openDesk(key) {
             else chosen.value = id;
         },
         /** @param {string} machine */
-        terminal: (machine) => show(pane(machine, 'terminal', 1)),
+        terminal: (machine) => show(pane(machine, 'terminal', 1), true),
         /** Shows a machine's terminal once it runs. @param {string} machine */
         awaitTerminal: (machine) => void (desired = machine),
         /** @param {string} machine */
@@ -79,7 +79,7 @@ export function openDesk(key) {
             const taken = panes.value.filter((candidate) => candidate.machine === machine).map(({ number }) => number);
             const number = 1 + Math.max(1, lastNumbers.value[machine] ?? 0, ...taken);
             lastNumbers.value = { ...lastNumbers.value, [machine]: number };
-            show(pane(machine, 'terminal', number));
+            show(pane(machine, 'terminal', number), true);
         },
         /** @param {string} id */
         async close(id) {
@@ -154,7 +154,7 @@ export function openDesk(key) {
          */
         directory: (pane) => shells.get(pane.id)?.directory.value || '/root',
         /**
-         * Types a command into a machine's first terminal, which is shown.
+         * Types a command into a machine's first terminal, which is shown. Resolves to whether the command was typed.
          *
          * @param {string} machine
          * @param {string} text
@@ -167,7 +167,7 @@ export function openDesk(key) {
             const shell = shells.get(place.id) ?? (await new Promise((next) => {
                 awaited.set(place.id, [...(awaited.get(place.id) ?? []), next]);
             }));
-            await shell.run(text, more);
+            return shell.run(text, more);
         },
     };
 }

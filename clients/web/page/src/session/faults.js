@@ -55,6 +55,9 @@ async function injectFault(session, machine, kind) {
  */
 export const removeFault = (session, machine, kind) => attempt(() => ask('DELETE', `${path(session, machine)}/${kind}`));
 
+/** Starts a machine that is off. @param {Session} session @param {Machine} machine */
+export const switchOn = (session, machine) => attempt(() => ask('POST', `/api/sessions/${session.key}/machines/${machine.name}/start`));
+
 /**
  * Returns the menu items that toggle each fault of a machine.
  *

@@ -67,7 +67,7 @@ export function TerminalView({ path, label, isWanted = true, onShell, ...heard }
 
     function endSearch() {
         isSearching.value = false;
-        shell.value?.focus();
+        shell.value?.focus(true);
     }
     return html`<div class=${'terminal' + (isTouched ? ' touched' : '')}>
         <div class="terminal-place" ref=${place} />

@@ -87,28 +87,55 @@ export function openShell(path, heard = {}) {
     let early = '';
     /** @type {number | undefined} */
     let earlySince;
-    /** @type {(() => void)[]} */
+    /** Each learns whether the shell has opened, or its machine has stopped first. @type {((isOpen: boolean) => void)[]} */
     const onceOpen = [];
-    let isAllowed = false;
-    let hasRun = false;
+    /** Whether the machine runs; undefined until `allow` says so. @type {boolean | undefined} */
+    let isAllowed;
+    /** Whether the connection has had a shell, so that it must find the same one again. */
+    let isResuming = false;
     let isFocusWanted = false;
 
     /** @param {string} text */
     function type(text) {
-        if (!isAllowed && hasRun) return;
+        if (isAllowed === false) return;
         hasTyped = true;
         recordKeystroke(terminal);
         if (state.value === 'ended') {
             if (text.includes(ENTER)) start();
             return;
         }
-        if (connection?.send(encoder.encode(text))) return;
+        if (state.value === 'open' && connection?.send(encoder.encode(text))) return;
         early += text;
         earlySince ??= Date.now();
     }
 
-    /** Handles output, a reset or the shell's exit. @param {any} message */
+    /** Shows that the shell has ended, below its last output. @param {string} notice */
+    function end(notice) {
+        connection?.close();
+        state.value = 'ended';
+        [early, earlySince] = ['', undefined];
+        terminal.write(`\r\n\x1b[0m\x1b[2m${notice}\x1b[0m\r\n`);
+        if (onceOpen.length) start();
+    }
+
+    /** Begins to show the shell that a connection has reached. */
+    function attach() {
+        const mine = (saw = openFlow(terminal, (seen) => mine === saw && connection?.send({ seen })));
+        hasTyped = false;
+        isResuming = true;
+        // Clear the screen, because the server replays the previous output.
+        terminal.write(CLEARED);
+        connection?.send({ columns: terminal.cols, rows: terminal.rows });
+        state.value = 'open';
+        if (early && Date.now() - (earlySince ?? 0) < TYPED_AHEAD_MS) type(early);
+        [early, earlySince] = ['', undefined];
+        onceOpen.splice(0).forEach((next) => next(true));
+    }
+
+    /** Handles output, a reset or the shell's end. @param {any} message */
     function onMessage(message) {
+        if (message.gone) return end(say('terminal.gone'));
+        if (state.value === 'lost') attach();
         if (message instanceof Uint8Array) {
             // Bytes of a lost connection must not be acknowledged on the next connection.
             const mine = saw;
@@ -116,9 +143,7 @@ export function openShell(path, heard = {}) {
         } else if (message.reset) {
             terminal.write(CLEARED);
         } else if (message.ended !== undefined) {
-            connection?.close();
-            state.value = 'ended';
-            terminal.write(`\r\n\x1b[0m\x1b[2m${say('terminal.ended', { status: message.ended })}\x1b[0m\r\n`);
+            end(say('terminal.ended', { status: message.ended }));
         }
     }
 
@@ -126,20 +151,11 @@ export function openShell(path, heard = {}) {
     function start() {
         connection?.close();
         state.value = 'lost';
-        const address = () => `${path}?columns=${terminal.cols}&rows=${terminal.rows}`;
+        isResuming = false;
+        const address = () => `${path}?columns=${terminal.cols}&rows=${terminal.rows}${isResuming ? '&resume=true' : ''}`;
         connection = connect(address, onMessage, {
-            onOpen() {
-                const mine = (saw = openFlow(terminal, (seen) => mine === saw && connection?.send({ seen })));
-                hasTyped = false;
-                // Clear the screen, because the server replays the previous output.
-                terminal.write(CLEARED);
-                connection?.send({ columns: terminal.cols, rows: terminal.rows });
-                state.value = 'open';
-                if (early && Date.now() - (earlySince ?? 0) < TYPED_AHEAD_MS) type(early);
-                early = '';
-                earlySince = undefined;
-                onceOpen.splice(0).forEach((next) => next());
-            },
+            // When resuming, the screen stays until the server has said whether the shell still runs.
+            onOpen: () => isResuming || attach(),
             onLost: () => (state.value = 'lost'),
         });
     }
@@ -176,9 +192,13 @@ export function openShell(path, heard = {}) {
         state,
         directory,
         type,
-        /** Focuses the terminal once visible, except on a touch screen, where the keyboard would cover half of the terminal. */
-        focus() {
-            isFocusWanted = !matchMedia('(pointer: coarse)').matches;
+        /**
+         * Focuses the terminal once visible. On a touch screen, where the keyboard covers half of it, only if `isAsked`.
+         *
+         * @param {boolean} [isAsked] whether the user has opened this terminal to type in it
+         */
+        focus(isAsked) {
+            isFocusWanted = isAsked || !matchMedia('(pointer: coarse)').matches;
             if (isFocusWanted) terminal.focus();
         },
         /** Opens the search. */
@@ -203,8 +223,8 @@ export function openShell(path, heard = {}) {
             if (isThere && !isAllowed && terminal.element) start();
             if (!isThere && connection) stop();
             if (!isThere) [early, earlySince] = ['', undefined];
+            if (!isThere && isAllowed) onceOpen.splice(0).forEach((next) => next(false));
             isAllowed = isThere;
-            hasRun ||= isThere;
         },
         /**
          * Types a command and presses Enter, once connected. Several lines are sent as one bracketed paste, if the shell supports
@@ -212,10 +232,11 @@ export function openShell(path, heard = {}) {
          *
          * @param {string} text
          * @param {{ interrupt?: boolean }} [more] `interrupt`: sends Ctrl+C first
+         * @returns {Promise<boolean>} false if the machine has stopped or the terminal has closed before
          */
         async run(text, { interrupt } = {}) {
             if (state.value === 'ended') start();
-            if (state.value !== 'open') await new Promise((next) => onceOpen.push(() => next(undefined)));
+            if (state.value !== 'open' && !(await new Promise((next) => onceOpen.push(next)))) return false;
             if (interrupt) {
                 type(INTERRUPT);
                 // The interrupted program may discard typed-ahead input, so wait for output as a sign of the exit.
@@ -224,8 +245,12 @@ export function openShell(path, heard = {}) {
             const lines = text.trimEnd().replace(/\r?\n/g, ENTER);
             const isOne = lines.includes(ENTER) && terminal.modes.bracketedPasteMode;
             type((isOne ? `\x1b[200~${lines}\x1b[201~` : lines) + ENTER);
+            return true;
         },
+        /** Ends the shell on the server, with what runs in it. */
+        hangUp: () => void connection?.send({ close: true }),
         close() {
+            onceOpen.splice(0).forEach((next) => next(false));
             stopLooks();
             connection?.close();
             terminal.dispose();

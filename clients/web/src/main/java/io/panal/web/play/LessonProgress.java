@@ -38,6 +38,11 @@ public record LessonProgress(String name, int step, List<Integer> passed, List<I
         return new LessonProgress(name, newStep, passed, isBegun ? addSorted(begun, newStep) : begun, check);
     }
 
+    /// Returns a copy in which no step has begun, so that the lesson's files are copied at the next step.
+    public LessonProgress withNothingBegun() {
+        return new LessonProgress(name, step, passed, List.of(), check);
+    }
+
     /// Returns a copy with the latest check, in which the checked step is marked as passed on success.
     public LessonProgress withCheck(Check last) {
         return new LessonProgress(

@@ -6,8 +6,6 @@ import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
 import io.panal.web.play.SessionView.Load;
 import io.panal.web.play.SessionView.MachineView;
-import io.panal.web.play.SwarmObserver.NodeRole;
-import io.panal.web.play.SwarmObserver.Observation;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -73,20 +71,19 @@ final class MachineStates {
 
     /// Returns the API representation of every machine.
     ///
-    /// @param observation the roles and ports from the last poll of the daemons
-    List<MachineView> views(Observation observation) throws IOException {
+    /// @param swarms the roles and ports from the last poll of the daemons
+    List<MachineView> views(SessionSwarms swarms) throws IOException {
         var views = new ArrayList<MachineView>();
         for (MachineName name : machines.names()) {
-            NodeRole observed = observation.roles().getOrDefault(name.text(), NodeRole.NONE);
             String state = state(name);
             boolean isRunning = state.equals("running");
             views.add(new MachineView(
                     name.text(),
                     address(name),
                     state,
-                    observed.role(),
-                    observed.leader() && isRunning,
-                    isRunning ? observation.ports().getOrDefault(name.text(), List.of()) : List.of(),
+                    swarms.roleOf(name),
+                    swarms.isLeader(name) && isRunning,
+                    isRunning ? swarms.portsOf(name) : List.of(),
                     record.get().faultsOf(name.text()),
                     state.equals("failed") ? "its creation was not finished: delete it and create it again" : ""));
         }

@@ -12,10 +12,8 @@ import io.panal.kernel.system.Interrupts;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
-import io.panal.machines.model.MachineState;
 import io.panal.machines.model.MachineSubnet;
 import io.panal.web.play.SessionView.Load;
-import io.panal.web.play.SwarmObserver.NodeRole;
 import io.panal.web.terminal.SessionTerminals;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -172,25 +170,41 @@ public final class PlaySession {
         return findManager(states.running()).orElseThrow(() -> new HttpRefusal(409, NodeText.NO_MANAGER.format()));
     }
 
-    /// Returns the daemon addresses to try for the swarm's state: all running machines except the unplugged
-    /// machines, whose state may be stale.
+    /// Returns the daemon addresses to try for the shown swarm's state: its running managers except the unplugged
+    /// ones, whose state may be stale.
     public List<DaemonAddress> managerCandidates() throws IOException {
+        refreshIfStale();
         var addresses = new ArrayList<DaemonAddress>();
         for (MachineName name : states.running()) {
-            if (!states.hasFault(name, "unplug")) {
+            if (observer.last().isShownManager(name) && !states.hasFault(name, "unplug")) {
                 addresses.add(engines.endpoint(name));
             }
         }
         return addresses;
     }
 
+    /// Makes the map and the dashboard show the swarm of this manager.
+    ///
+    /// @throws HttpRefusal 409 if the machine is no manager
+    public void showSwarmOf(MachineName manager) throws IOException {
+        refresh();
+        if (!observer.show(manager)) {
+            throw new HttpRefusal(409, "%s is not the manager of a swarm".formatted(manager));
+        }
+    }
+
+    /// Returns how often the shown swarm has ended, or has been replaced by another.
+    public int swarmChangeCount() {
+        return observer.last().changeCount();
+    }
+
     /// Returns a swarm manager among the running machines. Polls the daemons unless the cached manager still runs.
     private Optional<MachineName> findManager(List<MachineName> running) {
-        Optional<MachineName> known = observer.manager().filter(running::contains);
+        Optional<MachineName> known = observer.last().manager().filter(running::contains);
         if (known.isEmpty()) {
             observer.poll(running);
         }
-        return known.or(observer::manager);
+        return known.or(() -> observer.last().manager().filter(running::contains));
     }
 
     /// Polls the daemons for the swarm roles and published ports that [#view] reports.
@@ -208,6 +222,7 @@ public final class PlaySession {
     /// Returns the session's API representation, with the swarm roles and ports from the last poll.
     public SessionView view() throws IOException {
         var now = record;
+        SessionSwarms swarms = observer.last();
         return new SessionView(
                 now.key(),
                 now.name(),
@@ -218,7 +233,8 @@ public final class PlaySession {
                 operations.statusMessage(),
                 operations.canRetry(),
                 operations.step(),
-                states.views(observer.last()),
+                states.views(swarms),
+                swarms.otherManagers().stream().map(MachineName::text).toList(),
                 now.lesson(),
                 now.invited(),
                 now.student().map(Student::name).orElse(""));
@@ -422,7 +438,7 @@ public final class PlaySession {
         List<MachineName> others = states.running().stream()
                 .filter(other -> !other.equals(machine))
                 .toList();
-        if (observer.last().roles().containsKey(name)) {
+        if (observer.last().isShown(machine)) {
             try {
                 Optional<MachineName> manager = findManager(others);
                 if (manager.isPresent()) {
@@ -435,21 +451,20 @@ public final class PlaySession {
             }
         }
         machines.remove(machine);
+        observer.forget(machine);
         updateRecord(now -> now.withFaults(name, List.of()));
     }
 
-    /// Starts or stops all machines in the background, and clears the recorded faults.
+    /// Starts or stops all machines in the background. The faults of the switched machines end.
     public void switchPower(boolean on) throws IOException {
         BackgroundOperation switching = () -> {
             for (MachineName name : on ? machines.names() : machines.names().reversed()) {
                 operations.reportStep((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
-                MachineState state = machines.state(name);
-                if (on && state == MachineState.STOPPED) {
-                    machines.start(name, (_, _) -> {});
-                } else if (!on && state == MachineState.RUNNING) {
-                    machines.stop(name, (_, _) -> {});
+                if (on) {
+                    faults().switchOn(name);
+                } else {
+                    faults().switchOff(name);
                 }
-                updateRecord(now -> now.withFaults(name.text(), List.of()));
             }
         };
         operations.start(switching, switching);
@@ -495,13 +510,14 @@ public final class PlaySession {
     /// Returns a template that recreates this session's machines, roles, networks and services.
     public SessionTemplate exportTemplate(String name, Map<String, String> title) throws IOException {
         var members = new ArrayList<SessionTemplate.Member>();
-        observer.poll(states.running());
+        refresh();
+        SessionSwarms swarms = observer.last();
         for (MachineName machine : machines.names()) {
-            NodeRole observed = observer.last().roles().getOrDefault(machine.text(), NodeRole.NONE);
-            members.add(SessionTemplate.Member.plain(machine.text(), observed.role()));
+            String role = swarms.isShown(machine) ? swarms.roleOf(machine) : "";
+            members.add(SessionTemplate.Member.plain(machine.text(), role));
         }
-        return observer.manager().isPresent()
-                ? new TemplateExporter(engines, observer.manager().orElseThrow()).export(name, title, members)
+        return swarms.manager().isPresent()
+                ? new TemplateExporter(engines, swarms.manager().orElseThrow()).export(name, title, members)
                 : new SessionTemplate(
                         name, title, members, List.of(), List.of(), List.of(), List.of(), Map.of(), List.of());
     }
@@ -541,9 +557,9 @@ public final class PlaySession {
         for (MachineName name : machines.names()) {
             terminals.closeByPrefix(name + "/");
             runIgnoringStoppedMachine(name, () -> machines.remove(name));
+            observer.forget(name);
             updateRecord(now -> now.withFaults(name.text(), List.of()));
         }
-        observer.poll(List.of());
     }
 
     /// Runs an operation on a machine, and ignores a failure if the machine is no longer running. Other processes

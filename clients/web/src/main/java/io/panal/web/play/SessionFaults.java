@@ -58,4 +58,27 @@ public final class SessionFaults {
             machines.start(machine, (_, _) -> {});
         }
     }
+
+    /// Starts a machine that is off, whatever has switched it off.
+    public void switchOn(MachineName machine) throws IOException {
+        if (machines.state(machine) == MachineState.STOPPED) {
+            forget(machine);
+            machines.start(machine, (_, _) -> {});
+        }
+    }
+
+    /// Shuts a running machine down. Its faults are undone first, because a frozen machine cannot shut down.
+    void switchOff(MachineName machine) throws IOException {
+        if (machines.state(machine) == MachineState.RUNNING) {
+            for (FaultSetting fault : session.record().faultsOf(machine.text())) {
+                repairFault(machine.text(), fault.kind());
+            }
+            machines.stop(machine, (_, _) -> {});
+        }
+        forget(machine);
+    }
+
+    private void forget(MachineName machine) throws IOException {
+        session.updateRecord(now -> now.withFaults(machine.text(), List.of()));
+    }
 }

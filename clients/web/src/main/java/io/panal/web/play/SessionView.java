@@ -10,6 +10,7 @@ import java.util.Optional;
 /// @param limit the maximum number of machines
 /// @param note the current step in English, or the error of the failed operation; otherwise empty
 /// @param canRetry whether the failed operation can be retried
+/// @param otherSwarms one manager of each swarm that the map does not show
 /// @param student the name of the student who created the session; empty for a teacher
 public record SessionView(
         String key,
@@ -22,11 +23,13 @@ public record SessionView(
         boolean canRetry,
         Optional<SessionStep> step,
         List<MachineView> machines,
+        List<String> otherSwarms,
         Optional<LessonProgress> lesson,
         boolean invited,
         String student) {
     public SessionView {
         machines = List.copyOf(machines);
+        otherSwarms = List.copyOf(otherSwarms);
     }
 
     /// A session's machine as returned by the HTTP API.

@@ -12,6 +12,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Sends messages to all connected browsers over WebSockets. A browser that falls hundreds of messages behind is
 /// disconnected, and then reconnects and starts afresh.
@@ -57,9 +60,17 @@ public final class Broadcast {
     /// Sends the initial messages, the broadcasts and the cluster's updates to one browser, and blocks until the
     /// browser disconnects.
     public void serve(WebSocket socket, InitialMessages initial, ClusterWatch cluster) throws IOException {
+        serveFrom(socket, initial, cluster::subscribe);
+    }
+
+    /// Serves a browser like [#serve], with the cluster's updates from another source.
+    ///
+    /// @param subscribe a function like [ClusterWatch#subscribe]
+    void serveFrom(WebSocket socket, InitialMessages initial, Function<Consumer<ObjectNode>, Runnable> subscribe)
+            throws IOException {
         var queue = new LinkedBlockingQueue<Object>(QUEUED_MESSAGES_MAX);
         listeners.add(queue);
-        Runnable unsubscribe = cluster.subscribe(message -> offer(queue, message));
+        Runnable unsubscribe = subscribe.apply(message -> offer(queue, message));
         Thread sender = Thread.ofVirtual().name("live").start(() -> runSendLoop(socket, queue, initial));
         try {
             while (socket.receive().isPresent()) {

@@ -9,6 +9,8 @@ import io.panal.web.play.SessionView.MachineView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Adapts a playground session to [MachineShell], so that a lesson can run scripts and inject faults in the
 /// session's machines.
@@ -18,6 +20,8 @@ public record LessonMachines(PlaySession session) implements MachineShell {
     /// The bash command that evaluates a script with stderr redirected to stdout, which keeps the output in order
     /// as in a terminal.
     private static final String MERGED_OUTPUT_WRAPPER = "exec 2>&1; eval \"$1\"";
+    /// Matches a name that consists of a role and a number.
+    private static final Pattern NAME_BY_ROLE = Pattern.compile("(manager|worker)([1-9]\\d?)");
 
     @Override
     public List<String> machines() throws IOException {
@@ -26,7 +30,7 @@ public record LessonMachines(PlaySession session) implements MachineShell {
 
     @Override
     public ScriptResult run(String machine, String script) throws IOException {
-        MachineName name = session.machine(machine);
+        MachineName name = session.machine(resolve(machine));
         List<String> command = List.of(
                 "timeout",
                 "--kill-after=5",
@@ -43,9 +47,25 @@ public record LessonMachines(PlaySession session) implements MachineShell {
     @Override
     public void injectOrRepairFault(String machine, String kind, boolean isRepair) throws IOException {
         if (isRepair) {
-            session.faults().repairFault(machine, kind);
+            session.faults().repairFault(resolve(machine), kind);
         } else {
-            session.faults().injectFault(machine, new FaultSetting(kind, 0));
+            session.faults().injectFault(resolve(machine), new FaultSetting(kind, 0));
         }
+    }
+
+    /// Returns the machine that a lesson means: if none is called `manager2`, the second manager, as in the page.
+    private String resolve(String name) throws IOException {
+        List<MachineView> machines = session.view().machines();
+        Matcher byRole = NAME_BY_ROLE.matcher(name);
+        if (!byRole.matches()
+                || machines.stream().anyMatch(machine -> machine.name().equals(name))) {
+            return name;
+        }
+        return machines.stream()
+                .filter(machine -> machine.role().equals(byRole.group(1)))
+                .skip(Integer.parseInt(byRole.group(2)) - 1L)
+                .map(MachineView::name)
+                .findFirst()
+                .orElse(name);
     }
 }

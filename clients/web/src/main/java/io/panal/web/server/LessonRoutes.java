@@ -175,7 +175,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
             CourseRunner runner = new CourseRunner(course, new LessonMachines(session));
             try {
                 if (isFirst) {
-                    runner.copyAssets();
+                    copyAssets(session, runner);
                 }
                 foregroundCommand = runner.beginStep(requested.step());
             } catch (InvalidCourseException problem) {
@@ -184,6 +184,16 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         }
         gate.notifyChanged(session);
         JsonRecords.respond(call.exchange(), 200, Map.of("run", foregroundCommand.orElse("")));
+    }
+
+    /// Copies the lesson's files into the machines. After a failure, the lesson has not begun.
+    private static void copyAssets(PlaySession session, CourseRunner runner) throws IOException {
+        try {
+            runner.copyAssets();
+        } catch (IOException failure) {
+            session.updateLessonProgress(now -> now.map(LessonProgress::withNothingBegun));
+            throw failure;
+        }
     }
 
     /// Returns the indexes of the course's steps whose setup scripts have run in the session.

@@ -16,6 +16,8 @@ import io.panal.web.terminal.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,11 +33,15 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     /// The command that starts root's login shell in a machine: bash if installed, otherwise sh.
     private static final List<String> LOGIN_SHELL =
             List.of("/bin/sh", "-c", "cd; [ -x /bin/bash ] && exec /bin/bash -l; exec /bin/sh -l");
+    /// The time for which a task's shell waits for its browser to return.
+    private static final Duration UNATTENDED_TIMEOUT = Duration.ofMinutes(10);
 
     @Override
     public void register(Router router) {
         router.on("POST", MACHINES_PATH, this::create)
                 .on("DELETE", MACHINE_PATH, this::remove)
+                .on("POST", MACHINE_PATH + "/start", this::start)
+                .on("POST", MACHINE_PATH + "/show-swarm", this::showSwarm)
                 .on("POST", MACHINE_PATH + "/exec", this::execute)
                 .on("POST", MACHINE_PATH + "/faults", this::injectFault)
                 .on("DELETE", MACHINE_PATH + "/faults/{kind}", this::repairFault)
@@ -64,6 +70,21 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         session.removeMachine(call.name("name"));
         gate.notifyChanged(session);
         call.exchange().respondEmpty(204);
+    }
+
+    /// Switches the playground machine named in the URL on.
+    private void start(Call call) throws IOException {
+        PlaySession session = gate.session(call);
+        session.faults().switchOn(session.machine(call.name("name")));
+        gate.updatesOf(session).cluster().addEvent(FaultEvents.repairEvent(call.name("name")));
+        notifyAndRespondWithMachine(call, session);
+    }
+
+    /// Makes the session's map and dashboard show the swarm of the manager named in the URL.
+    private void showSwarm(Call call) throws IOException {
+        PlaySession session = gate.session(call);
+        session.showSwarmOf(session.machine(call.name("name")));
+        notifyAndRespondWithMachine(call, session);
     }
 
     /// The JSON body that runs a command in a machine.
@@ -157,41 +178,68 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     private void openMachineTerminal(Call call) throws IOException {
         PlaySession session = gate.session(call);
         MachineName machine = session.machine(call.name("name"));
-        serveTerminal(call, session, machine, LOGIN_SHELL);
+        Optional<Terminal> terminal = findOrStart(
+                call,
+                session.terminals(),
+                machine.text(),
+                size -> LocalProgram.start(session.terminalCommand(machine, LOGIN_SHELL), size));
+        attach(call, terminal);
     }
 
     /// Attaches a WebSocket to a shell in a task's container.
     private void openTaskTerminal(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        PlaySession.TaskLocation place = session.locateTask(call.name("task"));
-        var shell = "exec $(command -v bash || command -v sh)";
-        serveTerminal(
-                call, session, place.machine(), List.of("docker", "exec", "-it", place.container(), "sh", "-c", shell));
+        serveTerminal(call, session.terminals(), "task:" + call.name("task"), size -> {
+            PlaySession.TaskLocation place = session.locateTask(call.name("task"));
+            var command = new ArrayList<>(List.of("docker", "exec", "-it", place.container()));
+            command.addAll(DashboardServer.SHELL);
+            return LocalProgram.start(session.terminalCommand(place.machine(), command), size);
+        });
     }
 
-    /// Attaches a WebSocket to a terminal in a playground machine, and starts `command` if the terminal is new.
-    private static void serveTerminal(Call call, PlaySession session, MachineName machine, List<String> command)
-            throws IOException {
-        serveTerminal(
-                call,
-                session.terminals(),
-                machine.text(),
-                size -> LocalProgram.start(session.terminalCommand(machine, command), size));
-    }
-
-    /// Upgrades the request to a WebSocket, and attaches the browser to the terminal named in the path, which is
-    /// started if needed.
+    /// Upgrades the request to a WebSocket, and attaches the browser to a task's shell. The shell ends when it has
+    /// been without a browser for ten minutes.
     ///
-    /// @param scope the machine or container within which the terminal's name is unique
+    /// @param scope the text within which the name in the path is unique
     /// @param command the command for a new terminal
     static void serveTerminal(Call call, SessionTerminals terminals, String scope, SessionTerminals.Command command)
             throws IOException {
+        Optional<Terminal> terminal = findOrStart(call, terminals, scope, command);
+        try {
+            attach(call, terminal);
+        } finally {
+            terminal.ifPresent(left -> left.closeUnlessAttendedWithin(UNATTENDED_TIMEOUT));
+        }
+    }
+
+    /// Returns the terminal named in the path. Starts a missing terminal, unless the browser wants to resume.
+    private static Optional<Terminal> findOrStart(
+            Call call, SessionTerminals terminals, String scope, SessionTerminals.Command command) throws IOException {
         String id = call.name("id");
         if (!id.matches("[A-Za-z0-9-]{1,32}")) {
             throw new HttpRefusal(400, "a terminal's name must have 1 to 32 letters, digits or hyphens");
         }
-        Terminal terminal = terminals.open("%s/%s".formatted(scope, id), command, readTerminalSize(call));
-        terminal.serve(WebSocket.accept(call.exchange()));
+        String name = "%s/%s".formatted(scope, id);
+        return call.query().isSet("resume")
+                ? terminals.find(name)
+                : Optional.of(terminals.open(name, command, readTerminalSize(call)));
+    }
+
+    /// Upgrades the request to a WebSocket, and relays the terminal. A browser that wants to resume first learns
+    /// whether its terminal still runs.
+    private static void attach(Call call, Optional<Terminal> terminal) throws IOException {
+        WebSocket socket = WebSocket.accept(call.exchange());
+        if (terminal.isEmpty()) {
+            try (socket) {
+                socket.send("{\"gone\":true}");
+                socket.sendClose();
+            }
+            return;
+        }
+        if (call.query().isSet("resume")) {
+            socket.send("{\"reset\":true}");
+        }
+        terminal.get().serve(socket);
     }
 
     /// Returns the terminal size that the request's query names.

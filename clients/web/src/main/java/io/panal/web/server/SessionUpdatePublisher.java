@@ -1,8 +1,6 @@
 package io.panal.web.server;
 
 import io.panal.http.WebSocket;
-import io.panal.web.cluster.ClusterWatch;
-import io.panal.web.cluster.ManagerSelector;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.play.PlaySession;
 import java.io.IOException;
@@ -33,7 +31,7 @@ final class SessionUpdatePublisher {
     /// Sends messages to the WebSockets of all browsers that show the session.
     private final Broadcast broadcast = new Broadcast();
     /// Watches the session's swarm for the dashboard.
-    private final ClusterWatch cluster;
+    private final SessionWatch cluster;
     /// Wakes the polling thread, so that a change reaches the browsers immediately.
     private final Semaphore changeSignal = new Semaphore(0);
     /// The session's JSON as last broadcast, to avoid sending duplicates.
@@ -51,11 +49,11 @@ final class SessionUpdatePublisher {
 
     SessionUpdatePublisher(PlaySession session) {
         this.session = session;
-        this.cluster = new ClusterWatch(new ManagerSelector(session::managerCandidates));
+        this.cluster = new SessionWatch(session);
     }
 
     /// Returns the watcher of the session's swarm.
-    ClusterWatch cluster() {
+    SessionWatch cluster() {
         return cluster;
     }
 
@@ -68,7 +66,7 @@ final class SessionUpdatePublisher {
     /// Pushes the playground session's updates to one browser, and blocks until the browser disconnects.
     void serve(WebSocket socket) throws IOException {
         ensurePolling();
-        broadcast.serve(socket, this::initialMessages, cluster);
+        broadcast.serveFrom(socket, this::initialMessages, cluster::subscribe);
     }
 
     /// Returns the messages for a newly connected browser: the session's state, and any recent announcement.
@@ -111,6 +109,7 @@ final class SessionUpdatePublisher {
             do {
                 session.refresh();
                 boolean isBusy = publish();
+                cluster.follow();
                 boolean _ = changeSignal.tryAcquire(
                         (isBusy ? BUSY_POLL_INTERVAL : POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
                 changeSignal.drainPermits();

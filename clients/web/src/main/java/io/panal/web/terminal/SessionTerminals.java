@@ -7,14 +7,27 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The open terminals of one session, keyed by the names that browsers choose.
 public final class SessionTerminals implements Closeable {
     /// Limits the open terminals of a session, because each terminal needs two threads and a process.
     private static final int TERMINALS_MAX = 40;
 
-    /// The running browser terminals, by `MACHINE/ID` or `CONTAINER/ID`.
+    /// The running browser terminals, by `SCOPE/ID`, where the scope names a machine or a task.
     private final Map<String, Terminal> terminalsByName = new HashMap<>();
+    /// The output that each terminal retains.
+    private final int scrollbackBytes;
+
+    /// Creates a registry whose terminals retain a megabyte of output each.
+    public SessionTerminals() {
+        this(ScrollbackBuffer.CAPACITY_BYTES_MAX);
+    }
+
+    /// Creates a registry whose terminals retain this much output each.
+    public SessionTerminals(int scrollbackBytes) {
+        this.scrollbackBytes = scrollbackBytes;
+    }
 
     /// Starts the program of a terminal that does not exist yet.
     public interface Command {
@@ -22,22 +35,36 @@ public final class SessionTerminals implements Closeable {
         TerminalProgram start(Terminal.Size size) throws IOException;
     }
 
+    /// Returns the running terminal with this name, if any.
+    public Optional<Terminal> find(String name) {
+        synchronized (terminalsByName) {
+            return Optional.ofNullable(terminalsByName.get(name));
+        }
+    }
+
     /// Returns the terminal with this name, and starts the terminal if not running yet.
     ///
     /// @throws HttpRefusal 409 if too many terminals are open
     public Terminal open(String name, Command command, Terminal.Size size) throws IOException {
-        synchronized (terminalsByName) {
-            Terminal existing = terminalsByName.get(name);
-            if (existing != null) {
-                return existing;
-            }
-            if (terminalsByName.size() >= TERMINALS_MAX) {
-                throw new HttpRefusal(409, "%d terminals are open: close some first".formatted(TERMINALS_MAX));
-            }
-            Terminal started = Terminal.start(command.start(size), () -> unregister(name));
-            terminalsByName.put(name, started);
-            return started;
+        Optional<Terminal> existing = find(name);
+        if (existing.isPresent()) {
+            return existing.get();
         }
+        // A program on a slow node starts outside the lock, so that it holds up no other terminal.
+        TerminalProgram program = command.start(size);
+        synchronized (terminalsByName) {
+            if (!terminalsByName.containsKey(name) && terminalsByName.size() < TERMINALS_MAX) {
+                Terminal started = Terminal.start(program, scrollbackBytes, () -> unregister(name));
+                terminalsByName.put(name, started);
+                return started;
+            }
+        }
+        try (program) {
+            program.abort();
+        }
+        return find(name)
+                .orElseThrow(
+                        () -> new HttpRefusal(409, "%d terminals are open: close some first".formatted(TERMINALS_MAX)));
     }
 
     /// Removes a terminal from the registry after the terminal's program has exited.

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// Runs a program in a pseudo-terminal, to which several browsers can attach over WebSockets.
@@ -42,6 +43,10 @@ public final class Terminal implements Closeable {
     private volatile boolean isRunning = true;
     /// The program's exit code, after the output has ended; 1 if the exit code could not be read.
     private volatile int exitCode = 1;
+    /// The number of attached browsers. Guarded by this terminal.
+    private int viewerCount;
+    /// Cancels the waiting of [#closeUnlessAttendedWithin]. Guarded by this terminal.
+    private CountDownLatch absenceEnd = new CountDownLatch(0);
 
     private Terminal(TerminalProgram program, int scrollbackBytes) {
         this.output = new ScrollbackBuffer(scrollbackBytes);
@@ -87,6 +92,7 @@ public final class Terminal implements Closeable {
             isRunning = false;
             program.abort();
             output.finish();
+            endAbsence();
             onExit.run();
         }
     }
@@ -115,6 +121,7 @@ public final class Terminal implements Closeable {
     /// Relays input and output between this terminal and one browser, until the browser disconnects or the program
     /// exits.
     public void serve(WebSocket socket) throws IOException {
+        countViewers(1);
         var viewer = new Viewer(output, socket);
         Thread sender = Thread.ofVirtual().name("terminal viewer").start(() -> streamOutput(viewer, socket));
         Thread pulse = Thread.ofVirtual().name("terminal pulse").start(() -> keepAlive(socket));
@@ -130,10 +137,41 @@ public final class Terminal implements Closeable {
             viewer.onDisconnected();
             pulse.interrupt();
             sender.interrupt();
+            countViewers(-1);
         }
     }
 
-    /// Queues a binary message as keyboard input, or applies the acknowledgement or resize in a text message.
+    private synchronized void countViewers(int change) {
+        viewerCount += change;
+        endAbsence();
+    }
+
+    /// Cancels the waiting of [#closeUnlessAttendedWithin].
+    private synchronized void endAbsence() {
+        absenceEnd.countDown();
+    }
+
+    /// Closes this terminal after the time, unless a browser is attached now or attaches before. Does not block.
+    public synchronized void closeUnlessAttendedWithin(Duration time) {
+        if (viewerCount > 0 || !isRunning) {
+            return;
+        }
+        endAbsence();
+        var end = new CountDownLatch(1);
+        absenceEnd = end;
+        Thread.ofVirtual().name("terminal absence").start(() -> {
+            try {
+                if (!end.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
+                    close();
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /// Queues a binary message as keyboard input, or applies the acknowledgement, resize or close request in a
+    /// text message.
     private void onBrowserMessage(WebSocket.Message message, Viewer viewer) throws IOException, InterruptedException {
         switch (message) {
             case WebSocket.Message.Binary(byte[] bytes) -> {
@@ -152,6 +190,9 @@ public final class Terminal implements Closeable {
                 if (control.has("columns") && isRunning) {
                     var size = new Size((int) control.number("columns"), (int) control.number("rows"));
                     program.resize(size);
+                }
+                if (control.isTrue("close")) {
+                    close();
                 }
             }
         }

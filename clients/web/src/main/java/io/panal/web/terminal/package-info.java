@@ -1,6 +1,6 @@
 /// Runs shells in pseudo-terminals for browsers. Several browsers can share one shell.
 ///
-/// **Invariant:** a shell keeps running while no browser is connected.
+/// **Invariant:** a lost connection to a browser ends no shell.
 @NullMarked
 package io.panal.web.terminal;
 

@@ -120,6 +120,28 @@ class TerminalTest {
     }
 
     @Test
+    void aShellEndsWhenNoBrowserReturnsInTime() throws Exception {
+        terminal.closeUnlessAttendedWithin(Duration.ofMillis(1));
+
+        assertThat(shellExited.await(20, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void aShellWithABrowserEndsOnlyAtItsRequest() throws Exception {
+        var browser = new Browser();
+        java.net.http.WebSocket socket = open(browser);
+        type(socket, "echo $((40 + 2))x\n");
+        browser.awaitText("42x");
+
+        terminal.closeUnlessAttendedWithin(Duration.ZERO);
+        type(socket, "sleep 0.2; echo $((40 + 3))x; sleep 900\n");
+        browser.awaitText("43x");
+        socket.sendText("{\"close\":true}", true).join();
+
+        assertThat(shellExited.await(20, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
     void aResizeReachesTheShell() throws Exception {
         var browser = new Browser();
         java.net.http.WebSocket socket = open(browser);
