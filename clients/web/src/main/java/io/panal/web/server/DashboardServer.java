@@ -150,12 +150,10 @@ public final class DashboardServer implements Closeable {
     /// Attaches a WebSocket to a shell in a task's container. Requires write access.
     private void openTaskTerminal(Call call) throws IOException {
         access.requireWriteAccess(call);
-        TaskContainerAddress place = TaskContainerAddress.of(managers.select(), call.name("task"));
-        MachineRoutes.serveTerminal(
-                call,
-                terminals,
-                place.container(),
-                size -> ContainerProgram.start(place.engine(), place.container(), SHELL, size));
+        MachineRoutes.serveTerminal(call, terminals, call.name("task"), size -> {
+            var place = TaskContainerAddress.of(managers.select(), call.name("task"));
+            return ContainerProgram.start(place.engine(), place.container(), SHELL, size);
+        });
     }
 
     @Override

@@ -13,13 +13,13 @@ import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import io.panal.http.HttpServer;
 import io.panal.http.Router;
-import io.panal.http.WebSocket;
 import io.panal.web.cluster.TaskContainerAddress;
+import io.panal.web.http.HostCookie;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.http.OriginGuard;
 import io.panal.web.http.PageFiles;
 import io.panal.web.terminal.ContainerProgram;
-import io.panal.web.terminal.Terminal;
+import io.panal.web.terminal.SessionTerminals;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +44,9 @@ public final class ServedDashboard implements Closeable {
             ClientLimits.standard().timeouts());
     /// The output that a shell retains for a slow browser.
     private static final int SCROLLBACK_BYTES = 256 << 10;
+    /// The estimated memory of a running shell. It exceeds that of a browser's connection to the shell, which
+    /// would come back after an eviction.
+    private static final int SHELL_BYTES = 448 << 10;
     /// Matches the daemon's paths whose responses contain a session's token.
     private static final Pattern SIGN_IN_PATH = Pattern.compile("panal/+sign-in");
     /// The one client as which all browsers count until the daemon accepts their sessions.
@@ -56,6 +59,7 @@ public final class ServedDashboard implements Closeable {
     private final PageFiles pages;
     private final UserWatches watches = new UserWatches();
     private final UserRequests requests = new UserRequests();
+    private final SessionTerminals terminals = new SessionTerminals(SCROLLBACK_BYTES);
     private final AtomicInteger openRequests = new AtomicInteger();
     /// Limits the requests for files and sign-ins, which a client can keep open. So few cannot fill the server's
     /// memory budget, which would evict the download of a real browser first.
@@ -87,7 +91,7 @@ public final class ServedDashboard implements Closeable {
         router.on("GET", "/api/cluster", call -> JsonRecords.respond(call.exchange(), 200, about))
                 .on("GET", "/api/cluster/rights", ServedDashboard::respondWithRights)
                 .on("GET", "/api/cluster/live", this::streamLiveUpdates)
-                .on("GET", "/api/cluster/tasks/{task}/terminals/{id}", ServedDashboard::openTaskTerminal);
+                .on("GET", "/api/cluster/tasks/{task}/terminals/{id}", this::openTaskTerminal);
         new DashboardRoutes(new Access()).register(router);
     }
 
@@ -103,7 +107,7 @@ public final class ServedDashboard implements Closeable {
         return openRequests.get() > 0;
     }
 
-    /// Returns for how long no signed-in browser has been connected.
+    /// Returns for how long no signed-in browser has been connected, and no shell has waited for one.
     public Duration idleTime() {
         return requests.idleTime();
     }
@@ -180,18 +184,23 @@ public final class ServedDashboard implements Closeable {
         watches.serve(call.exchange(), VISITOR.get().user(), VISITOR.get().daemon());
     }
 
-    /// Attaches a WebSocket to a new shell in a task's container. No other request can reach that shell.
-    private static void openTaskTerminal(Call call) throws IOException {
+    /// Attaches a WebSocket to a shell in a task's container, which only the same session can reach again.
+    ///
+    /// The shell is a request of that session to the daemon, which ends it with the session or the user's rights,
+    /// also while no browser is attached.
+    private void openTaskTerminal(Call call) throws IOException {
         // A plain GET needs no Origin, so it must start nothing.
         if (call.exchange().header("Upgrade").isEmpty()) {
             throw new HttpRefusal(426, "a shell needs a websocket");
         }
-        var place = TaskContainerAddress.of(VISITOR.get().daemon(), call.name("task"));
-        var shell = ContainerProgram.start(
-                place.engine(), place.container(), DashboardServer.SHELL, MachineRoutes.readTerminalSize(call));
-        try (var terminal = Terminal.start(shell, SCROLLBACK_BYTES, () -> {})) {
-            terminal.serve(WebSocket.accept(call.exchange()));
-        }
+        Visitor visitor = VISITOR.get();
+        String scope = HostCookie.SESSION.read(call.exchange()).orElseThrow() + "/" + call.name("task");
+        MachineRoutes.serveTerminal(call, terminals, scope, size -> {
+            var place = TaskContainerAddress.of(visitor.daemon(), call.name("task"));
+            var shell = ContainerProgram.start(place.engine(), place.container(), DashboardServer.SHELL, size);
+            shell.releaseOnClose(requests.hold(visitor.user(), SHELL_BYTES, shell::abort));
+            return shell;
+        });
     }
 
     /// Directs every request to the daemon with its own session. The daemon hides what the user may not see.
@@ -239,5 +248,6 @@ public final class ServedDashboard implements Closeable {
     @Override
     public void close() throws IOException {
         server.close();
+        terminals.close();
     }
 }

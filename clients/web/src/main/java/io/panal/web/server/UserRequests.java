@@ -61,13 +61,26 @@ final class UserRequests {
         }
     }
 
+    /// Counts something that outlives its request, such as a shell, like an open request of the user.
+    ///
+    /// @param end the action that ends it when the memory is used up; must not block
+    /// @return the action to run once when it has ended
+    Runnable hold(String user, int bytes, Runnable end) {
+        Account account = enter(user);
+        Budget.Share share = memory.take(user, bytes, end);
+        return () -> {
+            share.close();
+            leave(user, account);
+        };
+    }
+
     /// Returns the size of the buffers of a request that may stay open; empty for any other request.
     private static OptionalInt estimateStreamBytes(String route, Call call) {
         if (route.endsWith("/logs")) {
             return OptionalInt.of((512 + 64 * Math.min(countLogs(call), 128)) << 10);
         }
         if (route.contains("/terminals/")) {
-            return OptionalInt.of(640 << 10);
+            return OptionalInt.of(400 << 10);
         }
         return route.endsWith("/live") || route.contains("/engine/") ? OptionalInt.of(160 << 10) : OptionalInt.empty();
     }

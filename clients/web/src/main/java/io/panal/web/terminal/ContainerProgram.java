@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// A process with a terminal in a container, which is reached through the Engine API.
 public final class ContainerProgram implements TerminalProgram {
@@ -19,6 +20,8 @@ public final class ContainerProgram implements TerminalProgram {
     private static final int BUFFER_BYTES = 16_384;
 
     private final ContainerExec process;
+    /// The action that the next [#close] runs.
+    private final AtomicReference<Runnable> release = new AtomicReference<>(() -> {});
 
     private ContainerProgram(ContainerExec process) {
         this.process = process;
@@ -33,6 +36,11 @@ public final class ContainerProgram implements TerminalProgram {
                 .put("AttachStdin", true)
                 .put("ConsoleSize", List.of((long) size.rows(), (long) size.columns())));
         return new ContainerProgram(ContainerExec.start(daemon, container, spec));
+    }
+
+    /// Sets an action that runs once, when this program is closed or aborted.
+    public void releaseOnClose(Runnable action) {
+        release.set(action);
     }
 
     @Override
@@ -71,6 +79,10 @@ public final class ContainerProgram implements TerminalProgram {
 
     @Override
     public void close() throws IOException {
-        process.close();
+        try {
+            process.close();
+        } finally {
+            release.getAndSet(() -> {}).run();
+        }
     }
 }
