@@ -34,11 +34,14 @@ export function withoutKeys(text) {
     return (sessionId ? text.replaceAll(sessionId, '…') : text).replace(/(\/sessions\/|\/s\/|\bsession |token=|SWMTKN-|SWMKEY-)[\w+=-]{20,}/g, '$1…');
 }
 
+/** Removes the gRPC status that Docker's errors begin with. @param {string} text */
+export const withoutRpcCodes = (text) => text.replace(/rpc error: code = \w+ desc = /g, '');
+
 /** A failed request. `status` is the HTTP status, or 0 if the server was unreachable. */
 export class Refusal extends Error {
     /** @param {number} status @param {string} message @param {boolean} [isJson] false for the error page of a proxy */
     constructor(status, message, isJson = false) {
-        super(withoutKeys(String(message).replace(/rpc error: code = \w+ desc = /g, '')));
+        super(withoutKeys(withoutRpcCodes(String(message))));
         this.status = status;
         this.isJson = isJson;
     }

@@ -2,6 +2,7 @@
 import { Ago } from '../dashboard/formats.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
+import { withoutRpcCodes } from '../server.js';
 import { say } from '../words.js';
 
 /**
@@ -21,7 +22,7 @@ export function Deployment({ progress: { state, output, failure, startedAt, ende
             <span class="soft"><${Ago} at=${endedAt || startedAt} /></span>
         </header>
         ${!endedAt && html`<p class="soft">${say('stacks.goesOn')}</p>`}
-        ${failure && html`<pre class="output failure" tabindex="0">${failure}</pre>`}
+        ${failure && html`<pre class="output failure" tabindex="0">${withoutRpcCodes(failure)}</pre>`}
         ${output && !endedAt && html`<div class="output steps" tabindex="0"><pre>${output}</pre></div>`}
         ${output && endedAt && html`<details><summary class="soft">${say('stacks.steps')}</summary><pre class="output" tabindex="0">${output}</pre></details>`}
     </section>`;
