@@ -1,6 +1,7 @@
 // Signing in through a real OpenID Connect provider, whose certificate the managers trust.
 import { strict as assert } from 'node:assert';
 import { after, test } from 'node:test';
+import { eventually } from '../browser.mjs';
 import { approve, createLaptop, NAME } from './laptop.mjs';
 import { profiles } from './profiles.mjs';
 import { CLIENT_SECRET, serve, startProvider, trustProviders } from './provider.mjs';
@@ -168,14 +169,14 @@ test('an account that the provider disables or moves loses its session, its key 
     await approve(leaver, code);
     assert.match(await ended, /exit 0/);
     const firstEnd = (await ask(leaver, '/panal/session')).body.ExpiresAt;
-    while ((await ask(leaver, '/panal/session')).body.ExpiresAt === firstEnd) await leaver.waitForTimeout(200);
+    await eventually(() => ask(leaver, '/panal/session'), ({ body }) => body.ExpiresAt !== firstEnd);
     assert.equal(await laptop.run('docker service ls --format {{.Name}}'), 'blog_web\nexit 0');
 
     delete staff.leaver;
     staff.mover.groups = ['support'];
 
-    while ((await ask(leaver, '/services')).status !== 401) await leaver.waitForTimeout(200);
+    await eventually(() => ask(leaver, '/services'), ({ status }) => status === 401);
     assert.match(await laptop.run('docker service ls'), /unknown to this swarm/);
-    while ((await ask(mover, '/services/bank_web')).status !== 404) await mover.waitForTimeout(200);
+    await eventually(() => ask(mover, '/services/bank_web'), ({ status }) => status === 404);
     assert.match(await serve('--oidc-issuer ""'), /exit 0/);
 });

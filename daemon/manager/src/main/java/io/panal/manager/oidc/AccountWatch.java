@@ -75,7 +75,7 @@ final class AccountWatch implements Runnable {
 
     /// Prolongs or ends the session, and returns whether anything is left to watch.
     private boolean check() throws IOException, InterruptedException {
-        View view = sessions.fetchView();
+        View view = sessions.fetchViewWithoutCaller();
         UserCredentials valid = view.signIns().credentialsOf(signIn.user().id()).withoutExpired(Instant.now());
         boolean hasSession =
                 valid.find(BrowserSession.class, signIn.session().lookupKey()).isPresent();
@@ -119,8 +119,10 @@ final class AccountWatch implements Runnable {
 
     /// Ends the session, and with the last session the keys. Some providers withdraw a token at the next sign-in.
     private void revoke() throws IOException {
-        UserCredentials valid =
-                sessions.fetchView().signIns().credentialsOf(signIn.user().id()).withoutExpired(Instant.now());
+        UserCredentials valid = sessions.fetchViewWithoutCaller()
+                .signIns()
+                .credentialsOf(signIn.user().id())
+                .withoutExpired(Instant.now());
         List<String> ids = new ArrayList<>(List.of(signIn.session().id()));
         if (valid.ofType(BrowserSession.class).stream().map(Credential::id).allMatch(ids::contains)) {
             valid.ofType(EnrolledKey.class).forEach(key -> ids.add(key.id()));

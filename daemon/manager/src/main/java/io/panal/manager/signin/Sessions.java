@@ -124,6 +124,11 @@ public final class Sessions {
         return confirmed.isPresent() ? confirmed.get() : state.view();
     }
 
+    /// Returns the current state on a thread that serves no request.
+    public View fetchViewWithoutCaller() throws IOException {
+        return state.view();
+    }
+
     /// Returns the current caller's session, or fails with 400 for a caller who is not a browser.
     public static BrowserSession requireSession() throws HttpRefusal {
         return Caller.current()
