@@ -8,7 +8,7 @@ const inTask = (/** @type {string} */ script) => runInside('one', `docker exec $
 
 /** Signs a new deployer in, and starts a command in a shell, whose process is then in `/tmp/pid`. @param {import('node:test').TestContext} context @param {string} command */
 async function startShell(context, command) {
-    await createUser('selma', { Deploy: ['blog'] });
+    await createUser('selma', { Deploy: ['blog', 'notes'], Grants: { Names: ['blog.example.test'] } });
     await inTask('rm -f /tmp/pid /tmp/done');
     const { page, click, close } = await signIn('selma');
     context.after(close);
