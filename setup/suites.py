@@ -44,6 +44,8 @@ PROGRAM_SECONDS, CACHES_SECONDS, TESTS_SECONDS, PACKAGE_SECONDS = 40, 27, 25, 2
 CHECK, CHECK_SKIPPED = "check", 77
 # A job counts as hung after this time, which a pace above 1 multiplies.
 TIMEOUT_SECONDS = 30 * 60
+# The timeout of a job with more seconds than these grows with its seconds.
+LONG_JOB_SECONDS = 1000
 SET_PARENT_DEATH_SIGNAL = 1
 JAVA_OPTIONS = """
     -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages
@@ -258,7 +260,7 @@ class Process:
     """A job that has started."""
 
     def __init__(self, job, logs, properties):
-        self.timeout_seconds = TIMEOUT_SECONDS * max(pace.current(), 1)
+        self.timeout_seconds = TIMEOUT_SECONDS * max(pace.current(), 1) * max(job.seconds / LONG_JOB_SECONDS, 1)
         self.job, self.log, self.reports, self.began = job, logs / f"{job.name}.log", logs / job.name, time.monotonic()
         with open(self.log, "w") as log:
             self.child = subprocess.Popen(self.command(properties), cwd=TREE if job.module == CHECK else folder_of(job.module),
