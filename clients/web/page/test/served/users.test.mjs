@@ -119,6 +119,7 @@ test('a shell outlasts new rights, and the form warns before it takes one away',
 
     await guest.page.keyboard.type('echo ${kept}y\n');
     await guest.page.locator('.xterm-rows').getByText('42y').waitFor();
+    await guest.confirm('Close');
 });
 
 test("a removed user's shell closes", async () => {
