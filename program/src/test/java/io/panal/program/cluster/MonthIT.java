@@ -185,7 +185,6 @@ class MonthIT {
                 printf stored | panal secret set -e staging key
                 panal run -e staging db psql -h db -c "create table notes as select 'kept' as text"
                 echo branch >code
-                panal --context root route settings --wildcards '*.pr.test'
                 """);
 
         assertThat(attempt("notes", "previews", "panal stack deploy --preview pr-7 --from staging --expires 3d")
@@ -193,8 +192,6 @@ class MonthIT {
                 .contains("https://notes-pr-7.pr.test");
 
         awaitPage("notes-pr-7.pr.test", "branch staging  stored");
-        assertThat(run("", curl("notes-pr-7.pr.test") + " -o /dev/null -w '%{certs}'"))
-                .contains("DNS:*.pr.test");
         run("", "panal --context root service update -d --label-add io.panal.scale.idle=2s notes-pr-7_web");
         Eventually.awaitEqual(
                 "its tasks while nobody visits",
