@@ -289,7 +289,9 @@ final class FullStack {
             file.putObject("Templating").put("Name", "golang");
         }
         if (suffix.equals(kind)) {
+            // The labels of a receiver need a chat's URL as the content.
             LargeSpecs.labelsOfDeployers().stream()
+                    .filter(label -> label.access() != Access.OWN_RECEIVER)
                     .filter(label -> label.places().contains(LabelPlace.valueOf(kind.toUpperCase(Locale.ROOT))))
                     .forEach(label -> LargeSpecs.addLabel(label, 1_000, file.withObject("/Labels"), file));
         }
