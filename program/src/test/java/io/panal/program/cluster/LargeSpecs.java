@@ -56,6 +56,8 @@ final class LargeSpecs {
     static List<Setting<?>> labelsOfDeployers() {
         return Settings.ALL.stream()
                 .filter(label -> label.access().right() == Access.Right.DEPLOY)
+                // Only a manager writes this label.
+                .filter(label -> !label.equals(Label.ONE_OFF))
                 .toList();
     }
 

@@ -23,6 +23,7 @@ class ManualCommandsIT {
     /// The commands that need more than this test has, as a pattern and the text that only the parsed and started
     /// command can print. The exit code of `doctor` depends on this host.
     private static final String REFUSALS = """
+            swarm init .*                    => already part of a swarm
             swarm invite.*                   => this manager was not installed from a package
             swarm restore --advertise-addr.* => the repository has backups of several swarms
             .* --traefik-service .*          => cannot read Traefik's /etc/traefik/traefik.yml
