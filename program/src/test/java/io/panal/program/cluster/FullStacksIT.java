@@ -76,7 +76,8 @@ class FullStacksIT {
                 root.send("POST", "/secrets/create", FullStack.sharedSecret()).require();
                 List<FullStack> stacks = new ArrayList<>();
                 for (int number = 0; number < FullStack.COUNT; number++) {
-                    stacks.add(new FullStack(number, MISSING_IMAGE, addDeployer(number)));
+                    // Another stack's image would need its registry's consent.
+                    stacks.add(new FullStack(number, MISSING_IMAGE + number, addDeployer(number)));
                 }
                 place.withCpuPriority("one", () -> {
                     measure("idle", root, List.of());
