@@ -187,6 +187,7 @@ class ReaderChoiceTest {
             depends_on: {db: {condition: service_started}} | A="x"
             ports: [{name: http, target: 80}]              | A="x"
             pull_policy: always                            | A="x"
+            networks: {default: {priority: 1}}             | A="x"
             user: app                                      | export A="x"
             """)
     void aFileThatDockerRefusesNeedsNoChoice(String key, String variable) throws IOException {
@@ -195,6 +196,29 @@ class ReaderChoiceTest {
 
         assertThat(deploy(0, "")).doesNotContain("--read-as", "docker stack deploy");
         assertThat(serviceEnvironment()).contains("A=x");
+    }
+
+    @Test
+    void aNetworkThatDockerRefusesNeedsNoChoice() throws IOException {
+        write(
+                "compose.yaml",
+                "{services: {web: {image: web, env_file: web.env}}, networks: {default: {enable_ipv6: false}}}");
+
+        assertThat(deploy(0, "")).doesNotContain("--read-as");
+    }
+
+    @Test
+    void aNewStackWithErrorsIsAskedToChooseAtOnce() throws IOException {
+        write("compose.yaml", "services: {web: {image: web, env_file: web.env, pid: 'service:db'}, db: {image: web}}");
+
+        assertThat(deploy(1, "")).contains("DB_PASSWORD", "add `--read-as docker` if", "services.web.pid", "remove it");
+    }
+
+    @Test
+    void theQuestionComesWithThePlansWarnings() throws IOException {
+        write("compose.yaml", "services: {web: {image: web, env_file: web.env, volumes: ['/srv/db:/db']}}");
+
+        assertThat(deploy(1, "")).contains("each node has its own /srv/db", "nothing was changed");
     }
 
     @Test

@@ -87,6 +87,23 @@ class StackFilesTest {
     }
 
     @Test
+    void theWarningsAboutManyServicesTakeOneLineForEachCause() throws IOException {
+        swarm.images().configure("lost", new ImageBehaviour.Script.PullFails("no such image"));
+        swarm.images().configure("gone", new ImageBehaviour.Script.PullFails("no such image"));
+        Files.writeString(file, """
+                services:
+                  a: {image: gone, volumes: ['./site:/www:ro,z']}
+                  b: {image: lost, volumes: ['./site:/www:ro,z']}
+                  c: {image: lost, volumes: ['./site:/www:ro,z']}
+                """);
+
+        assertThat(stack("diff", 1))
+                .containsOnlyOnce("SELinux")
+                .containsOnlyOnce("could not be accessed")
+                .contains("(and 2 more like it)", "images gone:latest, lost:latest could");
+    }
+
+    @Test
     void aLargeDirectoryIsRefusedBeforeAnythingChanges() throws IOException {
         Files.write(site.resolve("film"), new byte[1_100_000]);
 

@@ -35,9 +35,11 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
     /// says that the running stack keeps the current values.
     private static final String KEEPS_VALUES =
             "; the stack runs with such values, and keeps them unless you add `--read-as compose`";
+    /// The advice on which value of `--read-as` to give.
+    private static final String ADD_OPTION =
+            "add `--read-as docker` if the files were written for `docker stack deploy`, or else `--read-as compose`";
     /// The error that asks for `--read-as` when compose and `docker stack deploy` would read different values.
-    private static final String CHOOSE = "Compose reads these keys differently, so nothing was changed: add"
-            + " `--read-as docker` if the files were written for `docker stack deploy`, or else `--read-as compose`";
+    private static final String CHOOSE = "Compose reads these keys differently, so nothing was changed: " + ADD_OPTION;
 
     /// Shows whether a running stack was deployed with the parsing rules of `docker compose` or of
     /// `docker stack deploy`. Only values that differ between the two count.
@@ -103,11 +105,20 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
                 chosen = docker;
             } else if (needsChoice(rule, evidence)) {
                 conflicts.add(difference + (evidence == Evidence.NONE ? "" : "; the stack runs with such a value"));
+            } else if (hasSwarm
+                    && running.isEmpty()
+                    && needsChoice(rule, Evidence.NONE)
+                    && plannedValues(chosen).isEmpty()) {
+                // The plan's errors follow. The question would otherwise come only after the user has fixed them.
+                session.err().println(difference + ": " + ADD_OPTION);
             } else if (evidence != Evidence.ALL_OF_COMPOSE) {
                 session.err().println(difference + "; Panal reads it as compose does: choose with " + REMEDY);
             }
         }
         if (!conflicts.isEmpty()) {
+            if (plan(chosen) instanceof Planning.Planned planned) {
+                StackFile.warn(session, planned.remarks());
+            }
             throw CommandFailure.because(String.join("\n", conflicts) + "\n" + CHOOSE);
         }
         return chosen;
@@ -165,10 +176,14 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
                         .toList());
     }
 
+    private Planning plan(ReadResult.Read read) throws CommandFailure, IOException {
+        var host = new ThisHost(Optional.of(session.engine()), read.home().path(), storedSecrets);
+        return Stacks.plan(read.project(), disk, host, read.environment());
+    }
+
     /// Returns the individual spec values that deploying this project would produce; empty if planning fails.
     private Set<SpecValue> plannedValues(ReadResult.Read read) throws CommandFailure, IOException {
-        var host = new ThisHost(Optional.of(session.engine()), read.home().path(), storedSecrets);
-        return Stacks.plan(read.project(), disk, host, read.environment()) instanceof Planning.Planned planned
+        return plan(read) instanceof Planning.Planned planned
                 ? SpecValue.allOf(TargetStack.of(planned.plan()).services())
                 : Set.of();
     }

@@ -20,6 +20,7 @@ import io.panal.compose.stack.Planning;
 import io.panal.compose.stack.StackPlan;
 import io.panal.compose.stack.Stacks;
 import io.panal.compose.tree.Problem;
+import io.panal.compose.tree.ProblemLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The compose project that a stack command has loaded.
@@ -163,7 +163,7 @@ record StackFile(ReadResult.Read read, FileSource disk, Set<String> storedSecret
                 warn(session, read.remarks());
                 yield new StackFile(read, disk, secrets);
             }
-            case ReadResult.Refused(List<Problem> problems) -> throw toFailure(problems);
+            case ReadResult.Refused(List<Problem> problems) -> throw toFailure(problems, session);
         };
     }
 
@@ -187,7 +187,7 @@ record StackFile(ReadResult.Read read, FileSource disk, Set<String> storedSecret
                 warn(session, remarks);
                 yield plan;
             }
-            case Planning.Refused(List<Problem> problems) -> throw toFailure(problems);
+            case Planning.Refused(List<Problem> problems) -> throw toFailure(problems, session);
         };
     }
 
@@ -225,19 +225,23 @@ record StackFile(ReadResult.Read read, FileSource disk, Set<String> storedSecret
     }
 
     /// Prints the warnings about a compose project to stderr.
-    private static void warn(Session session, List<Problem> remarks) {
-        remarks.forEach(session.err()::println);
+    static void warn(Session session, List<Problem> remarks) {
+        lines(session).formatWarnings(remarks).forEach(session.err()::println);
     }
 
-    private static CommandFailure toFailure(List<Problem> problems) {
-        return CommandFailure.because(problems.stream().map(Problem::toString).collect(Collectors.joining("\n")));
+    private static CommandFailure toFailure(List<Problem> problems, Session session) {
+        return CommandFailure.because(String.join("\n", lines(session).formatErrors(problems)));
+    }
+
+    private static ProblemLines lines(Session session) {
+        return new ProblemLines(WorkingDirectory.of(session.environment()));
     }
 
     /// Returns the name of a project's stack.
     static String readName(Request request, Session session) throws CommandFailure {
         return switch (Projects.readName(request, disk(session))) {
             case ReadResult.Read read -> read.project().text("name").orElseThrow();
-            case ReadResult.Refused(List<Problem> problems) -> throw toFailure(problems);
+            case ReadResult.Refused(List<Problem> problems) -> throw toFailure(problems, session);
         };
     }
 }

@@ -130,6 +130,7 @@ public record ImagePinning(
         }
         List<ServiceSpecView> specs = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
+        List<String> unresolved = new ArrayList<>();
         for (JsonObject service : services) {
             ServiceSpecView spec = new ServiceSpecView(service.copy());
             String image = image(spec);
@@ -148,10 +149,13 @@ public record ImagePinning(
                             "Warning: %s keeps its image, because the registry has not said what %s is now: check the login"
                                     .formatted(spec.name(), image));
                 }
-            } else if (imagesToResolve.contains(image) && !warnings.contains(RegistryImage.unresolvedWarning(image))) {
-                warnings.add(RegistryImage.unresolvedWarning(image));
+            } else if (imagesToResolve.contains(image) && !unresolved.contains(image)) {
+                unresolved.add(image);
             }
             specs.add(spec);
+        }
+        if (!unresolved.isEmpty()) {
+            warnings.add(RegistryImage.unresolvedWarning(unresolved));
         }
         return new Pinned(specs, warnings);
     }

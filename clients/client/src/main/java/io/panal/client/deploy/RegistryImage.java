@@ -64,6 +64,14 @@ public record RegistryImage(String digest, List<JsonObject> platforms, Optional<
         return ImageNames.hasDigest(image) ? image : ImageNames.withDefaultTag(ImageNames.displayName(image));
     }
 
+    /// Returns one warning for all images of a stack whose digests could not be resolved.
+    static String unresolvedWarning(List<String> images) {
+        return images.size() == 1
+                ? unresolvedWarning(images.getFirst())
+                : "images %s could not be accessed on a registry to record their digests, so nodes may run different versions"
+                        .formatted(String.join(", ", images));
+    }
+
     /// Returns docker's warning that an image's digest could not be resolved, so nodes may run different versions.
     public static String unresolvedWarning(String image) {
         return "image " + image + " could not be accessed on a registry to record\nits digest. Each node will access "

@@ -17,6 +17,9 @@ final class DockerSchema {
             oom_score_adj pid ports privileged read_only restart secrets security_opt shm_size stdin_open
             stop_grace_period stop_signal sysctls tmpfs tty ulimits user userns_mode volumes working_dir""");
     private static final Set<String> PORT_KEYS = split("mode protocol published target");
+    private static final Set<String> NETWORK_KEYS =
+            split("attachable driver driver_opts external internal ipam labels name");
+    private static final Set<String> ATTACHMENT_KEYS = split("aliases driver_opts ipv4_address ipv6_address");
 
     private DockerSchema() {}
 
@@ -28,6 +31,7 @@ final class DockerSchema {
     static boolean mayAccept(Mapping file) {
         Mapping services = file.mappingAt("services");
         return hasOnly(file, TOP_LEVEL_KEYS)
+                && allHaveOnly(file.mappingAt("networks"), NETWORK_KEYS)
                 && services.entries().keySet().stream()
                         .map(services::mappingAt)
                         .allMatch(DockerSchema::mayAcceptService);
@@ -37,6 +41,7 @@ final class DockerSchema {
         List<Tree> ports = service.items("ports");
         return hasOnly(service, SERVICE_KEYS)
                 && service.mappingAt("depends_on").entries().isEmpty()
+                && allHaveOnly(service.mappingAt("networks"), ATTACHMENT_KEYS)
                 && service.items("env_file").stream().noneMatch(Mapping.class::isInstance)
                 && ports.stream().allMatch(port -> !(port instanceof Mapping keys) || hasOnly(keys, PORT_KEYS));
     }
@@ -47,6 +52,10 @@ final class DockerSchema {
         return services.entries().keySet().stream()
                 .flatMap(name -> services.mappingAt(name).mappingAt("environment").entries().keySet().stream())
                 .noneMatch(variable -> variable.contains(" "));
+    }
+
+    private static boolean allHaveOnly(Mapping byName, Set<String> keys) {
+        return byName.entries().keySet().stream().allMatch(name -> hasOnly(byName.mappingAt(name), keys));
     }
 
     private static boolean hasOnly(Mapping mapping, Set<String> keys) {

@@ -35,6 +35,8 @@ final class BindMounts {
     private final ProjectPart service;
     /// The whole compose project, with access to the client's files.
     private final Project project;
+    /// The project's refused mounts, which are reported together.
+    private final MountReplacements replacements;
     /// The generated configs and secrets that replace this service's read-only bind mounts.
     private final List<Copy> copies = new ArrayList<>();
     /// The inode of each single file that the tasks mount from the client's host, by target.
@@ -45,10 +47,11 @@ final class BindMounts {
     /// Creates the planner for the bind mounts of one service.
     ///
     /// @param name the service's name in the swarm, with the stack's prefix
-    BindMounts(String name, ProjectPart service, Project project) {
+    BindMounts(String name, ProjectPart service, Project project, MountReplacements replacements) {
         this.serviceName = name;
         this.service = service;
         this.project = project;
+        this.replacements = replacements;
     }
 
     /// Plans one bind mount, and records any file copy or node constraint that the mount needs.
@@ -63,7 +66,7 @@ final class BindMounts {
                         && findOverlappingWritableMount(mount).isPresent())) {
             tryCopy(mount).ifPresent(obstacle -> pinToNode(mount, obstacle));
         } else {
-            mount.reportError("source", "%s does not exist: create it, or correct the path".formatted(source(mount)));
+            replacements.addMissing(mount);
         }
         boolean isCopied = copies.stream().anyMatch(copy -> copy.target().name().equals(target(mount)));
         boolean runsElsewhere = pin.isPresent() && pin.get().constraint().isEmpty();
@@ -98,7 +101,8 @@ final class BindMounts {
     /// @return the reason why copying is impossible; empty on success
     private Optional<CopyFailure> tryCopy(ProjectPart mount) {
         if (!mount.isTrue("read_only")) {
-            return Optional.of(new CopyFailure("it is mounted without `:ro`", describeReplacement(mount)));
+            return Optional.of(new CopyFailure(
+                    "it is mounted without `:ro`", "add `:ro` if the service only reads it, or use a named volume"));
         }
         Optional<ProjectPart> writer = findOverlappingWritableMount(mount);
         if (writer.isPresent()) {
@@ -114,30 +118,6 @@ final class BindMounts {
                 text -> new CopyFailure(text, "mount less, or put the files into the image or a named volume"));
     }
 
-    /// Says what to write instead of a writable mount: a read-only one, or a named volume for data.
-    private String describeReplacement(ProjectPart mount) {
-        String path = relativeSource(mount);
-        String readOnly = "`%s:%s:ro`".formatted(path.matches("\\.\\.?(/.*)?") ? path : "./" + path, target(mount));
-        String name = source(mount)
-                .replaceFirst(".*/", "")
-                .replaceAll("[^\\w.-]", "-")
-                .replaceFirst("^[_.-]+", "");
-        String volume = "`%1$s:%2$s`, and `%1$s:` below the top-level `volumes`"
-                .formatted(name.length() < 2 ? "data" : name, target(mount));
-        if (!project.client().exists(source(mount))) {
-            return "write " + volume;
-        }
-        return switch (project.client().readFiles(source(mount), Contents.CONFIG_BYTES_LIMIT)) {
-            case Files.Whole(PackedFiles files)
-            when files.root().kind() != PackedFiles.Kind.DIRECTORY -> "write " + readOnly;
-            case Files.Whole(PackedFiles files) when files.entries().size() == 1 -> "write " + volume;
-            case Files.Whole _ ->
-                "write %s if the service only reads it, or else %s, which starts empty".formatted(readOnly, volume);
-            case Files.NotCopyable _ ->
-                "remove the mount if the image has these files, or write %s, which starts empty".formatted(volume);
-        };
-    }
-
     /// Replaces a bind mount with a config or secret that contains a copy of the mounted files. Fails if the files
     /// exceed the size limit.
     ///
@@ -150,9 +130,7 @@ final class BindMounts {
                     "it %sis larger than %s".formatted(isSecret ? "has private files and " : "", Sizes.binary(limit)));
         }
         if (files.root().kind() == PackedFiles.Kind.DIRECTORY && files.entries().size() == 1) {
-            mount.warn(
-                    "source",
-                    "%s is empty, and tasks see new files only after a deployment".formatted(relativeSource(mount)));
+            mount.warn("source", "the directory is empty, and tasks see new files only after a deployment");
         }
         if (files.entries().stream()
                         .anyMatch(entry -> SopsFormat.of(entry.content()).isPresent())
@@ -178,6 +156,15 @@ final class BindMounts {
                 .findFirst();
     }
 
+    /// Finds the relative mount through which all of a mount's files can be written: the mount itself, or another
+    /// one of the same or a parent path.
+    private Optional<ProjectPart> findRelativeWriter(ProjectPart mount) {
+        return mount.isTrue("read_only")
+                ? findOverlappingWritableMount(mount)
+                        .filter(writer -> !relativeSource(writer).isEmpty() && isInside(source(mount), source(writer)))
+                : Optional.of(mount);
+    }
+
     /// Constrains the service to the node that has the mount's files, because the files cannot be copied.
     ///
     /// Only warns if the service's own constraints exclude that node. Reports an error if no node has the files,
@@ -189,13 +176,11 @@ final class BindMounts {
         switch (project.client().findSharingNode(source(mount))) {
             case Sharing.NotChecked _ ->
                 mount.warn("source", cause + ": the stack can be deployed only on a node that has this path");
-            case Sharing.None(String reason)
-            when !mount.isTrue("read_only") ->
-                mount.reportError(
-                        "source",
-                        "%s is writable, and %s: %s".formatted(relativeSource(mount), reason, obstacle.advice()));
             case Sharing.None(String reason) ->
-                mount.reportError("source", "%s, and %s: %s".formatted(cause, reason, advice));
+                findRelativeWriter(mount)
+                        .ifPresentOrElse(
+                                writer -> replacements.add(new MountReplacements.Refusal(mount, writer, reason)),
+                                () -> mount.reportError("source", "%s, and %s: %s".formatted(cause, reason, advice)));
             case Sharing.WithNode shared
             when !Constraint.allMatch(constraints(), shared.node()) -> {
                 mount.warn(
@@ -275,17 +260,17 @@ final class BindMounts {
     }
 
     /// Returns the bind mount's absolute path on the host.
-    private static String source(ProjectPart mount) {
+    static String source(ProjectPart mount) {
         return mount.text("source").orElse("");
     }
 
     /// Returns the mount's source as written in the compose file; an empty string if the source is absolute.
-    private static String relativeSource(ProjectPart mount) {
+    static String relativeSource(ProjectPart mount) {
         return mount.relativePath("source").orElse("");
     }
 
     /// Returns the bind mount's path in the container.
-    private static String target(ProjectPart mount) {
+    static String target(ProjectPart mount) {
         return mount.text("target").orElse("");
     }
 

@@ -35,7 +35,8 @@ final class HostOptions {
     /// Returns the service's `pid` or `ipc` mode, or an empty string if unset. Reports an error for an unsupported
     /// mode.
     private static String namespaceMode(ProjectPart service, String key, List<String> allowedModes) {
-        String expected = String.join(" or ", allowedModes) + "; services cannot share it with each other";
+        String expected = String.join(" or ", allowedModes)
+                + "; services cannot share it with each other: remove it, and run both programs in one service if they need it";
         return service.read(
                         key,
                         expected,

@@ -8,10 +8,11 @@ import java.util.List;
 
 /// Collects the errors and warnings for the user while a stack is planned.
 final class PlanDiagnostics {
-    /// Orders messages by file, line and column.
-    private static final Comparator<Problem> BY_SOURCE_POSITION = Comparator.comparing(
-                    Problem::place, Comparator.comparing(Place::file))
-            .thenComparing(Problem::place, Comparator.comparingInt(Place::line).thenComparingInt(Place::column));
+    /// Orders positions by file, line and column.
+    static final Comparator<Place> FILE_ORDER =
+            Comparator.comparing(Place::file).thenComparingInt(Place::line).thenComparingInt(Place::column);
+    /// Orders messages by their positions.
+    private static final Comparator<Problem> BY_SOURCE_POSITION = Comparator.comparing(Problem::place, FILE_ORDER);
 
     /// The errors found so far, each of which prevents the deployment.
     private final List<Problem> problems = new ArrayList<>();

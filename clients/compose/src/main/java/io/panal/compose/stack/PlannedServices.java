@@ -82,12 +82,14 @@ final class PlannedServices {
     static List<ServiceSpec> plan(Project project, Consumer<StackPlan.Pin> onPin, Consumer<ImageBuild> onBuild) {
         var services = new PlannedServices(project);
         SequencedMap<String, ServiceSpec> planned = new LinkedHashMap<>();
+        var replacements = new MountReplacements(project);
         services.definitions.forEach((name, part) -> {
-            var binds = new BindMounts(project.serviceName(name), part, project);
+            var binds = new BindMounts(project.serviceName(name), part, project, replacements);
             planned.put(name, services.plan(name, part, binds));
             binds.pin().ifPresent(onPin);
             ImageBuilds.plan(name, services.image(name, part), part, project).ifPresent(onBuild);
         });
+        replacements.report();
         StackPorts.reportConflicts(planned, project.root().part("services"));
         StackRoutes.reportConflicts(planned, project.root().part("services"));
         return planned.values().stream()

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Converts a compose service's `volumes` and `tmpfs` to the mounts of the container spec.
 final class TaskMounts {
@@ -31,7 +32,10 @@ final class TaskMounts {
     private static Optional<Mount> mount(ProjectPart part, Project project, BindMounts binds) {
         String type = part.text("type").orElse("volume");
         for (String other : List.of("bind", "volume", "tmpfs")) {
-            if (!other.equals(type) && part.has(other)) {
+            // The short form's `:z` is a bind option with a warning of its own.
+            boolean isOnlySelinux =
+                    part.part(other).mapping().entries().keySet().equals(Set.of("selinux"));
+            if (!other.equals(type) && part.has(other) && !isOnlySelinux) {
                 part.warn(other, "these options have no effect on a mount of type " + type);
             }
         }

@@ -86,6 +86,7 @@ class BindMountsTest {
             true  | ./data:/c          | deploy: {replicas: 2, placement: {max_replicas_per_node: 1}} | allows only 1 of 2 tasks      | node.id
             true  | ./data:/c          | deploy: {mode: global} | is global and also runs on             | node.id
             true  | ./data:/c          | deploy: {mode: global, placement: {constraints: [node.role==manager]}} | node.id==m | refused
+            false | {target: /c, type: volume, bind: {selinux: z}} | `` | no SELinux labels               | no effect
             true  | /project/conf:/c:ro | ``                    | "Source":"/project/conf"               | CreateMountpoint
             true  | /srv/data:/c       | ``                     | each node has its own /srv/data        | CreateMountpoint
             true  | /srv/data:/c       | deploy: {placement: {constraints: [node.hostname==w]}} | CreateMountpoint | each node
