@@ -24,7 +24,17 @@ final class Networks {
     /// Returns the specs of the networks that the stack creates: all used networks that are not external.
     static List<NetworkSpec> plan(Project project) {
         ProjectObjects networks = project.networks();
-        return networks.keysToCreate().stream()
+        List<String> keys = networks.keysToCreate();
+        for (String key : keys) {
+            if (key.contains(".")
+                    && keys.stream()
+                            .anyMatch(other -> !other.equals(key)
+                                    && networks.fullName(other).equals(networks.fullName(key)))) {
+                networks.definition(key)
+                        .reportError("another network would have the same name in the swarm: rename one");
+            }
+        }
+        return keys.stream()
                 .map(name -> spec(networks.fullName(name), networks.definition(name), networks))
                 .toList();
     }

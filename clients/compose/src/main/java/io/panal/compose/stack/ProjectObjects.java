@@ -54,11 +54,16 @@ final class ProjectObjects {
     }
 
     /// Returns an object's name in the swarm: the explicit `name`, the bare key of an external object, or else the
-    /// key with the stack's prefix, such as `shop_data`.
+    /// key with the stack's prefix, such as `shop_data`. A dot in a network's key becomes a hyphen, because a swarm
+    /// refuses the dot.
     String fullName(String name) {
-        return Optional.ofNullable(definitions.get(name))
-                .flatMap(part -> part.text("name").or(() -> isExternal(part) ? Optional.of(name) : Optional.empty()))
-                .orElse(stack + "_" + name);
+        Optional<ProjectPart> definition = Optional.ofNullable(definitions.get(name));
+        boolean isExternal = definition.filter(ProjectObjects::isExternal).isPresent();
+        String prefixed = stack + "_" + name;
+        String fullName = definition.flatMap(part -> part.text("name")).orElse(isExternal ? name : prefixed);
+        // The reader has filled in the default `name`.
+        boolean isNetworkOfStack = kind.equals("networks") && !isExternal && fullName.equals(prefixed);
+        return isNetworkOfStack ? fullName.replace('.', '-') : fullName;
     }
 
     /// Returns whether the compose file defines an object of this kind (network, volume, config or secret) with

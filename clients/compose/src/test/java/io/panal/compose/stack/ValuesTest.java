@@ -27,6 +27,15 @@ class ValuesTest {
         return plan("services: {a: {image: x, %s}, b: {image: x}}".formatted(keys), Map.of("profile.json", "{}"));
     }
 
+    @Test
+    void aDotInANetworksKeyBecomesAHyphenUnlessThatJoinsTwoNetworks() {
+        String file = "{services: {a: {image: x, networks: [%s]}}, networks: {meet.net: {}, meet-net: {}}}";
+
+        assertThat(servicesJson(plan(file.formatted("meet.net"), Map.of()))).contains("_meet-net");
+        assertThat(plan(file.formatted("meet.net, meet-net"), Map.of()).toString())
+                .contains("same name in the swarm");
+    }
+
     private static String servicesJson(Planning planning) {
         assertThat(planning).isInstanceOf(Planning.Planned.class);
         return planning instanceof Planning.Planned planned
