@@ -8,15 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests that the default settings keep a usable backup and its password, and start no service on bad or old data.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BackupSafetyIT {
     private static final String REPOSITORY = "/var/lib/panal/repository";
 
@@ -91,9 +87,16 @@ class BackupSafetyIT {
                 .contains(machine + "/Down"));
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void theProvenSnapshotAndThePasswordOutlastTheStackAndNoFailedSnapshotIsRestoredUnnamed() throws IOException {
+    void aBackupStaysUsableThroughARemovalAndTwoRecoveries() throws IOException {
+        theProvenSnapshotAndThePasswordOutlastTheStackAndNoFailedSnapshotIsRestoredUnnamed();
+        afterARestoreOfTheStateAServiceWaitsForTheNodeWithItsNewerFiles();
+        aRecoveryRefusesAFailedSnapshotBeforeItRemovesANode();
+    }
+
+    private void theProvenSnapshotAndThePasswordOutlastTheStackAndNoFailedSnapshotIsRestoredUnnamed()
+            throws IOException {
         deploy("shop", "node.hostname==one");
         String proven = backUp("shop", "good");
         swarm.panal("volume verify shop_db");
@@ -127,9 +130,7 @@ class BackupSafetyIT {
         assertThat(execInTask("shop", "cat /v/row")).isEqualTo("good");
     }
 
-    @Test
-    @Order(2)
-    void afterARestoreOfTheStateAServiceWaitsForTheNodeWithItsNewerFiles() throws IOException {
+    private void afterARestoreOfTheStateAServiceWaitsForTheNodeWithItsNewerFiles() throws IOException {
         deploy("bank", "node.hostname==two");
         swarm.panal("service update --constraint-rm node.hostname==two bank_db");
         backUp("bank", "good");
@@ -157,9 +158,7 @@ class BackupSafetyIT {
         assertThat(execInTask("bank", "cat /v/row")).isEqualTo("good and newer");
     }
 
-    @Test
-    @Order(3)
-    void aRecoveryRefusesAFailedSnapshotBeforeItRemovesANode() {
+    private void aRecoveryRefusesAFailedSnapshotBeforeItRemovesANode() {
         swarm.panal("volume verify bank_db");
         String failed = backUp("bank", "damaged");
         refuse("volume verify bank_db");

@@ -10,15 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests the migration of a Compose project between real Docker and Panal on one server.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ComposeMigrationIT {
     private static final String DOCKER = "export DOCKER_HOST=unix:///run/docker.sock; ";
     private static final String PANAL = "export DOCKER_HOST=unix:///run/panal/docker.sock; ";
@@ -109,9 +105,17 @@ class ComposeMigrationIT {
                 .isEmpty();
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void lossesAreNamedBeforeAnythingStops() throws IOException {
+    void aProjectMovesThereAndBackThroughFailuresAndBecomesAStack() throws IOException {
+        lossesAreNamedBeforeAnythingStops();
+        aProjectIsTheSameThereAndBack();
+        aProjectThatPanalCannotStartRunsInDockerAgain();
+        killedMovesCanBeUndoneAndRepeated();
+        aProjectBecomesAStackAndCanStillGoBack();
+    }
+
+    private void lossesAreNamedBeforeAnythingStops() throws IOException {
         String starts = "docker inspect -f '{{.State.StartedAt}} {{.State.Status}}' front shop-db-1";
         String before = run(starts);
         run("docker run -d --name visitor --network shop_default shop-web sleep 1000");
@@ -131,9 +135,7 @@ class ComposeMigrationIT {
         run("docker rm -f blog");
     }
 
-    @Test
-    @Order(2)
-    void aProjectIsTheSameThereAndBack() throws IOException {
+    private void aProjectIsTheSameThereAndBack() throws IOException {
         String chosenPort = run("docker port front 81");
         run(readGuideBlock(2));
         assertRunsIn(PANAL);
@@ -154,9 +156,7 @@ class ComposeMigrationIT {
         assertRunsIn(DOCKER);
     }
 
-    @Test
-    @Order(3)
-    void aProjectThatPanalCannotStartRunsInDockerAgain() {
+    private void aProjectThatPanalCannotStartRunsInDockerAgain() {
         // Somebody removes the network after the plan was made.
         String output = expectRefusal(PANAL + """
                 panal stack move shop | while read -r line; do
@@ -169,9 +169,7 @@ class ComposeMigrationIT {
         assertRunsIn(DOCKER);
     }
 
-    @Test
-    @Order(4)
-    void killedMovesCanBeUndoneAndRepeated() {
+    private void killedMovesCanBeUndoneAndRepeated() {
         killAfter("panal stack move shop", "Stopping container front");
         killAfter("panal stack move --back shop", "Starting container");
         run("panal stack move --back shop");
@@ -183,9 +181,7 @@ class ComposeMigrationIT {
         assertRunsIn(PANAL);
     }
 
-    @Test
-    @Order(5)
-    void aProjectBecomesAStackAndCanStillGoBack() throws IOException {
+    private void aProjectBecomesAStackAndCanStillGoBack() throws IOException {
         run(PANAL + readGuideBlock(4));
         assertThat(attempt("panal stack diff --read-as compose -c compose.yaml shop")
                         .output())

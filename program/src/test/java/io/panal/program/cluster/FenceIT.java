@@ -18,18 +18,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests the default fence: PostgreSQL on a volume shared by all nodes loses no committed row when the task's node is
 /// partitioned or hangs.
 ///
 /// A client for each machine inserts rows continuously, including on the partitioned machine.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FenceIT {
     private static final int PORT = 5432;
     private static final String DAEMON = "$(pgrep -f 'program[.]Main daemon' | grep -vx 1)";
@@ -87,9 +83,17 @@ class FenceIT {
                 .toString();
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void restartingAllDaemonsStopsNoTask() {
+    void theDatabaseHasOneWriterThroughPartitionsAndHangs() {
+        restartingAllDaemonsStopsNoTask();
+        aNodeThatIsCutOffLosesNoCommittedRow();
+        aPausedTaskEndsAlthoughItsDaemonAndContainerdHang();
+        withoutAQuorumAndAWatcherTheKernelCutsTheTaskOffAndItReturnsWithTheQuorum();
+        aLabelLetsTheTaskRunOnWithoutALease();
+    }
+
+    private void restartingAllDaemonsStopsNoTask() {
         String home = databaseNode("one");
         List<String> started = query(home, "select pg_postmaster_start_time()");
         Eventually.untilAsserted(() -> runOn(home, "kill -9 " + WATCHER));
@@ -104,9 +108,7 @@ class FenceIT {
         assertThat(query(home, "select pg_postmaster_start_time()")).isEqualTo(started);
     }
 
-    @Test
-    @Order(2)
-    void aNodeThatIsCutOffLosesNoCommittedRow() {
+    private void aNodeThatIsCutOffLosesNoCommittedRow() {
         String home = databaseNode("one");
         String other = others(home).getFirst();
         String peers = others(home).stream().map(place::address).collect(Collectors.joining(", "));
@@ -125,9 +127,7 @@ class FenceIT {
         Eventually.untilAsserted(() -> runOn(home, "! kill -0 " + WATCHER));
     }
 
-    @Test
-    @Order(3)
-    void aPausedTaskEndsAlthoughItsDaemonAndContainerdHang() {
+    private void aPausedTaskEndsAlthoughItsDaemonAndContainerdHang() {
         String home = databaseNode("one");
         runOn(home, "docker pause $(docker ps -q) && kill -STOP %s $(pgrep -x containerd)".formatted(DAEMON));
         assertSuccessorHasAllRows(home);
@@ -136,9 +136,7 @@ class FenceIT {
         Eventually.awaitEqual("its containers", "", () -> runOn(home, "docker ps -q"));
     }
 
-    @Test
-    @Order(4)
-    void withoutAQuorumAndAWatcherTheKernelCutsTheTaskOffAndItReturnsWithTheQuorum() {
+    private void withoutAQuorumAndAWatcherTheKernelCutsTheTaskOffAndItReturnsWithTheQuorum() {
         String home = databaseNode("one");
         ThreeManagers.MACHINES.forEach(machine -> runOn(machine, "kill -STOP " + DAEMON));
         runOn(home, "kill -9 " + WATCHER);
@@ -152,9 +150,7 @@ class FenceIT {
                 .hasSize(3);
     }
 
-    @Test
-    @Order(5)
-    void aLabelLetsTheTaskRunOnWithoutALease() {
+    private void aLabelLetsTheTaskRunOnWithoutALease() {
         String home = databaseNode("one");
         String tables = "nsenter -n -t $(pgrep -ox postgres) nft list tables";
         assertThat(runOn(home, tables)).contains("panal_fence");

@@ -8,16 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests `examples/apps/galera` under updates and failures, while a client in the stack's network inserts rows
 /// through the service name and reads the rows back.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GaleraIT {
     private ApplicationSwarm swarm;
     private CountingClient client;
@@ -83,24 +79,29 @@ class GaleraIT {
         }
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void membersJoinByTheirHostNamesAndAnUpdateFailsNoRequest() {
+    void galeraKeepsItsRowsThroughUpdatesAndFailures() throws IOException {
+        membersJoinByTheirHostNamesAndAnUpdateFailsNoRequest();
+        aRestartOfEachDaemonFailsNoRequest();
+        aDrainFailsNoRequest();
+        twoMembersGoOnAfterAPowerCutAndTheThirdReturns();
+        galeraRecoversAfterAllNodesReboot();
+        anEmptyFirstMemberWaitsUntilTheGuidesCommandsRestartGaleraAfterAllNodesLosePower();
+    }
+
+    private void membersJoinByTheirHostNamesAndAnUpdateFailsNoRequest() {
         awaitMembers(3);
         assertThat(client.failuresDuring("an update", () -> swarm.panal("service update -q --force galera_db")))
                 .isEmpty();
         awaitMembers(3);
     }
 
-    @Test
-    @Order(2)
-    void aRestartOfEachDaemonFailsNoRequest() {
+    private void aRestartOfEachDaemonFailsNoRequest() {
         assertThat(client.failuresDuring("restarts", swarm::restartEachDaemon)).isEmpty();
     }
 
-    @Test
-    @Order(3)
-    void aDrainFailsNoRequest() {
+    private void aDrainFailsNoRequest() {
         assertThat(client.failuresDuring("a drain", () -> {
                     swarm.panal("node update --availability drain two");
                     awaitMembers(2);
@@ -110,9 +111,7 @@ class GaleraIT {
                 .isEmpty();
     }
 
-    @Test
-    @Order(4)
-    void twoMembersGoOnAfterAPowerCutAndTheThirdReturns() {
+    private void twoMembersGoOnAfterAPowerCutAndTheThirdReturns() {
         client.failuresDuring("a power cut", () -> {
             swarm.place().machine("kill", "three").requireSuccess();
             awaitMembers(2);
@@ -121,17 +120,13 @@ class GaleraIT {
         awaitMembers(3);
     }
 
-    @Test
-    @Order(5)
-    void galeraRecoversAfterAllNodesReboot() {
+    private void galeraRecoversAfterAllNodesReboot() {
         client.failuresDuring("a reboot", swarm::rebootEverything);
         awaitMembers(3);
         swarm.awaitNoProblem();
     }
 
-    @Test
-    @Order(6)
-    void anEmptyFirstMemberWaitsUntilTheGuidesCommandsRestartGaleraAfterAllNodesLosePower() throws IOException {
+    private void anEmptyFirstMemberWaitsUntilTheGuidesCommandsRestartGaleraAfterAllNodesLosePower() throws IOException {
         String[] blocks = Files.readString(Guide.page("guides/clustered-databases.md"))
                 .split("## Bootstrap the cluster", 2)[1]
                 .split("```(bash)?", -1);

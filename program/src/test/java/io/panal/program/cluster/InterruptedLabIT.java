@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /// Tests that `panal lab` recovers from a failure, from Ctrl-C and from a stop, and then tests the lab's
@@ -20,9 +19,17 @@ class InterruptedLabIT extends OnOneLab {
     private static final List<String> INTERRUPTION_POINTS =
             List.of("  $ panal machine create", "4. Join the managers", "7. Scale it");
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void aFailedLabReportsTheReasonAndHowToResume() throws Exception {
+    void aLabResumesAfterEachInterruptionAndLeavesNothing() throws Exception {
+        aFailedLabReportsTheReasonAndHowToResume();
+        anInterruptedLabExplainsHowToResumeAndResumes();
+        aStoppedLabStartsAgain();
+        theDashboardShowsTheStackInABrowserAndChangesIt();
+        aRemovedLabLeavesNothing();
+    }
+
+    private void aFailedLabReportsTheReasonAndHowToResume() throws Exception {
         ProcessResult failed = lab("--cidr", place.network() + "1/29");
         assertThat(failed.status()).isEqualTo(1);
         assertThat(failed.err().lines())
@@ -33,9 +40,7 @@ class InterruptedLabIT extends OnOneLab {
         assertNoLeftovers();
     }
 
-    @Test
-    @Order(2)
-    void anInterruptedLabExplainsHowToResumeAndResumes() throws Exception {
+    private void anInterruptedLabExplainsHowToResumeAndResumes() throws Exception {
         for (String moment : INTERRUPTION_POINTS) {
             interruptAt(moment);
         }
@@ -49,16 +54,12 @@ class InterruptedLabIT extends OnOneLab {
         assertThat(lab("status").requireSuccess()).contains("docker-swarm-worker-3", " Leader ", "10/10");
     }
 
-    @Test
-    @Order(3)
-    void aStoppedLabStartsAgain() {
+    private void aStoppedLabStartsAgain() {
         assertThat(lab("stop").requireSuccess()).contains("6 machines are off");
         assertThat(lab("start").requireSuccess()).contains(" Leader ").doesNotContain(" Down ");
     }
 
-    @Test
-    @Order(4)
-    void theDashboardShowsTheStackInABrowserAndChangesIt() throws Exception {
+    private void theDashboardShowsTheStackInABrowserAndChangesIt() throws Exception {
         Path file = Files.writeString(outputs.resolve("compose.yaml"), """
                 services:
                   frontend: {image: nginx, deploy: {replicas: 2, labels: {io.panal.https: "greetings.test:80"}}}
@@ -73,9 +74,7 @@ class InterruptedLabIT extends OnOneLab {
         awaitReplicas(FIRST, "challenge_frontend", "3/3");
     }
 
-    @Test
-    @Order(5)
-    void aRemovedLabLeavesNothing() throws IOException {
+    private void aRemovedLabLeavesNothing() throws IOException {
         assertThat(lab("rm").requireSuccess()).contains("6 machines removed");
         assertNoLeftovers();
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /// Tests Panal end to end on a single cluster: a user creates the lab, completes the challenge, and then operates
@@ -14,9 +13,17 @@ class LabIT extends OnOneLab {
             List.of("docker-swarm-manager-1", "docker-swarm-manager-2", "docker-swarm-manager-3");
     private static final String FIRST = MANAGERS.getFirst();
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void theLabServesItsPageOnEveryMachine() {
+    void aLabServesSurvivesAndLeavesNothing() throws IOException {
+        theLabServesItsPageOnEveryMachine();
+        theChallengesStackIsBuiltDeployedAndReachedByItsRoute();
+        theDatabaseMovesWithItsRows();
+        aKilledLeaderIsReplacedAndComesBack();
+        aRemovedLabLeavesNothing();
+    }
+
+    private void theLabServesItsPageOnEveryMachine() {
         assertThat(lab("--cidr", place.cidr()).requireSuccess())
                 .contains("every address serves the same page", "The lab is ready");
         assertThat(lab("status").requireSuccess()).contains("docker-swarm-worker-3", " Leader ", "10/10");
@@ -24,20 +31,16 @@ class LabIT extends OnOneLab {
 
     /// Verifies that `panal lab challenge` builds and deploys the stack, and reaches the stack's HTTPS route. The
     /// command also checks the content of the pages.
-    @Test
-    @Order(2)
-    void theChallengesStackIsBuiltDeployedAndReachedByItsRoute() {
+    private void theChallengesStackIsBuiltDeployedAndReachedByItsRoute() {
         assertThat(lab("challenge").requireSuccess())
                 .contains("¡Hola, mundo!", "Reach the frontend at https://greetings.test", "The challenge is done");
-        // Each backend that the next tests restart costs seconds.
+        // Each backend that the next steps restart costs seconds.
         place.docker(FIRST, "service", "scale", "-d", "challenge_backend=1").requireSuccess();
     }
 
     /// Verifies that `panal volume move` moves the database together with the data. The test inserts an extra row,
     /// because an empty database would be seeded with the default greetings again.
-    @Test
-    @Order(3)
-    void theDatabaseMovesWithItsRows() {
+    private void theDatabaseMovesWithItsRows() {
         String insert = "INSERT INTO greeting VALUES ('it', 'Ciao, mondo')";
         place.docker(FIRST, "exec", "challenge_database.1", "psql", "-U", "greetings", "-c", insert)
                 .requireSuccess();
@@ -64,9 +67,7 @@ class LabIT extends OnOneLab {
                 .isEmpty();
     }
 
-    @Test
-    @Order(4)
-    void aKilledLeaderIsReplacedAndComesBack() {
+    private void aKilledLeaderIsReplacedAndComesBack() {
         String leader = nodes(FIRST).replaceFirst("(?s).*?(\\S+) Ready Leader.*", "$1");
         String other = managerOtherThan(leader);
 
@@ -81,9 +82,7 @@ class LabIT extends OnOneLab {
         awaitInsertedGreeting(leader);
     }
 
-    @Test
-    @Order(5)
-    void aRemovedLabLeavesNothing() throws IOException {
+    private void aRemovedLabLeavesNothing() throws IOException {
         assertThat(lab("rm").requireSuccess()).contains("6 machines removed");
         assertNoLeftovers();
     }

@@ -6,16 +6,12 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests the DNS names with which members of a clustered application, such as etcd, discover each other, using the
 /// stock Docker client. The hosts' DNS server never responds.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MemberNamesIT {
     private ApplicationSwarm swarm;
 
@@ -42,9 +38,15 @@ class MemberNamesIT {
                 .toList();
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void allTasksHaveADnsNameAndNoSlotNameIsForwardedUpstream() {
+    void membersFindEachOtherByNameFromTheirStartToTheirStop() {
+        allTasksHaveADnsNameAndNoSlotNameIsForwardedUpstream();
+        aTaskIsReachableDuringItsHookWhateverStopsIt();
+        etcdBootstrapsAndRecoversWithAHealthCheckThatNeedsQuorum();
+    }
+
+    private void allTasksHaveADnsNameAndNoSlotNameIsForwardedUpstream() {
         shell("""
                 docker service create -d --name www --network name=back,alias=site --endpoint-mode dnsrr --replicas 3 \
                   --hostname 'db-{{.Task.Slot}}' --health-cmd 'hostname | grep 1' --health-start-period 1h redis:7""");
@@ -69,9 +71,7 @@ class MemberNamesIT {
     /// Verifies that a task stays reachable during the pre-stop hook on an update, a drain, a shutdown and a
     /// scale-down. The hook makes the witness container send a Redis key to the task, addressed by the slot's
     /// name.
-    @Test
-    @Order(2)
-    void aTaskIsReachableDuringItsHookWhateverStopsIt() {
+    private void aTaskIsReachableDuringItsHookWhateverStopsIt() {
         shell("""
                 docker service create -q --name giver --network back --hostname 'giver-{{.Task.Slot}}' \
                   --constraint node.role==worker --label 'io.panal.pre-stop=redis-cli -h witness set key 1 &&
@@ -102,9 +102,7 @@ class MemberNamesIT {
 
     /// Verifies that etcd forms a cluster and recovers from quorum loss, although the health check requires
     /// quorum. The check has no start period, so a member without a majority is killed repeatedly.
-    @Test
-    @Order(3)
-    void etcdBootstrapsAndRecoversWithAHealthCheckThatNeedsQuorum() {
+    private void etcdBootstrapsAndRecoversWithAHealthCheckThatNeedsQuorum() {
         shell("""
                 member='etcd-{{.Task.Slot}}'
                 docker service create -d --name etcd --network back --hostname $member --replicas 3 \

@@ -8,21 +8,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests swarm membership through the incidents of a host's lifetime: full disks, address changes, clones, clock
 /// jumps and expired certificates.
 ///
-/// The tests share three machines that begin as managers, and each test depends on the preceding tests.
+/// The three machines begin as managers.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipIT {
     private static final String SWARM = "/var/lib/panal/swarm";
     private static final String MESH = "curl -sS -m 3 http://127.0.0.1:8080/";
@@ -33,11 +26,6 @@ class MembershipIT {
     private ImageRegistry registry;
     private String control;
     private String rows;
-    private boolean hasFailed;
-
-    @RegisterExtension
-    private final AfterEachCallback failures =
-            test -> hasFailed |= test.getExecutionException().isPresent();
 
     @BeforeAll
     void joinWithoutNamingAddresses() throws IOException {
@@ -51,11 +39,6 @@ class MembershipIT {
         join("three", "manager");
     }
 
-    @BeforeEach
-    void stopAfterAFailure() {
-        assertThat(hasFailed).as("an earlier step has failed").isFalse();
-    }
-
     @AfterAll
     void tearDown() {
         try (place) {
@@ -63,9 +46,22 @@ class MembershipIT {
         }
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void aManagerWithAFullDiskHasNoVoteSoNoOtherMayBeDemoted() {
+    void theSwarmKeepsItsMembersThroughFaultsOfTheirHosts() {
+        aManagerWithAFullDiskHasNoVoteSoNoOtherMayBeDemoted();
+        aDaemonThatWasKilledBetweenItsNewKeyAndTheErasureErasesItsLog();
+        aManagerFollowsItsHostsAddressAndName();
+        aManagersCloneNeverOpensItsLog();
+        aWorkersCloneRunsNothingAndBecomesANodeOfItsOwn();
+        aWorkerFollowsItsHostsAddressWithItsOverlays();
+        theOnlyManagerPrintsItsNewAddressAndAWorkerRejoinsThere();
+        aSwarmOutlivesAStartWithAClockThatIsAhead();
+        aWorkerWithAnExpiredCertificateRejoinsWithTheSameId();
+        aForcedNewSwarmGetsItsSettingsAndKeepsTheOthers();
+    }
+
+    private void aManagerWithAFullDiskHasNoVoteSoNoOtherMayBeDemoted() {
         place.runInside("three", "cat /dev/zero >%s/ballast".formatted(SWARM));
         awaitOutput("three", "info -f {{.Swarm.Error}}", "is full");
 
@@ -81,9 +77,7 @@ class MembershipIT {
         awaitNode("three", "ready reachable");
     }
 
-    @Test
-    @Order(2)
-    void aDaemonThatWasKilledBetweenItsNewKeyAndTheErasureErasesItsLog() {
+    private void aDaemonThatWasKilledBetweenItsNewKeyAndTheErasureErasesItsLog() {
         place.runInside("three", "cp -a %1$s/raft %1$s/seat /root".formatted(SWARM))
                 .requireSuccess();
         docker("three", "node demote three").requireSuccess();
@@ -102,9 +96,7 @@ class MembershipIT {
         docker("one", "node rm three").requireSuccess();
     }
 
-    @Test
-    @Order(3)
-    void aManagerFollowsItsHostsAddressAndName() {
+    private void aManagerFollowsItsHostsAddressAndName() {
         String address = changeAddress("two", 150);
         place.runInside("two", "hostname dos").requireSuccess();
 
@@ -118,9 +110,7 @@ class MembershipIT {
         docker("one", "node update --label-add rack=7 two").requireSuccess();
     }
 
-    @Test
-    @Order(4)
-    void aManagersCloneNeverOpensItsLog() {
+    private void aManagersCloneNeverOpensItsLog() {
         cloneTwo();
 
         assertThat(place.runInside(
@@ -134,9 +124,7 @@ class MembershipIT {
         awaitNode("two", "ready");
     }
 
-    @Test
-    @Order(5)
-    void aWorkersCloneRunsNothingAndBecomesANodeOfItsOwn() {
+    private void aWorkersCloneRunsNothingAndBecomesANodeOfItsOwn() {
         place.docker(
                         "one",
                         "service",
@@ -171,18 +159,14 @@ class MembershipIT {
         place.machine("kill", "three").requireSuccess();
     }
 
-    @Test
-    @Order(6)
-    void aWorkerFollowsItsHostsAddressWithItsOverlays() {
+    private void aWorkerFollowsItsHostsAddressWithItsOverlays() {
         String address = changeAddress("two", 151);
 
         awaitOutput("one", "node inspect two -f {{.Status.Addr}}", address);
         awaitRows(MESH);
     }
 
-    @Test
-    @Order(7)
-    void theOnlyManagerPrintsItsNewAddressAndAWorkerRejoinsThere() {
+    private void theOnlyManagerPrintsItsNewAddressAndAWorkerRejoinsThere() {
         controlDaemon("one", "stop");
         String address = changeAddress("one", 152);
         controlDaemon("one", "start");
@@ -193,9 +177,7 @@ class MembershipIT {
         awaitRows(MESH);
     }
 
-    @Test
-    @Order(8)
-    void aSwarmOutlivesAStartWithAClockThatIsAhead() {
+    private void aSwarmOutlivesAStartWithAClockThatIsAhead() {
         Eventually.untilAsserted(
                 () -> place.runInside("one", "panal route ca >/root/ca.pem").requireSuccess());
         awaitRows(ROUTE);
@@ -209,9 +191,7 @@ class MembershipIT {
         awaitRows(ROUTE);
     }
 
-    @Test
-    @Order(9)
-    void aWorkerWithAnExpiredCertificateRejoinsWithTheSameId() {
+    private void aWorkerWithAnExpiredCertificateRejoinsWithTheSameId() {
         String id = docker("one", "node inspect two -f {{.ID}}").requireSuccess();
         controlDaemon("two", "start +100d");
         controlDaemon("one", "start +100d");
@@ -225,9 +205,7 @@ class MembershipIT {
         awaitRows(MESH);
     }
 
-    @Test
-    @Order(10)
-    void aForcedNewSwarmGetsItsSettingsAndKeepsTheOthers() {
+    private void aForcedNewSwarmGetsItsSettingsAndKeepsTheOthers() {
         assertThat(docker("one", "swarm init --force-new-cluster --listen-addr 0.0.0.0:7946")
                         .err())
                 .contains("cannot listen at");

@@ -18,16 +18,12 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Runs the migration guide on three servers that have both Docker and Panal, and then tests failed and
 /// interrupted migrations.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MigrationIT {
     private static final List<String> SITES = List.of("blog.test/", "notes.test/");
 
@@ -178,9 +174,20 @@ class MigrationIT {
                 .requireSuccess();
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void theImportStopsNothingAndLeavesNothingBehind() {
+    void stacksMoveFromDockerAndBackThroughFailures() throws IOException {
+        theImportStopsNothingAndLeavesNothingBehind();
+        aSecondImportNamesWhatCannotMove();
+        tenCommandsMoveEveryRowAndSecret();
+        noSecretIsInAFileOrALog();
+        movingBackToDockerKeepsTheDataWrittenUnderPanal();
+        killedMovesCanBeRetriedAndTraefikCanBeMovedToo();
+        aStackMovesByHand();
+        aServiceThatPanalRefusesRunsInDockerAgain();
+    }
+
+    private void theImportStopsNothingAndLeavesNothingBehind() {
         String tasks = dockersTasks();
         runGuideStep(1);
         assertThat(run("panal import --dry-run").requireSuccess())
@@ -200,9 +207,7 @@ class MigrationIT {
         assertThat(run("panal network inspect proxy").requireSuccess()).contains("10.20.0.0/24");
     }
 
-    @Test
-    @Order(2)
-    void aSecondImportNamesWhatCannotMove() {
+    private void aSecondImportNamesWhatCannotMove() {
         swarm.runOnManager("""
                 set -e
                 for kind in secret config; do echo a | docker $kind create twin -; echo b | panal $kind create twin -; done
@@ -222,9 +227,7 @@ class MigrationIT {
         }
     }
 
-    @Test
-    @Order(3)
-    void tenCommandsMoveEveryRowAndSecret() {
+    private void tenCommandsMoveEveryRowAndSecret() {
         assertThat(runExpectingFailure(commands(4).getFirst())).contains("nothing would serve its sites");
         runGuideStep(3);
         assertThat(runExpectingFailure("panal stack move blog edge notes")).contains("--without edge_traefik");
@@ -253,9 +256,7 @@ class MigrationIT {
 
     /// Verifies that the migration writes no secret to a file or a log. Tasks keep secrets in memory, below
     /// directories that the search excludes.
-    @Test
-    @Order(4)
-    void noSecretIsInAFileOrALog() {
+    private void noSecretIsInAFileOrALog() {
         String encoded = Base64.getEncoder().encodeToString(swarm.password().getBytes(StandardCharsets.UTF_8));
         assertThat(printed.toString()).doesNotContain(swarm.password(), encoded);
         for (String machine : DockerSwarm.MACHINES) {
@@ -268,9 +269,7 @@ class MigrationIT {
         }
     }
 
-    @Test
-    @Order(5)
-    void movingBackToDockerKeepsTheDataWrittenUnderPanal() {
+    private void movingBackToDockerKeepsTheDataWrittenUnderPanal() {
         write("panal", "meanwhile");
         measureDowntime("the way back", () -> {
             runGuideStep(5);
@@ -292,9 +291,7 @@ class MigrationIT {
         });
     }
 
-    @Test
-    @Order(6)
-    void killedMovesCanBeRetriedAndTraefikCanBeMovedToo() {
+    private void killedMovesCanBeRetriedAndTraefikCanBeMovedToo() {
         write("docker", "again");
         run("panal route settings --traefik-labels=false").requireSuccess();
         String move = "panal stack move blog edge notes";
@@ -310,9 +307,7 @@ class MigrationIT {
         assertServedBy("docker");
     }
 
-    @Test
-    @Order(7)
-    void aStackMovesByHand() throws IOException {
+    private void aStackMovesByHand() throws IOException {
         run(Guide.script(Files.readAllLines(Guide.page("reference/migration.md")), Path.of("/root"), line -> line))
                 .requireSuccess();
         assertThat(readApplicationData("panal")).isEqualTo(expectedData);
@@ -320,9 +315,7 @@ class MigrationIT {
 
     /// Verifies that a service is restarted in Docker if Panal rejects the service during a move. The test uses an
     /// invalid container label, which only the leader validates.
-    @Test
-    @Order(8)
-    void aServiceThatPanalRefusesRunsInDockerAgain() {
+    private void aServiceThatPanalRefusesRunsInDockerAgain() {
         run("""
                 docker service create -d --name lone --init --constraint node.hostname==one --mount dst=/data -p 80 \
                     --container-label io.panal.https=wrong.place %s sh -c 'echo started >>/data/log; exec sleep 1000'

@@ -13,15 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Provides the tests of a subclass with a dedicated `panal lab` cluster. The tests are ordered, and each test
-/// depends on the preceding tests.
+/// Provides the scenario of a subclass with a dedicated `panal lab` cluster.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class OnOneLab {
     static final Duration TIMEOUT = Duration.ofMinutes(12);
 

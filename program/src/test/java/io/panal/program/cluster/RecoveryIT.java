@@ -15,16 +15,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Runs docs/guides/disaster-recovery.md verbatim, and tests that PostgreSQL's backups are isolated per volume,
 /// verified, and restored completely.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RecoveryIT {
     private static final Pattern BLOCK = Pattern.compile("(?s)```(\\w+)\n(?:# on (?:the new )?(\\w+)\n)?(.*?)```");
     private static final String MANAGER = "manager1";
@@ -131,9 +127,20 @@ class RecoveryIT {
                                 .formatted(variables, script)));
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void theGuideRestoresTheSwarmAfterAllServersAreLost() throws IOException {
+    void theSwarmAndItsDatabaseReturnFromTheirBackups() throws IOException {
+        theGuideRestoresTheSwarmAfterAllServersAreLost();
+        aVolumesPasswordOpensNoOtherRepositoryAndAForgedSnapshotIsNotRestored();
+        theCopyThatARestoreHasSetAsideIsAdoptedWithItsCompanion();
+        aFailedBackupVerificationIsReported();
+        aVolumeWhoseDiskIsNotMountedStartsNothing();
+        noClientSeesAPartiallyLoadedDump();
+        aShrunkenBackupIsRestoredOnlyOnExplicitRequest();
+        aDumpThatDiesHalfwayThroughItsPipelineLeavesNoSnapshot();
+    }
+
+    private void theGuideRestoresTheSwarmAfterAllServersAreLost() throws IOException {
         runGuideSection("Before");
         assertThat(runOnManager("volume", "ls", "--format", "{{.Name}} {{.Proven}}"))
                 .contains("shop_db", "shop_wal")
@@ -151,9 +158,7 @@ class RecoveryIT {
         assertThat(runGuideSection("After")).contains("honey", "together with shop_wal");
     }
 
-    @Test
-    @Order(2)
-    void aVolumesPasswordOpensNoOtherRepositoryAndAForgedSnapshotIsNotRestored() {
+    private void aVolumesPasswordOpensNoOtherRepositoryAndAForgedSnapshotIsNotRestored() {
         assertThat(restic("shop_db", "restic snapshots").requireSuccess()).contains("volume=shop_db");
         for (String other : List.of("state", "volumes/shop_wal")) {
             assertThat(restic("shop_db", "restic -r ${RESTIC_REPOSITORY%/volumes/*}/" + other + " snapshots")
@@ -171,9 +176,7 @@ class RecoveryIT {
         assertThat(sql("select * from orders")).isEqualTo("honey");
     }
 
-    @Test
-    @Order(3)
-    void theCopyThatARestoreHasSetAsideIsAdoptedWithItsCompanion() {
+    private void theCopyThatARestoreHasSetAsideIsAdoptedWithItsCompanion() {
         String copy = Pattern.compile("shop_db\\.replaced\\S+")
                 .matcher(runOnManager("volume", "copies", "shop_db"))
                 .results()
@@ -186,9 +189,7 @@ class RecoveryIT {
         assertThat(sql("select * from orders")).isEqualTo("honey\nwax");
     }
 
-    @Test
-    @Order(4)
-    void aFailedBackupVerificationIsReported() {
+    private void aFailedBackupVerificationIsReported() {
         ProcessResult check = place.panal(
                 MANAGER,
                 "volume",
@@ -202,9 +203,7 @@ class RecoveryIT {
                 () -> assertThat(place.panal(MANAGER, "doctor").output()).contains("has failed its check"));
     }
 
-    @Test
-    @Order(5)
-    void aVolumeWhoseDiskIsNotMountedStartsNothing() {
+    private void aVolumeWhoseDiskIsNotMountedStartsNothing() {
         String data = place.docker(WORKER, "volume", "inspect", "-f", "{{.Mountpoint}}", "shop_db")
                 .requireSuccess();
         runOnManager("service", "scale", "shop_db=0");
@@ -222,9 +221,7 @@ class RecoveryIT {
         assertThat(sql("select * from orders")).isEqualTo("honey\nwax");
     }
 
-    @Test
-    @Order(6)
-    void noClientSeesAPartiallyLoadedDump() {
+    private void noClientSeesAPartiallyLoadedDump() {
         String labels =
                 "volume-label=io.panal.backup.to=backups,volume-label=io.panal.backup.dump=pg_dump -U postgres postgres,volume-label=io.panal.backup.load=psql -h 127.0.0.1 -U postgres -1 -v ON_ERROR_STOP=1";
         runOnManager("stack", "rm", "shop");
@@ -254,9 +251,7 @@ class RecoveryIT {
         assertThat(seen).isSubsetOf("100001", "100000");
     }
 
-    @Test
-    @Order(7)
-    void aShrunkenBackupIsRestoredOnlyOnExplicitRequest() {
+    private void aShrunkenBackupIsRestoredOnlyOnExplicitRequest() {
         String good = place.panal(MANAGER, "volume", "backup", "-q", "dumped").requireSuccess();
         sql("delete from orders");
         runOnManager("volume", "backup", "dumped");
@@ -269,9 +264,7 @@ class RecoveryIT {
         assertThat(sql("select count(*) from orders")).isEqualTo("100000");
     }
 
-    @Test
-    @Order(8)
-    void aDumpThatDiesHalfwayThroughItsPipelineLeavesNoSnapshot() {
+    private void aDumpThatDiesHalfwayThroughItsPipelineLeavesNoSnapshot() {
         String dump = "pg_dump -U postgres postgres | (head -c 99999; psql -U postgres -c 'select cut()'; cat) | gzip";
         sql("insert into orders select generate_series(1, 2000000)");
         sql("create function cut() returns bigint language sql as $$ select count(pg_terminate_backend(pid))"

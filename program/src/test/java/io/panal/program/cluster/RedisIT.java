@@ -6,16 +6,12 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests `examples/apps/redis` under updates and failures, while a client writes rows to the primary that Sentinel
 /// names. The hosts' DNS server never responds.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RedisIT {
     private static final String PRIMARY =
             "redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name main | head -1";
@@ -100,25 +96,29 @@ class RedisIT {
         }
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void anUpdateHandsThePrimarysRoleOver() {
+    void redisKeepsItsRowsThroughUpdatesAndFailures() {
+        anUpdateHandsThePrimarysRoleOver();
+        aDrainHandsThePrimaryRoleOver();
+        sentinelReplacesAPrimaryThatLosesItsPower();
+        redisRecoversAfterAllNodesReboot();
+        aPrimaryThatReturnsEmptyBeforeItIsReplacedErasesNothing();
+    }
+
+    private void anUpdateHandsThePrimarysRoleOver() {
         awaitMembers(3);
         client.failuresDuring("an update", () -> swarm.panal("service update -q --force redis_server"));
         awaitMembers(3);
         assertThat(log()).contains("+switch-master").doesNotContain("+odown");
     }
 
-    @Test
-    @Order(2)
-    void aDrainHandsThePrimaryRoleOver() {
+    private void aDrainHandsThePrimaryRoleOver() {
         client.failuresDuring("a drain", this::drainPrimary);
         assertThat(log()).doesNotContain("+odown");
     }
 
-    @Test
-    @Order(3)
-    void sentinelReplacesAPrimaryThatLosesItsPower() {
+    private void sentinelReplacesAPrimaryThatLosesItsPower() {
         confirmations = 1;
         // That machine has the client and the only manager.
         if (nodeOfPrimary().equals("one")) {
@@ -135,17 +135,13 @@ class RedisIT {
         awaitMembers(3);
     }
 
-    @Test
-    @Order(4)
-    void redisRecoversAfterAllNodesReboot() {
+    private void redisRecoversAfterAllNodesReboot() {
         client.failuresDuring("a reboot", swarm::rebootEverything);
         awaitMembers(3);
         swarm.awaitNoProblem();
     }
 
-    @Test
-    @Order(5)
-    void aPrimaryThatReturnsEmptyBeforeItIsReplacedErasesNothing() {
+    private void aPrimaryThatReturnsEmptyBeforeItIsReplacedErasesNothing() {
         confirmations = 1;
         awaitMembers(3);
         String node = nodeOfPrimary();

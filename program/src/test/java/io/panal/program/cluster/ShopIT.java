@@ -7,16 +7,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests `examples/apps/shop` with `examples/apps/patroni` under updates and failures, while an external client
 /// places orders at the swarm's moving address.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShopIT {
     /// Limits the failed writes in one change of the primary. The client pauses for 0.3 s after each, so this is an
     /// outage of at least 6 s; without a handover, Patroni waits for 20 s.
@@ -91,9 +87,16 @@ class ShopIT {
         }
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void thePrimaryHandsItsRoleOverInAnUpdate() {
+    void theShopKeepsItsOrdersThroughUpdatesAndFailures() {
+        thePrimaryHandsItsRoleOverInAnUpdate();
+        aDrainLosesNoRowAndTheMembersReturn();
+        aPowerCutOfThePrimaryLosesNoRowAndAnUpdateOfEtcdWaitsForItsNode();
+        theRouteAvoidsADeadNodeWithoutAnyManager();
+    }
+
+    private void thePrimaryHandsItsRoleOverInAnUpdate() {
         int before = timeline();
 
         List<String> failures =
@@ -111,9 +114,7 @@ class ShopIT {
                 .contains("Leader");
     }
 
-    @Test
-    @Order(2)
-    void aDrainLosesNoRowAndTheMembersReturn() {
+    private void aDrainLosesNoRowAndTheMembersReturn() {
         assertThat(client.failuresDuring("a drain", () -> {
                     swarm.panal("node update --availability drain one");
                     Eventually.awaitEqual("containers", "", () -> containers("_"));
@@ -127,10 +128,8 @@ class ShopIT {
     }
 
     /// Verifies that a power failure of the primary's node loses no row, and that an etcd update waits until the
-    /// node is back. The primary is not on the manager, because the previous test drained the manager.
-    @Test
-    @Order(3)
-    void aPowerCutOfThePrimaryLosesNoRowAndAnUpdateOfEtcdWaitsForItsNode() {
+    /// node is back. The primary is not on the manager, because the preceding step drained the manager.
+    private void aPowerCutOfThePrimaryLosesNoRowAndAnUpdateOfEtcdWaitsForItsNode() {
         String node = nodesWithRole("primary").getFirst();
         String living = containers("postgres_etcd");
 
@@ -157,9 +156,7 @@ class ShopIT {
 
     /// Verifies that the proxy avoids a dead node even while no manager runs. A request to the dead node would
     /// wait two seconds for the connection, and exceed the test's timeout.
-    @Test
-    @Order(4)
-    void theRouteAvoidsADeadNodeWithoutAnyManager() {
+    private void theRouteAvoidsADeadNodeWithoutAnyManager() {
         assertThat(swarm.nodesOf("shop_web")).contains("one");
 
         swarm.place().machine("kill", "one").requireSuccess();

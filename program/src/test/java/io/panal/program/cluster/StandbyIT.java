@@ -9,16 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests that PostgreSQL under pgbench load fails over to the standby (the volume's replica on another node),
 /// after nodes have died in the middle of replication rounds.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StandbyIT {
     private static final String VOLUME = "shop_db";
     private static final String STACK = """
@@ -139,9 +135,17 @@ class StandbyIT {
                 .isEqualTo("mark\n" + mark);
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(0)
-    void aStandbyWhoseRoundDoesNotFitMovesToANodeWithRoom() {
+    void aStandbyIsKeptCurrentAndTakesOver() throws IOException {
+        aStandbyWhoseRoundDoesNotFitMovesToANodeWithRoom();
+        replicationResumesAfterDaemonsAreKilledDuringARound();
+        aManualFailoverUsesAConsistentCopyAndTheLastRowsCanBeRescued();
+        failoverIsAutomaticWhenANodeDiesWhileItsContainersArePaused();
+        theStandbyFollowsAMoveAndEndsWithItsLabel();
+    }
+
+    private void aStandbyWhoseRoundDoesNotFitMovesToANodeWithRoom() {
         replicateMarker("before the growth");
         String owner = awaitVolumeNode("Hostname");
         String full = awaitVolumeNode("Standby.Hostname");
@@ -168,9 +172,7 @@ class StandbyIT {
         place.runInside(full, "rm /var/lib/panal/ballast").requireSuccess();
     }
 
-    @Test
-    @Order(1)
-    void replicationResumesAfterDaemonsAreKilledDuringARound() {
+    private void replicationResumesAfterDaemonsAreKilledDuringARound() {
         startPgbench();
         replicateMarker("first");
         String task = container();
@@ -184,9 +186,7 @@ class StandbyIT {
         assertThat(container()).isEqualTo(task);
     }
 
-    @Test
-    @Order(2)
-    void aManualFailoverUsesAConsistentCopyAndTheLastRowsCanBeRescued() {
+    private void aManualFailoverUsesAConsistentCopyAndTheLastRowsCanBeRescued() {
         ThreeManagers.MACHINES.forEach(swarm::awaitHealthy);
         replicateMarker("by hand");
         String lost = awaitVolumeNode("Hostname");
@@ -223,9 +223,7 @@ class StandbyIT {
         assertThat(query("select name from marks")).doesNotContain("last");
     }
 
-    @Test
-    @Order(3)
-    void failoverIsAutomaticWhenANodeDiesWhileItsContainersArePaused() throws IOException {
+    private void failoverIsAutomaticWhenANodeDiesWhileItsContainersArePaused() throws IOException {
         ThreeManagers.MACHINES.forEach(swarm::awaitHealthy);
         deploy("auto");
         startPgbench();
@@ -242,9 +240,7 @@ class StandbyIT {
         assertThat(awaitVolumeNode("Standby.Hostname")).isNotIn(lost, standby);
     }
 
-    @Test
-    @Order(4)
-    void theStandbyFollowsAMoveAndEndsWithItsLabel() throws IOException {
+    private void theStandbyFollowsAMoveAndEndsWithItsLabel() throws IOException {
         String source = awaitVolumeNode("Hostname");
         place.panal(source, "volume", "move", VOLUME, awaitVolumeNode("Standby.Hostname"))
                 .requireSuccess();

@@ -13,16 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests that fenced tasks on all nodes survive a stuck leader. A debugger suspends the leader's thread in the
 /// middle of a request.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StuckTurnIT {
     private static final List<String> MACHINES = List.of("one", "two", "three");
     private static final String DEBUG_PORT = "5005";
@@ -60,9 +56,14 @@ class StuckTurnIT {
         place.close();
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void theOnlyManagerRenewsLeasesDuringAStuckTurn() throws Exception {
+    void fencedTasksSurviveAStuckLeader() throws Exception {
+        theOnlyManagerRenewsLeasesDuringAStuckTurn();
+        aStuckLeaderHandsOverAndItsRequestIsNeitherRepeatedNorCommitted();
+    }
+
+    private void theOnlyManagerRenewsLeasesDuringAStuckTurn() throws Exception {
         VirtualMachine debugger = suspendLeaderOnNextRequest();
         try {
             assertThat(createConfig("one", "late")).contains("the leader is stuck on this request");
@@ -78,9 +79,7 @@ class StuckTurnIT {
         runOn("one", "docker config rm late");
     }
 
-    @Test
-    @Order(2)
-    void aStuckLeaderHandsOverAndItsRequestIsNeitherRepeatedNorCommitted() throws Exception {
+    private void aStuckLeaderHandsOverAndItsRequestIsNeitherRepeatedNorCommitted() throws Exception {
         runOn("one", "docker node promote two three");
         Eventually.untilAsserted(
                 () -> assertThat(listManagers()).containsOnly("one Leader", "two Reachable", "three Reachable"));

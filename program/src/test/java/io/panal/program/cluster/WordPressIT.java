@@ -12,16 +12,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests `examples/apps/wordpress` under updates and failures, while a client repeatedly uploads a file through
 /// the HTTPS route and reads the file back.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WordPressIT {
     private static final String LOGIN =
             "<param><value>0</value></param><param><value>admin</value></param><param><value>secret</value></param>";
@@ -101,26 +97,32 @@ class WordPressIT {
         }
     }
 
+    /// Runs the steps of one scenario: each begins with the state that the preceding step has left.
     @Test
-    @Order(1)
-    void anUpdateMigratesOnceAndFailsNoRequest() {
+    void wordPressKeepsItsDataThroughUpdatesAndFailures() throws IOException {
+        anUpdateMigratesOnceAndFailsNoRequest();
+        aRestartOfEachDaemonFailsNoRequest();
+        uploadsAndRowsLeaveADrainedNode();
+        wordPressRecoversAfterAllNodesReboot();
+        onlyABadReleaseIsRolledBackAlertedAndListed();
+        theUploadsBackupIsVerifiedTogetherWithTheDatabase();
+        wordPressSurvivesTheLossOfItsServer();
+    }
+
+    private void anUpdateMigratesOnceAndFailsNoRequest() {
         assertThat(client.failuresDuring("an update", () -> deploy(2))).isEmpty();
         assertThat(migrations()).isEqualTo("2");
         assertThat(Commands.run("sh", "-c", curl + "https://blog.test/").requireSuccess())
                 .contains("Hello world!");
     }
 
-    @Test
-    @Order(2)
-    void aRestartOfEachDaemonFailsNoRequest() {
+    private void aRestartOfEachDaemonFailsNoRequest() {
         assertThat(client.failuresDuring("restarts", swarm::restartEachDaemon)).isEmpty();
     }
 
     /// Verifies that uploads and database rows move off a drained node without loss. Failed requests are
     /// tolerated, because WordPress responds with 500 while the only database moves.
-    @Test
-    @Order(3)
-    void uploadsAndRowsLeaveADrainedNode() {
+    private void uploadsAndRowsLeaveADrainedNode() {
         for (String service : List.of("blog_web", "blog_db")) {
             String node = swarm.nodesOf(service).getFirst();
             client.failuresDuring("a drain of " + service, () -> {
@@ -134,17 +136,13 @@ class WordPressIT {
         }
     }
 
-    @Test
-    @Order(4)
-    void wordPressRecoversAfterAllNodesReboot() {
+    private void wordPressRecoversAfterAllNodesReboot() {
         client.failuresDuring("a reboot", swarm::rebootEverything);
         assertThat(migrations()).isEqualTo("2");
         swarm.awaitNoProblem();
     }
 
-    @Test
-    @Order(5)
-    void onlyABadReleaseIsRolledBackAlertedAndListed() throws IOException {
+    private void onlyABadReleaseIsRolledBackAlertedAndListed() throws IOException {
         var alerts = new StringBuffer();
         HttpServer hook = HttpServer.create(new InetSocketAddress(swarm.place().host(), 0), 0);
         hook.createContext("/", exchange -> {
@@ -178,9 +176,7 @@ class WordPressIT {
     /// Verifies that `panal volume verify` checks the backup of the uploads together with the database. A
     /// directory repository is local to a node, so the test copies the database's repository to the verifying
     /// node.
-    @Test
-    @Order(9)
-    void theUploadsBackupIsVerifiedTogetherWithTheDatabase() {
+    private void theUploadsBackupIsVerifiedTogetherWithTheDatabase() {
         client.failuresDuring("the first uploads", () -> {});
         swarm.createSecret("backups", "'RESTIC_REPOSITORY=/var/lib/panal/repository\\nRESTIC_PASSWORD=x\\n'");
         swarm.panal("stack backup --to backups blog");
@@ -203,9 +199,7 @@ class WordPressIT {
         assertThat(proof.output()).contains("is proven").doesNotContain("Warning");
     }
 
-    @Test
-    @Order(10)
-    void wordPressSurvivesTheLossOfItsServer() {
+    private void wordPressSurvivesTheLossOfItsServer() {
         swarm.panal("node promote two three");
         deploy(4, "standby.yaml");
         List<String> volumes = List.of("blog_db", "blog_uploads");
